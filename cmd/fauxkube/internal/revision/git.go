@@ -31,9 +31,11 @@ func checkoutOf(ctx context.Context, path string) checkout {
 	return checkout{root: filepath.FromSlash(strings.TrimSuffix(root, "\n")), err: err}
 }
 
-// git runs a command with further environment variables, and returns its output. It takes no lock, and downloads no large files.
+// git runs a command with further environment variables, and returns its output. It takes no lock, runs no hook, and
+// downloads no large files.
 func (c checkout) git(ctx context.Context, variables []string, args ...string) (string, error) {
 	settings := []string{"-C", c.root, "-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "-c", "core.fsmonitor=false"}
+	settings = append(settings, "-c", "core.hooksPath="+os.DevNull)
 	command := exec.CommandContext(ctx, "git", append(settings, args...)...)
 	command.Env = slices.Concat(os.Environ(), []string{"GIT_OPTIONAL_LOCKS=0", "GIT_LFS_SKIP_SMUDGE=1"}, variables)
 	var complaint bytes.Buffer
@@ -62,26 +64,35 @@ func (c checkout) resolve(ctx context.Context, revision string) (string, error) 
 	return "", fmt.Errorf("--from: %s is neither a folder nor a revision of the repository %s; git fetch may bring it", revision, c.root)
 }
 
-var commitName = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
+var (
+	commitName = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
+	// shortName matches the names of commits as git abbreviates them.
+	shortName = regexp.MustCompile(`^[0-9a-f]{7,}$`)
+)
 
-// fetchCommand returns the command that adds a revision to a shallow clone.
+// fetchCommand returns the command that adds a revision to a shallow clone. Such a clone usually follows only one branch.
 func (c checkout) fetchCommand(ctx context.Context, revision string) string {
 	listed, _ := c.git(ctx, nil, "remote")
 	remotes := strings.Fields(listed)
-	remote := "origin"
+	remote, depth := "origin", "--depth=1"
 	if len(remotes) > 0 && !slices.Contains(remotes, remote) {
 		remote = remotes[0]
 	}
-	named, branch, _ := strings.Cut(revision, "/")
-	switch {
-	case strings.ContainsAny(revision, "~^@"), len(revision) < 40 && commitName.MatchString(fmt.Sprintf("%040s", revision)):
-		return "git fetch --unshallow"
-	case commitName.MatchString(revision):
-		return layout.Command("git", "fetch", "--depth=1", remote, revision)
-	case slices.Contains(remotes, named) && branch != "":
-		return layout.Command("git", "fetch", "--depth=1", named, branch+":refs/remotes/"+revision)
+	name := revision
+	if end := strings.IndexAny(revision, "~^@"); end >= 0 {
+		name, depth = revision[:end], "--unshallow"
 	}
-	return layout.Command("git", "fetch", "--depth=1", remote, revision+":"+revision)
+	_, absent := c.git(ctx, nil, "rev-parse", "--verify", "--quiet", "--end-of-options", cmp.Or(name, "HEAD")+"^{commit}")
+	named, branch, _ := strings.Cut(name, "/")
+	switch {
+	case commitName.MatchString(name):
+		return layout.Command("git", "fetch", depth, remote, name)
+	case slices.Contains(remotes, named) && branch != "":
+		return layout.Command("git", "fetch", depth, named, "+"+branch+":refs/remotes/"+name)
+	case absent == nil, shortName.MatchString(name):
+		return layout.Command("git", "fetch", "--unshallow", remote, "+refs/heads/*:refs/remotes/"+remote+"/*")
+	}
+	return layout.Command("git", "fetch", depth, remote, name+":"+name)
 }
 
 // export writes a commit to a temporary folder.
@@ -91,14 +102,18 @@ func (c checkout) export(ctx context.Context, name, commit string) (*Version, er
 		return nil, fmt.Errorf("--from: %w", err)
 	}
 	v := &Version{Name: name, base: c.root, root: filepath.Join(temporary, "tree"), temporary: temporary}
-	if err := c.write(ctx, v, commit, v.root); err != nil {
+	err = c.write(ctx, v, commit, v.root)
+	for err == nil && len(v.charts) > 0 {
+		err = v.addDependencies(v.charts[0])
+	}
+	if err != nil {
 		v.Close()
 		return nil, fmt.Errorf("--from: %s cannot be read: %w", name, err)
 	}
 	return v, nil
 }
 
-// write writes a commit to a folder, with its submodules and the dependencies of its charts.
+// write writes a commit to a folder, with its submodules.
 func (c checkout) write(ctx context.Context, v *Version, commit, folder string) error {
 	index := []string{"GIT_INDEX_FILE=" + filepath.Join(v.temporary, "index-"+commit)}
 	if _, err := c.git(ctx, index, "read-tree", commit); err != nil {
@@ -107,56 +122,55 @@ func (c checkout) write(ctx context.Context, v *Version, commit, folder string) 
 	if _, err := c.git(ctx, index, "checkout-index", "--all", "--prefix="+filepath.ToSlash(folder)+"/"); err != nil {
 		return err
 	}
-	return cmp.Or(c.writeSubmodules(ctx, v, index, folder), c.shareIgnored(ctx, v, folder))
-}
-
-// writeSubmodules writes those that the work tree has checked out.
-func (c checkout) writeSubmodules(ctx context.Context, v *Version, index []string, folder string) error {
-	const submoduleMode = "160000"
-	entries, err := c.git(ctx, index, "ls-files", "-z", "--stage")
-	for entry := range strings.SplitSeq(entries, "\x00") {
-		head, path, _ := strings.Cut(entry, "\t")
-		words, inner := strings.Fields(head), checkout{root: filepath.Join(c.root, path)}
-		if err != nil || len(words) < 2 || words[0] != submoduleMode || !exists(filepath.Join(inner.root, ".git")) {
-			continue
-		}
-		if err = inner.write(ctx, v, words[1], filepath.Join(folder, path)); err != nil {
-			err = fmt.Errorf("the submodule %s: %w; fetch its commit %s", path, err, words[1])
-		}
-	}
-	return err
-}
-
-// shareIgnored records what git ignores. It copies the dependencies of charts, because helm looks for them in the chart's folder.
-func (c checkout) shareIgnored(ctx context.Context, v *Version, folder string) error {
-	paths, err := c.git(ctx, nil, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
-	for path := range strings.SplitSeq(paths, "\x00") {
-		if path == "" || err != nil {
-			continue
-		}
-		present, old := filepath.Join(c.root, path), filepath.Join(folder, path)
-		v.untracked = append(v.untracked, present)
-		if isDependency(old) && !exists(old) {
-			err = copyTo(old, present)
-		}
-	}
-	return err
-}
-
-// isDependency reports whether a path is the folder charts of a chart, or an entry of it.
-func isDependency(path string) bool {
-	return slices.ContainsFunc([]string{path, filepath.Dir(path)}, func(charts string) bool {
-		return filepath.Base(charts) == "charts" && exists(filepath.Join(charts, "..", "Chart.yaml"))
-	})
-}
-
-func copyTo(to, from string) error {
-	if isFolder(from) {
-		return os.CopyFS(to, os.DirFS(from))
-	}
-	data, err := os.ReadFile(from)
+	ignored, err := c.ignored(ctx)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(os.MkdirAll(filepath.Dir(to), 0o700), os.WriteFile(to, data, 0o600))
+	v.untracked = append(v.untracked, ignored...)
+	return c.complete(ctx, v, index, folder)
+}
+
+// complete writes the submodules that the work tree has checked out, and records the charts.
+func (c checkout) complete(ctx context.Context, v *Version, index []string, folder string) error {
+	const submoduleMode = "160000"
+	entries, err := c.git(ctx, index, "ls-files", "-z", "--stage")
+	if err != nil {
+		return err
+	}
+	for entry := range strings.SplitSeq(entries, "\x00") {
+		head, path, _ := strings.Cut(entry, "\t")
+		words, inner := strings.Fields(head), checkout{root: filepath.Join(c.root, path)}
+		if filepath.Base(path) == "Chart.yaml" {
+			v.charts = append(v.charts, filepath.Dir(filepath.Join(c.root, path)))
+		}
+		if len(words) < 2 || words[0] != submoduleMode || !exists(filepath.Join(inner.root, ".git")) {
+			continue
+		}
+		if err := inner.write(ctx, v, words[1], filepath.Join(folder, path)); err != nil {
+			fetch := layout.Command("git", "-C", inner.root, "fetch", "origin", words[1])
+			return fmt.Errorf("the submodule %s: %w; fetch its commit with: %s", path, err, fetch)
+		}
+	}
+	return nil
+}
+
+// ignored returns the absolute paths of the files and folders that git ignores.
+func (c checkout) ignored(ctx context.Context) (all []string, err error) {
+	paths, err := c.git(ctx, nil, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	for path := range strings.SplitSeq(paths, "\x00") {
+		if path != "" {
+			all = append(all, filepath.Join(c.root, path))
+		}
+	}
+	return all, err
+}
+
+// Ignored returns the absolute paths of the files and folders that git ignores in the checkout of the current folder, if there is one.
+func Ignored(ctx context.Context) []string {
+	c := checkoutOf(ctx, ".")
+	if c.err != nil {
+		return nil
+	}
+	all, _ := c.ignored(ctx) // Without them, the caller only looks at more files.
+	return all
 }

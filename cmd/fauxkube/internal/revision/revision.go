@@ -21,6 +21,8 @@ type Version struct {
 	isPart bool
 	// untracked are the files and folders of base that git ignores. Both versions use them.
 	untracked []string
+	// charts are the present paths of the old version's charts that may still lack their dependencies.
+	charts []string
 	// temporary is the folder that Close removes, or empty.
 	temporary string
 }
@@ -67,6 +69,9 @@ func inFolder(from string, origins []string, checkout string) (*Version, error) 
 // Path returns where the old version of a path is. That may not exist. A path that is no part of the tree is returned as it is.
 func (v *Version) Path(path string) string {
 	present := absolute(path)
+	if linked, err := filepath.EvalSymlinks(present); err == nil && !isBelow(present, v.base) && isBelow(linked, v.base) {
+		present = linked // A link outside of the tree leads into it.
+	}
 	relative, err := filepath.Rel(v.base, present)
 	if err != nil {
 		return path
@@ -79,6 +84,9 @@ func (v *Version) Path(path string) string {
 	}
 	return path
 }
+
+// Root returns the folder or file that has the old version.
+func (v *Version) Root() string { return v.root }
 
 // Close removes the temporary files.
 func (v *Version) Close() {
