@@ -26,10 +26,14 @@ type chart struct {
 	// Name, KubeVersion and Dependencies are those of Chart.yaml.
 	Name         string
 	KubeVersion  string `yaml:"kubeVersion"`
-	Dependencies []struct{ Name string }
+	Dependencies []dependency
 
 	// path is absolute, so that helm cannot take it for the name of a chart in a repository.
 	path string
+	// isCopy says that Fauxkube has written the files.
+	isCopy bool
+	// requirements is the text of the files that also name the versions of dependencies.
+	requirements []byte
 	// present are the names of the charts below this one.
 	present      []string
 	remoteSchema string
@@ -49,6 +53,11 @@ type chart struct {
 	unpackedBytes int64
 }
 
+type dependency struct{ Name, Version, Repository string }
+
+// confinement is a guard of inputs that allows only some folders.
+type confinement interface{ Allows(path string) error }
+
 // ownFiles are the entries of a chart's folder that helm itself looks at.
 var ownFiles = []string{
 	"Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock", "values.yaml", "values.schema.json", ".helmignore", "templates", "charts", "crds",
@@ -64,7 +73,9 @@ func (c *chart) digest(u uses) []byte {
 }
 
 // readChart reads all files of a chart.
-func readChart(name string) (*chart, error) {
+func readChart(name string) (*chart, error) { return loadChart(name, false) }
+
+func loadChart(name string, isCopy bool) (*chart, error) {
 	if strings.Contains(name, "://") {
 		return nil, &format.Error{File: name, What: notDownloaded + ", with helm pull"}
 	}
@@ -72,7 +83,7 @@ func readChart(name string) (*chart, error) {
 	if err != nil {
 		return nil, &format.Error{File: name, What: "no such folder: --chart takes a local chart, which helm pull downloads", Cause: err}
 	}
-	c := &chart{own: sha256.New(), others: sha256.New()}
+	c := &chart{own: sha256.New(), others: sha256.New(), isCopy: isCopy}
 	if c.path, err = filepath.Abs(name); err != nil {
 		return nil, err
 	}
@@ -81,7 +92,7 @@ func readChart(name string) (*chart, error) {
 	} else if _, missing := os.Stat(filepath.Join(name, "Chart.yaml")); missing == nil {
 		err = c.addFolder(c.path, "", nil)
 	}
-	if err == nil {
+	if err == nil && !isCopy {
 		err = c.guardFiles()
 	}
 	if err != nil {
@@ -122,6 +133,9 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 	cache, _ := cacheFolder()
 	for _, entry := range inputs.WithoutOutputs(folder, entries) {
 		inner := filepath.Join(folder, entry.Name())
+		if err := c.confine(inner); err != nil {
+			return fmt.Errorf("%s: %w", path.Join(name, entry.Name()), err)
+		}
 		info, err := os.Stat(inner)
 		switch {
 		case err != nil || entry.Name() == ".git" || inner == cache: // helm reports a broken link if it needs the file.
@@ -134,6 +148,14 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// confine refuses a link that leads out of the allowed folders, whether or not a template seems to read it.
+func (c *chart) confine(file string) error {
+	if guard, ok := inputs.CurrentGuard().(confinement); ok && !c.isCopy {
+		return guard.Allows(file)
 	}
 	return nil
 }
@@ -175,6 +197,8 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 	switch base := path.Base(name); {
 	case name == "Chart.yaml":
 		_ = yaml.Unmarshal(read(), c)
+	case name == "requirements.yaml", name == "requirements.lock", name == "Chart.lock":
+		c.requirements = append(c.requirements, read()...)
 	case base == "Chart.yaml":
 		var inner chart
 		_ = yaml.Unmarshal(read(), &inner)
@@ -249,5 +273,5 @@ func refersToURL(schema any, hasID bool) bool {
 }
 
 func (c *chart) lacksDependencies() bool {
-	return slices.ContainsFunc(c.Dependencies, func(d struct{ Name string }) bool { return !slices.Contains(c.present, d.Name) })
+	return slices.ContainsFunc(c.Dependencies, func(d dependency) bool { return !slices.Contains(c.present, d.Name) })
 }

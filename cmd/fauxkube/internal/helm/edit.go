@@ -41,7 +41,7 @@ func readEdited(name string, e Edit) (c *chart, remove func(), err error) {
 	if err := e.write(c, folder); err != nil {
 		return nil, remove, err
 	}
-	c, err = readChart(folder)
+	c, err = loadChart(folder, true)
 	return c, remove, err
 }
 

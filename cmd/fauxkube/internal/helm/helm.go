@@ -22,6 +22,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // Release says what is rendered.
@@ -90,7 +91,7 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.confined {
+	if _, isGuarded := inputs.CurrentGuard().(confinement); r.confined || isGuarded {
 		c.remoteSchema = c.openSchema
 	}
 	if r.Name == "" {

@@ -11,7 +11,9 @@ import (
 
 // uses says what templates may read. It comes from a search of their text, so it can include what they never read.
 type uses struct {
-	files, lookup, apiVersions, kubeVersion, revision bool
+	files, lookup, apiVersions, kubeVersion, revision, upgrade bool
+	// argo and flux say that the text has their API groups, and application that it has Argo CD's kinds.
+	argo, flux, application bool
 }
 
 var lookupCall = regexp.MustCompile("lookup\\s+[\"`$.(]")
@@ -23,6 +25,10 @@ func (u *uses) search(text []byte) {
 	u.apiVersions = u.apiVersions || has("APIVersions")
 	u.kubeVersion = u.kubeVersion || has("KubeVersion")
 	u.revision = u.revision || has(".Revision") || has(`"Revision"`)
+	u.upgrade = u.upgrade || has("IsUpgrade") || has("IsInstall")
+	u.argo = u.argo || has("argoproj.io")
+	u.flux = u.flux || has("fluxcd.")
+	u.application = u.application || has("Application")
 }
 
 // usesWith also searches the values, the flags and the chart's other files, which the function tpl can render.

@@ -1,0 +1,86 @@
+package manifests
+
+import (
+	"encoding/json"
+	"errors"
+	"reflect"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// SameObjects reports whether both versions can be read and have the same objects and stubs.
+func SameObjects(files []string, o Options, run Runner, old OldVersion) bool {
+	present, err := readContents(files, o, run)
+	if err != nil {
+		return false
+	}
+	files, o = old.inputs(files, o)
+	earlier, err := readContents(files, o, run)
+	return err == nil && reflect.DeepEqual(present, earlier)
+}
+
+// contents has objects as JSON, by their role and name. An object that is given twice has two entries, because the later one wins.
+type contents struct {
+	objects map[string][]string
+	err     error
+}
+
+func readContents(files []string, o Options, run Runner) (map[string][]string, error) {
+	var rendered RenderedChart
+	if render := o.Helm; render != nil {
+		o.Helm = func(r ChartRequest) (_ RenderedChart, err error) {
+			rendered, err = render(r)
+			return rendered, err
+		}
+	}
+	s := &format.Scenario{SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
+	s.Spec.AcceptInactive, s.Spec.AssumeAddOns, s.Spec.Kubernetes = o.AcceptInactive, true, o.Kubernetes
+	if o.Kubernetes == "" && run.Minor != 0 {
+		s.Spec.Kubernetes = run.Minor.String()
+	}
+	in, err := readInputs(s, files, o, run.Cluster)
+	if err != nil {
+		return nil, err
+	}
+	c := &contents{objects: map[string][]string{}}
+	c.addInputs(in)
+	documents, err := gitops.Parse(folders.File{Data: rendered.Manifests}, true) // They include the hooks of upgrades and rollbacks.
+	c.addDocuments("chart", documents...)
+	return c.objects, errors.Join(c.err, err)
+}
+
+func (c *contents) addInputs(in *inputs) {
+	c.addManifests("stub", in.platform.objects)
+	c.addManifests("object", in.all())
+	for _, object := range in.skipped {
+		c.add("skipped", object.raw)
+	}
+	if in.sync == nil {
+		return
+	}
+	for _, u := range in.sync.units {
+		c.addDocuments("unit", u.Object)
+		c.addDocuments(u.String(), u.Objects...)
+	}
+}
+
+func (c *contents) addManifests(role string, all []kubectl.Manifest) {
+	for _, m := range all {
+		c.add(role+" "+m.Resource().APIVersion()+" "+identity(m), m.Object())
+	}
+}
+
+func (c *contents) addDocuments(role string, all ...gitops.Object) {
+	for _, object := range all {
+		c.add(role+" "+object.String(), object.Object)
+	}
+}
+
+func (c *contents) add(key string, object any) {
+	data, err := json.Marshal(object)
+	c.objects[key] = append(c.objects[key], string(data))
+	c.err = errors.Join(c.err, err)
+}
