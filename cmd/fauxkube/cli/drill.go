@@ -28,12 +28,14 @@ type drillFlags struct {
 	accept, operators, patches string
 	surge                      count
 	noRepair, noFixes, strict  bool
+	// accepted takes the place of the file accept for a target of a project.
+	accepted *drill.Accepted
 }
 
 func (a *app) drillCommand() *cobra.Command {
 	f := &drillFlags{}
 	c := &cobra.Command{
-		Use:   "drill (-f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
+		Use:   "drill [-f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE]",
 		Short: "Find out what your manifests or your cluster survive: lost nodes, upgrades, roll-outs",
 		Long: `Apply manifests to a simulated cluster of --nodes nodes. When everything is ready, try the loss of each node that runs
 the application, of each zone and of etcd's leader, a drain of each node, and a roll-out of each workload. Each trial
@@ -47,6 +49,8 @@ With --cluster, the workloads of that cluster are tried where they run: each nod
 upgraded node by node, and each workload is rolled out. --html draws a map of the nodes; --verbose lists the single points
 of failure and the budgets that block an upgrade. With manifests as well, they are applied first, and only what they make
 worse is shown and fails the drill.
+
+Without input, all targets of fauxkube.yaml are drilled, or with --from those that have changed. See help project.
 
 Exit status: 0 no finding; 1 a workload never became ready, lost all of several replicas or its majority, found no room,
 stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was down, or no loss of a node was tried;
@@ -76,6 +80,9 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 
 // drill is the verb. The findings are written whatever happens.
 func (a *app) drill(ctx context.Context, f *drillFlags) error {
+	if !f.hasManifests() && f.cluster == "" {
+		return drillProject(ctx, a, f)
+	}
 	if err := f.checkPatches(); err != nil {
 		return err
 	}
@@ -127,6 +134,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	if err != nil {
 		return "", nil, err
 	}
+	accepted = cmp.Or(accepted, f.accepted)
 	operators, err := readOperators(f.operators)
 	if err != nil {
 		return "", nil, err
@@ -157,15 +165,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	if o.Batch.Journal != "" {
 		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first})+strings.Join(words[2+len(first.options.GetFlags):], " ")+operators.Fingerprint())
 	}
-	if f.operators != "" {
-		words = append(words, "--operators", f.operators)
-	}
-	if f.strict {
-		words = append(words, "--strict")
-	}
-	if f.accept != "" {
-		words = append(words, "--accept", f.accept)
-	}
+	words = append(words, f.judgingWords()...)
 	o.Repeat, o.Batch.Jobs = layout.Command(words...), cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
 	if o.Batch.Split = a.split; len(sources) > 1 {
 		o.Before = sources[1].scenario
@@ -184,15 +184,26 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	return first.scenario.Metadata.Name, result, err
 }
 
+// judgingWords returns the flags that say how the trials are judged.
+func (f *drillFlags) judgingWords() (words []string) {
+	if f.operators != "" {
+		words = append(words, "--operators", f.operators)
+	}
+	if f.strict {
+		words = append(words, "--strict")
+	}
+	if f.accept != "" {
+		words = append(words, "--accept", f.accept)
+	}
+	return words
+}
+
 // drillSources returns what is to be drilled. If that is a change of a cluster's workloads, the cluster without the change follows.
 func drillSources(a *app, f *drillFlags) (sources []source, err error) {
-	switch {
-	case f.hasManifests():
+	if f.hasManifests() {
 		sources, err = a.manifestSource(&f.runFlags)
-	case f.cluster != "":
+	} else {
 		sources, err = a.clusterSource(&f.runFlags, 0)
-	default:
-		err = errors.New("drill requires -f MANIFEST or --cluster FILE; see `fauxkube drill --help`")
 	}
 	if err != nil {
 		return nil, err

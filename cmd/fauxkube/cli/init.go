@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/starter"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -27,12 +28,21 @@ type initFlags struct {
 	examples bool
 }
 
+// starterFlags are the flags of run for what a scenario can say in its file.
+var starterFlags = []string{
+	"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers",
+	"accept-inactive", "accept-unready", "chart", "values", "release", "kubernetes-version",
+}
+
 func initCommand(a *app) *cobra.Command {
 	f := &initFlags{}
 	c := &cobra.Command{
-		Use:   "init (-f MANIFEST... | -k FOLDER | --chart FOLDER | --examples)",
-		Short: "Write a first scenario for your manifests, or the examples of the manual",
-		Long: `Write a scenario that applies your manifests, waits until they are ready, and restarts
+		Use:   "init [-f MANIFEST... | -k FOLDER | --chart FOLDER | --examples]",
+		Short: "Write fauxkube.yaml for your repository, a first scenario, or the examples",
+		Long: `Without input, find the overlays, charts, GitOps roots, manifests and scenarios below the
+current folder, and list them in fauxkube.yaml for drill and test. See help project.
+
+With input, write a scenario that applies your manifests, waits until they are ready, and restarts
 each workload. It refers to your files, so it tests their current content. init runs
 the scenario first, and writes it only if it holds. Real controllers that started in that
 run are named in spec.controllers.
@@ -44,12 +54,16 @@ With --chart, a helm step installs the chart. Add another one to test an upgrade
 
 Exit status: 0 written; 1 the manifests do not become ready; 2 bad files or flags, or
 the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
-		Example: `  fauxkube init -f app.yaml
+		Example: `  fauxkube init
+  fauxkube init -f app.yaml
   fauxkube init -k overlays/production --nodes 6 -o tests/production.yaml
   fauxkube init --examples`,
 		Args:              exactly(0, "-f MANIFEST, -k FOLDER or --examples, and no arguments"),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if !f.examples && !c.Flags().Changed("output") && !slices.ContainsFunc(starterFlags, c.Flags().Changed) {
+				return writeProject(a)
+			}
 			if !f.examples {
 				return writeStarter(c.Context(), a, f)
 			}
@@ -66,15 +80,31 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 	c.MarkFlagsMutuallyExclusive("examples", "output")
 	f.addManifests(ofRun)
 	f.addNamespace(ofRun)
-	for _, name := range []string{ // What a scenario can say in its file.
-		"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers", "accept-inactive",
-		"accept-unready", "chart", "values", "release", "kubernetes-version",
-	} {
+	for _, name := range starterFlags {
 		flags.AddFlag(ofRun.Lookup(name))
 		c.MarkFlagsMutuallyExclusive("examples", name)
 	}
 	flags.Lookup("file").Usage = "`MANIFEST` to apply: a file or a folder; can be repeated"
 	return c
+}
+
+// writeProject writes the project's file. It reads each target as a drill would, to learn which files that uses.
+func writeProject(a *app) error {
+	p := &project.Project{File: project.FileName}
+	s, err := starter.WriteProject(a.ctx, project.NewBoundary(a.folders...), func(t *project.Target) (*scenarios.Scenario, error) {
+		sources, err := a.manifestSource(&targetFlags(p, t, &drillFlags{}).runFlags)
+		if err != nil {
+			return nil, err
+		}
+		return sources[0].scenario, nil
+	})
+	if a.ctx.Err() != nil {
+		return errInterrupted
+	}
+	if err != nil {
+		return err
+	}
+	return printSheet(a, s)
 }
 
 // writeStarter writes the first of scenarios.Starters that holds.
@@ -170,7 +200,7 @@ func tryStarter(ctx context.Context, a *app, f *initFlags, text []byte) (*report
 }
 
 // runWords returns the flags with which run applies the same manifests.
-func (f *initFlags) runWords() []string {
+func (f *runFlags) runWords() []string {
 	words := f.originWords()
 	if f.namespace != "" {
 		words = append(words, "--namespace", f.namespace)

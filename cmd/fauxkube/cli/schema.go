@@ -3,11 +3,13 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
 func schemaCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	var ofProject bool
+	c := &cobra.Command{
 		Use:   "schema",
 		Short: "Print the JSON Schema of scenario files",
 		Long: `Print the JSON Schema of scenario files, which editors use to complete and check them as you type.
@@ -17,8 +19,14 @@ With the YAML language server, put this at the top of a scenario:
 		Example: "  fauxkube schema > scenario.schema.json",
 		Args:    exactly(0, "nothing after it"),
 		RunE: func(*cobra.Command, []string) error {
-			_, err := a.out.Write(scenarios.Schema())
+			schema := scenarios.Schema
+			if ofProject {
+				schema = project.Schema
+			}
+			_, err := a.out.Write(schema())
 			return err
 		},
 	}
+	c.Flags().BoolVar(&ofProject, "project", false, "print the schema of "+project.FileName+" instead")
+	return c
 }

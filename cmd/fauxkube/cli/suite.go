@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -31,6 +32,9 @@ type suite struct {
 	stopped error
 	// notes are about the suite as a whole.
 	notes []reports.Note
+	// levels are those of the project, if the suite is the project's.
+	levels   project.Levels
+	leveling project.Leveling
 }
 
 // suiteGroup is one scenario with those of its seeds that belong to the shard.

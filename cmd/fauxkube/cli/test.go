@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -34,10 +35,11 @@ type testFlags struct {
 func (a *app) testCommand() *cobra.Command {
 	f := &testFlags{threshold: baseline.DefaultThreshold}
 	c := &cobra.Command{
-		Use:   "test PATH...",
+		Use:   "test [PATH...]",
 		Short: "Run suites of scenarios, for CI",
 		Long: `Run scenarios with all their seeds, on all processors. A PATH is a scenario file, a folder with scenarios (FOLDER and
-FOLDER/... mean the same), or the name of a scenario in the library.
+FOLDER/... mean the same), or the name of a scenario in the library. Without a PATH, the suites of fauxkube.yaml are run;
+see help project.
 
 The verdict is followed by one finding for each cause, with its seeds and the command that repeats it, and a table of
 the scenarios.
@@ -104,7 +106,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		runs := nothingRan(args, err)
 		return errors.Join(err, write(reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
-	runs := s.all()
+	runs := s.leveled(s.all())
 	summary := a.summarize(runs, s.notes)
 	var compared *baseline.Result
 	if f.baseline != "" {
@@ -112,6 +114,8 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	shown := s.sheet(runs, compared)
+	s.levels.Warn(shown)
+	s.leveling.Mention(shown)
 	err = errors.Join(append(s.errors, printSheet(a, shown), f.batch.saved(write(shown, summary, runs, compared)))...)
 	verdict := verdictError(summary)
 	if verdict != nil && ctx.Err() != nil {
@@ -158,9 +162,13 @@ func (a *app) readBaseline(path string) ([]*reports.Report, error) {
 }
 
 // prepareSuite loads all files before anything runs.
-func (a *app) prepareSuite(f *testFlags, args []string) (*suite, error) {
+func (a *app) prepareSuite(f *testFlags, args []string) (_ *suite, err error) {
+	var levels project.Levels
 	if len(args) == 0 && f.cluster == "" {
-		return nil, errors.New("test requires a PATH, e.g. scenarios/...; see `fauxkube test --help`")
+		args, levels, err = projectSuites(a)
+	}
+	if err != nil {
+		return nil, err
 	}
 	wanted, err := regexp.Compile(f.run)
 	if err != nil {
@@ -177,5 +185,7 @@ func (a *app) prepareSuite(f *testFlags, args []string) (*suite, error) {
 	if others := len(sources) - len(chosen); others > 0 {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeNotSelected, Message: fmt.Sprintf("--run leaves out %d of %d scenarios", others, len(sources))})
 	}
-	return newSuite(a, f, chosen, append(notes, a.seedWarning(f.seeds)...)), nil
+	s := newSuite(a, f, chosen, append(notes, a.seedWarning(f.seeds)...))
+	s.levels = levels
+	return s, nil
 }

@@ -86,3 +86,11 @@ func Find(code string) Row {
 	}
 	return Row{}
 }
+
+// All returns the rows of all subjects.
+func All() (rows []Row) {
+	for _, s := range table {
+		rows = append(rows, s.rows...)
+	}
+	return rows
+}

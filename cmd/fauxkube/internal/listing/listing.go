@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -107,6 +108,7 @@ func (l *Files) addFile(path string, hidden bool) error {
 	switch {
 	case err != nil && runnable:
 		return err
+	case saysProject.Match(data) && filepath.Base(path) == project.FileName:
 	case saysCostTable.Match(data), !IsScenario(data):
 		if runnable && !hidden {
 			l.others = append(l.others, path)
@@ -139,6 +141,9 @@ var saysScenario = regexp.MustCompile(`(?m)^(apiVersion:\s*["']?fauxkube\.dev/|k
 
 // saysCostTable matches the files of calibrate, which have the apiVersion of scenarios.
 var saysCostTable = regexp.MustCompile(`(?m)^kind:\s*["']?` + format.CostTableKind + `\b`)
+
+// saysProject matches the project's file, which has that apiVersion too.
+var saysProject = regexp.MustCompile(`\bkind["']?:\s*["']?` + project.Kind + `\b`)
 
 // looksLikeScenario recognises scenarios that saysScenario misses: those in another layout or encoding, and those that have steps or
 // expectations but lack apiVersion or kind. Loading the latter reports the mistake.

@@ -1,4 +1,5 @@
-// Package starter writes a first scenario for manifests, and the examples of the manual. It overwrites no file.
+// Package starter writes the project's file for a repository, a first scenario for manifests, and the examples of the manual.
+// It overwrites no file.
 package starter
 
 import (
@@ -25,7 +26,7 @@ const (
 	// ExamplesFolder is where the examples are in the repository, so that the commands of the manual work in both places.
 	ExamplesFolder = "scenarios/examples"
 
-	head = "# yaml-language-server: $schema=" + SchemaFile + `
+	scenarioHead = "# yaml-language-server: $schema=" + SchemaFile + `
 # To add steps, faults and expectations, see: fauxkube help scenarios, fauxkube help faults, fauxkube help expectations
 `
 )
@@ -50,28 +51,28 @@ func Write(path string, candidates []*scenarios.Scenario, try func([]byte) (*rep
 		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, layout.Count(len(report.Expectations), "expectation"))}
 		reports.AddNotes(written, notesOf(s, report, failed)...)
 		if err = outfile.WriteNew(path, textOf(s)); err == nil {
-			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile))
+			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile), scenarios.Schema(), "schema")
 		}
 		return written, nil, err
 	}
 	return nil, failed, nil
 }
 
-// writeSchema says what it has done, unless the same file was there.
-func writeSchema(path string) (string, error) {
-	switch err := outfile.WriteNew(path, scenarios.Schema()); {
+// writeSchema says what it has done, unless the same file was there. verb is the command that prints the schema.
+func writeSchema(path string, schema []byte, verb string) (string, error) {
+	switch err := outfile.WriteNew(path, schema); {
 	case err == nil:
 		return fmt.Sprintf("wrote %s, for editors", path), nil
 	case !errors.Is(err, fs.ErrExist):
 		return "", err
-	case !hasContent(path, scenarios.Schema()):
-		return fmt.Sprintf("kept %s, which differs from what `fauxkube schema` prints", path), nil
+	case !hasContent(path, schema):
+		return fmt.Sprintf("kept %s, which differs from what `fauxkube %s` prints", path, verb), nil
 	}
 	return "", nil
 }
 
 func textOf(s *scenarios.Scenario) []byte {
-	return append([]byte(head), format.Encode(s)...)
+	return append([]byte(scenarioHead), format.Encode(s)...)
 }
 
 // notesOf returns what a scenario assumes and leaves out. restart is the report of the scenario with a restart if that did not hold.

@@ -142,6 +142,7 @@ func (w *walk) add(folder string, names []string) error {
 			}
 		case isFolder:
 			w.folders = append(w.folders, path+string(filepath.Separator))
+		case name == "fauxkube.yaml", name == "fauxkube.schema.json": // The project's file and its schema are no manifests.
 		case slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(name)):
 			data, err := w.read(path)
 			if err != nil {

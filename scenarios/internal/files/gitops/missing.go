@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // missingError says that a unit refers to an object that has not been seen. Another unit may still bring it.
@@ -102,12 +103,19 @@ func (f *follower) adopt(u *Unit, ref Reference) bool {
 	return true
 }
 
+// useRecorder is a guard of inputs that records which files are in use. Files that are only searched are not.
+type useRecorder interface{ Pause() (resume func()) }
+
 // search returns the definitions of an object below the folder of the given files. If there are none and widen is set, it tries
 // each folder above, up to the root of the checkout.
 func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 	root, _ := f.checkout(u)
 	if root == "" {
 		return nil
+	}
+	if recorder, ok := inputs.CurrentGuard().(useRecorder); ok {
+		resume := recorder.Pause()
+		defer resume()
 	}
 	t := &tree{root: root, disk: f.Read}
 	for _, folder := range t.above(f.folderOf(u.root().File)) {

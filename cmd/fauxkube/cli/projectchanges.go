@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// targetChanges tells which targets differ from the old version. What cannot be read counts as changed, so that its drill says why.
+type targetChanges struct {
+	*projectDrill
+	// old is nil if the old version has no project's file.
+	old *project.Project
+	// sameCluster has the answer for each cluster that has been compared.
+	sameCluster map[string]bool
+}
+
+func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
+	switch {
+	case c.old != nil && c.old.Settings(t.Name) != c.project.Settings(t.Name):
+		return false
+	case f.operators != "" && !f.from.version.Same(f.operators):
+		return false
+	case f.cluster != "" && !c.hasSameCluster(f):
+		return false
+	}
+	return !f.hasManifests() || hasSameObjects(c.app, f)
+}
+
+// hasSameCluster compares the cluster's file or folder, and the files that it names.
+func (c *targetChanges) hasSameCluster(f *drillFlags) bool {
+	if same, known := c.sameCluster[f.cluster]; known {
+		return same
+	}
+	var err error
+	c.app.cluster = nil // Its files must be read now.
+	files := c.boundary.Record(func() { _, err = c.app.clusterSource(&runFlags{changes: changes{cluster: f.cluster}}, 0) })
+	same := err == nil && f.from.version.Same(f.cluster)
+	for file := range files {
+		same = same && f.from.version.Same(file)
+	}
+	if c.sameCluster == nil {
+		c.sameCluster = map[string]bool{}
+	}
+	c.sameCluster[f.cluster] = same
+	return same
+}
+
+// hasSameObjects runs helm only if the inputs of a chart differ, or if the chart may lead to other files.
+func hasSameObjects(a *app, f *drillFlags) bool {
+	o, err := manifestOptions(a, &f.runFlags, new([]reports.Note))
+	if err != nil {
+		return false
+	}
+	charts := &comparedCharts{}
+	same := func(view chartView) bool {
+		charts.view = view
+		return scenarios.SameObjects(f.manifests, charts.in(o), f.from.old())
+	}
+	return same(byInputs) || charts.found && same(asInstalled) && (!charts.knowUpgrades || same(asUpgraded))
+}
+
+// chartView says what stands for a chart when two versions are compared.
+type chartView int
+
+const (
+	byInputs chartView = iota
+	asInstalled
+	asUpgraded
+)
+
+// comparedCharts renders the charts of a target for a comparison.
+type comparedCharts struct {
+	view chartView
+	// found says that there is a chart, and knowUpgrades that one may have other objects in an upgrade.
+	found, knowUpgrades bool
+}
+
+// in returns options whose charts are rendered by c.
+func (c *comparedCharts) in(o scenarios.ManifestOptions) scenarios.ManifestOptions {
+	renderGiven, sources := o.Helm, *o.GitOps
+	renderSource := sources.Render
+	o.Helm = func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) { return c.given(r, renderGiven) }
+	sources.Render = func(chart scenarios.GitOpsChart) ([]byte, error) {
+		if c.view == asUpgraded && !chart.TemplateOnly && !chart.Upgrade {
+			chart.Upgrade, chart.LastRevision = true, 1
+		}
+		return c.objects(sourceRelease(chart), func() ([]byte, error) { return renderSource(chart) })
+	}
+	o.GitOps = &sources
+	return o
+}
+
+// given renders the chart of the target itself.
+func (c *comparedCharts) given(r scenarios.ChartRequest, render scenarios.ChartRenderer) (scenarios.RenderedChart, error) {
+	rendered := scenarios.RenderedChart{Release: cmp.Or(r.Release, "chart")}
+	text, err := c.objects(helm.Release{Chart: r.Chart, Values: r.Values}, func() (_ []byte, err error) {
+		rendered, err = render(r)
+		if err == nil && c.view == asUpgraded && !slices.Contains(r.Installed, rendered.Release) {
+			r.Installed, r.LastRevision = []string{rendered.Release}, map[string]int{rendered.Release: 1}
+			rendered, err = render(r)
+		}
+		return rendered.Manifests, err
+	})
+	rendered.Manifests = text
+	return rendered, err
+}
+
+// digestObject stands for the inputs of a chart that its objects do not show.
+const digestObject = "\n---\n# Source: chart/templates/inputs.yaml\n{apiVersion: v1, kind: ConfigMap, metadata: {name: inputs-%s}}\n"
+
+func (c *comparedCharts) objects(r helm.Release, render func() ([]byte, error)) ([]byte, error) {
+	inputs, err := helm.Inspect(r)
+	if err != nil {
+		return nil, err
+	}
+	c.found, c.knowUpgrades = true, c.knowUpgrades || inputs.KnowsUpgrades
+	digest := inputs.Unseen
+	if c.view == byInputs {
+		digest = inputs.Digest
+	}
+	var text []byte
+	if c.view != byInputs || inputs.MayLeadOn {
+		text, err = render()
+	}
+	return fmt.Appendf(slices.Clip(text), digestObject, digest), err
+}

@@ -1,0 +1,223 @@
+package project
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// part is a target that was not skipped, with a sheet of its own.
+type part struct {
+	*Outcome
+	sheet *sheet.Sheet
+}
+
+// Sheet returns the result for people, with the drawings of a page if that is wanted. There is a sheet even if there is an error.
+func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
+	parts, err := r.parts(withDrawings)
+	s := &sheet.Sheet{Status: r.Verdict.Status(), Reason: r.reason(parts), Findings: findingsOf(parts), Notes: notesOf(parts)}
+	r.leveling.Mention(s)
+	reports.AddNotes(s, r.Notes...)
+	s.Sections = []sheet.Section{r.table(parts)}
+	for _, p := range parts {
+		p.addSections(s)
+	}
+	if len(parts) > 0 {
+		s.Extent = r.extent(parts)
+	}
+	if r.Verdict == reports.Failed {
+		hint := r.File + " can accept a known weakness; for --stubs and --patches, use the command of a finding"
+		s.Next = []sheet.Fact{{Label: "hint", Text: hint}}
+	}
+	return s, err
+}
+
+// parts returns the worst targets first.
+func (r *Result) parts(withDrawings bool) (all []part, err error) {
+	for _, verdict := range []reports.Verdict{reports.Failed, reports.NotSeen, reports.Held} {
+		for _, o := range r.Targets {
+			if !o.Unchanged && o.Verdict == verdict {
+				own, drawErr := o.sheet(withDrawings)
+				all, err = append(all, part{o, own}), errors.Join(err, drawErr)
+			}
+		}
+	}
+	return all, err
+}
+
+func (o *Outcome) sheet(withDrawings bool) (s *sheet.Sheet, err error) {
+	s = &sheet.Sheet{Reason: "nothing was tried"}
+	if o.Drill != nil && withDrawings {
+		s, err = o.Drill.Page()
+	}
+	if o.Drill != nil && (s == nil || !withDrawings) {
+		s = o.Drill.Sheet()
+	}
+	if o.Drill != nil {
+		o.addLeveled(s)
+	}
+	if o.Problem != nil {
+		s.Findings = append(s.Findings, sheet.Finding{Text: o.Problem.Message})
+	}
+	return s, err
+}
+
+// addLeveled adds the warnings that levels ask for, and the entries that accept inactive kinds.
+func (o *Outcome) addLeveled(s *sheet.Sheet) {
+	o.levels.Warn(s)
+	for _, f := range o.Drill.Findings {
+		if f.Excuse == excuseLowered {
+			s.Notes = append(s.Notes, sheet.Note{Code: string(f.Code), Text: f.String(), Warning: true})
+		}
+	}
+	for _, kind := range o.Drill.Inactive {
+		if len(s.Findings) > 0 {
+			entry := fmt.Sprintf("- {inactive: %s, reason: %s}", kind, reasonPlaceholder)
+			s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: "entry for accept", Text: entry, Command: true})
+		}
+	}
+}
+
+func (r *Result) reason(parts []part) string {
+	if len(parts) == 0 {
+		return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
+	}
+	noun, worst := "target", parts[0]
+	if r.From != "" {
+		noun = "changed target"
+	}
+	if len(parts) == 1 {
+		return worst.Name + ": " + worst.sheet.Reason
+	}
+	if worst.Verdict == reports.Held {
+		return "all " + layout.Count(len(parts), noun) + " held"
+	}
+	alike := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return p.Verdict != worst.Verdict })
+	share := fmt.Sprintf("%d of %s %s", len(alike), layout.Count(len(parts), noun), worst.Verdict)
+	return fmt.Sprintf("%s; in %s, %s", share, worst.Name, worst.sheet.Reason)
+}
+
+func (r *Result) extent(parts []part) string {
+	trials := 0
+	for _, p := range parts {
+		if p.Drill != nil {
+			trials += p.Drill.Trials
+		}
+	}
+	text := layout.Count(trials, "trial")
+	if unchanged := len(r.Targets) - len(parts); unchanged > 0 {
+		text += ", " + layout.Count(unchanged, "target") + " unchanged"
+	}
+	return text
+}
+
+// findingsOf begins with the worst finding of each target, so that one target does not hide the others.
+func findingsOf(parts []part) []sheet.Finding {
+	var worst, others []sheet.Finding
+	for _, p := range parts {
+		for i, f := range p.sheet.Findings {
+			f.Text = p.Name + ": " + f.Text
+			repeat := sheet.Repeat(p.Repeat)
+			if !slices.ContainsFunc(f.Facts, func(fact sheet.Fact) bool { return fact.Label == repeat.Label }) {
+				f.Facts = append(slices.Clip(f.Facts), repeat)
+			}
+			if i == 0 {
+				worst = append(worst, f)
+			} else {
+				others = append(others, f)
+			}
+		}
+	}
+	return append(worst, others...)
+}
+
+// notesOf returns each note once. Unless all targets have it, it begins with the names of those that do.
+func notesOf(parts []part) (all []sheet.Note) {
+	names := map[sheet.Note][]string{}
+	for _, p := range parts {
+		for _, n := range p.sheet.Notes {
+			if names[n] == nil {
+				all = append(all, n)
+			}
+			names[n] = slices.Compact(append(names[n], p.Name))
+		}
+	}
+	for i, n := range all {
+		if len(names[n]) < len(parts) {
+			all[i].Text = strings.Join(names[n], ", ") + ": " + n.Text
+		}
+	}
+	return all
+}
+
+func (r *Result) table(parts []part) sheet.Section {
+	var rows [][]string
+	for _, p := range parts {
+		rows = append(rows, []string{p.Name, string(p.Verdict), p.sheet.Reason})
+	}
+	for _, o := range r.Targets {
+		if o.Unchanged {
+			rows = append(rows, []string{o.Name, "unchanged", "not drilled"})
+		}
+	}
+	s := sheet.Section{Table: sheet.Table([]string{"target", "verdict", "why"}, rows)}
+	switch {
+	case len(parts) == 0:
+		s.Shown = sheet.InPage
+	case len(parts) == 1, r.From != "" && r.Verdict == reports.Held:
+		s.Shown = sheet.Verbose
+	}
+	return s
+}
+
+// addSections adds the target's own sections, folded. The script of a page can serve only one map of a cluster.
+func (p part) addSections(s *sheet.Sheet) {
+	isSecondMap := s.Script != "" && p.sheet.Script != ""
+	s.Style, s.Script = cmp.Or(s.Style, p.sheet.Style), cmp.Or(s.Script, p.sheet.Script)
+	for _, section := range p.sheet.Sections {
+		section.Title = strings.TrimSuffix(p.Name+": "+section.Title, ": ")
+		if section.Shown != sheet.InPage {
+			section.Shown = sheet.Folded
+		}
+		if section.HTML == "" || !isSecondMap {
+			s.Sections = append(s.Sections, section)
+		}
+	}
+}
+
+// briefLines is the most that a terminal shows of a change that holds.
+const briefLines = 5
+
+// Brief returns the sheet for a terminal. If a change holds, the last warnings are only counted, as far as they do not fit into five lines.
+// Those about the project's file, and those that its levels ask for, always stay.
+func (r *Result) Brief(whole *sheet.Sheet, screen sheet.Screen) *sheet.Sheet {
+	if r.From == "" || r.Verdict != reports.Held || screen.Verbose || screen.Quiet {
+		return whole
+	}
+	s, hidden := *whole, 0
+	s.Notes = slices.Clone(whole.Notes)
+	for i := len(s.Notes) - 1; i >= 0 && linesOf(&s, screen) > briefLines; i-- {
+		if n := &s.Notes[i]; n.Warning && !r.insistsOn(n.Code) {
+			n.Warning = false
+			hidden++
+			s.Extent = whole.Extent + ", " + layout.Count(hidden, "warning") + " not shown"
+		}
+	}
+	return &s
+}
+
+func (r *Result) insistsOn(code string) bool {
+	return code == string(codeRemoved) || slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
+}
+
+func linesOf(s *sheet.Sheet, screen sheet.Screen) int {
+	var text strings.Builder
+	_ = s.WriteTerminal(&text, screen) // A builder takes everything.
+	return strings.Count(text.String(), "\n")
+}

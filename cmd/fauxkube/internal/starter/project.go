@@ -1,0 +1,191 @@
+package starter
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+const (
+	codeLeftOut    reports.Code = "target-left-out"
+	codeUnreadable reports.Code = "target-unreadable"
+
+	projectHead = "# yaml-language-server: $schema=" + project.SchemaName + `
+# To set levels and to accept findings, see: fauxkube help project
+apiVersion: ` + format.APIVersion + `
+kind: ` + project.Kind + "\n"
+)
+
+// WriteProject writes the project's file for what is below the current folder.
+func WriteProject(ctx context.Context, b *project.Boundary, load Loader) (*sheet.Sheet, error) {
+	if _, err := os.Lstat(project.FileName); err == nil {
+		return nil, fmt.Errorf("%s exists, and init overwrites nothing", project.FileName)
+	}
+	found := discover(ctx, b, load)
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case len(found.targets)+len(found.suites) > 0:
+	case len(found.idle) > 0:
+		return nil, fmt.Errorf("%s was not written: %s", project.FileName, found.idleMessage())
+	default:
+		return nil, errors.New("there are no manifests, kustomizations, charts or scenarios below this folder; see `fauxkube init --help`")
+	}
+	s := found.sheet()
+	err := outfile.WriteNew(project.FileName, found.text())
+	if err == nil {
+		s.Extent, err = writeSchema(project.SchemaName, project.Schema(), "schema --project")
+	}
+	return s, err
+}
+
+// contents is what a repository has.
+type contents struct {
+	targets []*candidate
+	suites  []string
+	// idle are the names of the candidates without a workload, and unused those that seem to be out of use.
+	idle, unused []string
+}
+
+func discover(ctx context.Context, b *project.Boundary, load Loader) *contents {
+	end := b.Enforce()
+	defer end()
+	root := readFolder(".", revision.Ignored(ctx))
+	roots := discovery{boundary: b, load: load}.roots(ctx, candidatesIn(root))
+	slices.SortStableFunc(roots, func(a, b *candidate) int { return strings.Compare(a.Name, b.Name) })
+	taken := map[string]bool{}
+	for _, c := range roots {
+		for taken[c.Name] {
+			c.Name += "-2"
+		}
+		taken[c.Name] = true
+	}
+	found := &contents{suites: root.suites()}
+	found.choose(roots)
+	return found
+}
+
+// choose takes the candidates with workloads as targets. If there are none, it takes the GitOps roots, which may only lack their
+// sources. Beside a GitOps root that works, what nothing deploys and what cannot be read is taken to be out of use.
+func (c *contents) choose(roots []*candidate) {
+	hasWorkload := slices.ContainsFunc(roots, func(r *candidate) bool { return r.hasWorkload })
+	hasGitOps := slices.ContainsFunc(roots, func(r *candidate) bool { return r.hasWorkload && r.mayDeployOthers && r.err == nil })
+	for _, r := range roots {
+		switch {
+		case !r.hasWorkload && (hasWorkload || !r.mayDeployOthers):
+			c.idle = append(c.idle, r.Name)
+		case hasGitOps && r.err != nil && !r.mayDeployOthers:
+			c.unused = append(c.unused, r.Name)
+		default:
+			c.targets = append(c.targets, r)
+		}
+	}
+}
+
+func (c *contents) idleMessage() string {
+	return "no Deployment, StatefulSet or Rollout was found in the local files of " + format.Abridge(c.idle)
+}
+
+func (c *contents) sheet() *sheet.Sheet {
+	counts := layout.Count(len(c.targets), "target") + " and " + layout.Count(len(c.suites), "suite")
+	s := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s with %s", project.FileName, counts)}
+	var names []string
+	for _, t := range c.targets {
+		names = append(names, t.Name)
+		if t.err != nil {
+			reports.AddNotes(s, reports.Note{Code: codeUnreadable, Message: t.Name + " cannot be read yet: " + firstLine(t.err)})
+		}
+	}
+	s.Sections = []sheet.Section{{Title: "Targets", Lines: sheet.Lines(names...)}, {Title: "Suites", Lines: sheet.Lines(c.suites...)}}
+	if len(c.idle) > 0 {
+		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: "left out, because " + c.idleMessage()})
+	}
+	if len(c.unused) > 0 {
+		message := "left out, because no GitOps root deploys them and they cannot be read: " + format.Abridge(c.unused)
+		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+	}
+	if len(c.targets) > 0 {
+		s.Next = append(s.Next, sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
+	}
+	if len(c.suites) > 0 {
+		s.Next = append(s.Next, sheet.Fact{Label: "run the suites with", Text: layout.Command("fauxkube", "test"), Command: true})
+	}
+	return s
+}
+
+func firstLine(err error) string {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return line
+}
+
+func (c *contents) text() []byte {
+	text := []byte(projectHead)
+	if len(c.targets) > 0 {
+		text = append(text, "targets:\n"...)
+	}
+	for _, t := range c.targets {
+		text = append(text, "- "+strings.Join(t.fields(), "\n  ")+"\n"...)
+	}
+	if len(c.suites) > 0 {
+		text = fmt.Appendf(text, "suites: %s\n", list(c.suites))
+	}
+	return text
+}
+
+// fields returns the lines of a target.
+func (c *candidate) fields() (lines []string) {
+	add := func(isSet bool, field, value string) {
+		if isSet {
+			lines = append(lines, field+": "+value)
+		}
+	}
+	add(true, "name", scalar(c.Name))
+	add(len(c.Files) > 0, "files", list(c.Files))
+	add(c.Recursive, "recursive", "true")
+	add(len(c.Kustomize) > 0, "kustomize", list(c.Kustomize))
+	add(c.Chart != "", "chart", scalar(c.Chart))
+	add(len(c.Values) > 0, "values", list(c.Values))
+	add(c.CreateNamespaces, "createNamespaces", "true")
+	var sources []string
+	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {
+		sources = append(sources, scalar(name)+": "+scalar(c.Sources[name]))
+	}
+	add(len(sources) > 0, "sources", "{"+strings.Join(sources, ", ")+"}")
+	add(len(c.SkipSources) > 0, "skipSources", list(c.SkipSources))
+	return lines
+}
+
+func list(texts []string) string {
+	var all []string
+	for _, text := range texts {
+		all = append(all, scalar(text))
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+var (
+	plainText = regexp.MustCompile(`^(\.|[A-Za-z][\w./-]*)$`)
+	keyword   = regexp.MustCompile(`(?i)^(null|true|false)$`)
+)
+
+// scalar quotes a text that YAML might take for something else.
+func scalar(text string) string {
+	if plainText.MatchString(text) && !keyword.MatchString(text) {
+		return text
+	}
+	return strconv.Quote(text)
+}
