@@ -253,7 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if path == tutorial || path == huntGuide || path == operatorTutorial {
+		if path == tutorial || path == huntGuide || path == projectGuide || path == operatorTutorial {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -271,10 +271,14 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 
 const tutorial, huntGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md"
 
+const projectGuide = "cmd/fauxkube/docs/project.md"
+
 // operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
 const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 
 func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
+
+func TestDocumentedProjectWorks(t *testing.T) { followGuide(t, projectGuide) }
 
 func TestDocumentedHuntWorks(t *testing.T) { followGuide(t, huntGuide) }
 

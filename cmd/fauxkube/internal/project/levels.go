@@ -149,11 +149,19 @@ func (v *Leveling) drill(l Levels, o *Outcome) {
 		raised = append(raised, reports.Finding{Source: reports.SourceObject, Code: drill.CodeNothingTried, Object: o.Name, Message: text})
 	}
 	for _, f := range raised {
+		if slices.ContainsFunc(r.Findings, func(known *reports.Tallied) bool { return isSame(&known.Finding, &f) }) {
+			continue
+		}
 		r.Findings = append(r.Findings, v.tallied(l, []*reports.Tallied{{Finding: f, Repeat: o.Repeat}})...)
 		if r.NotReady != nil && l.ofFinding(&f) == Fail {
 			r.NotReady.Add(f)
 		}
 	}
+}
+
+// isSame reports whether a drill already has the finding that a note becomes.
+func isSame(known, f *reports.Finding) bool {
+	return known.Code == f.Code && known.Subject == f.Subject && len(f.Objects) > 0 && slices.Equal(known.Objects, f.Objects)
 }
 
 func (v *Leveling) tallied(l Levels, findings []*reports.Tallied) []*reports.Tallied {

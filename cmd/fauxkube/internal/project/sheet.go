@@ -31,8 +31,8 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 	if len(parts) > 0 {
 		s.Extent = r.extent(parts)
 	}
-	if r.Verdict == reports.Failed {
-		hint := r.File + " can accept a known weakness; for --stubs and --patches, use the command of a finding"
+	if r.Verdict != reports.Held {
+		hint := "add flags to the command of a finding, or fields to " + r.File + "; see help project"
 		s.Next = []sheet.Fact{{Label: "hint", Text: hint}}
 	}
 	return s, err

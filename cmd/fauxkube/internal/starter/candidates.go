@@ -45,6 +45,7 @@ func candidatesIn(root *folder) (all []*candidate) {
 func (c *candidate) rank() int {
 	const last = 1000 // No folder is as deep.
 	switch {
+	case c.Chart == ".": // It seems to have all objects of the repository if it reads files.
 	case c.mayDeployOthers:
 		return strings.Count(c.folder.path, "/")
 	case len(c.Files) == 0:
