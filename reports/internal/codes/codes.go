@@ -109,3 +109,11 @@ func locate(code string) (row Row, position int) {
 	}
 	return Row{}, position
 }
+
+// All returns the rows of all subjects.
+func All() (rows []Row) {
+	for _, s := range table {
+		rows = append(rows, s.rows...)
+	}
+	return rows
+}

@@ -1,0 +1,10 @@
+package scenarios
+
+import "github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+
+// SameObjects reports whether FromManifests would read the same objects and stubs from the old version of the files. Layout, comments
+// and the order of objects do not count. It returns false if one of the versions cannot be read.
+func SameObjects(files []string, o ManifestOptions, old OldVersion) bool {
+	run, err := runnerFor(o)
+	return err == nil && manifests.SameObjects(files, o, run, old)
+}
