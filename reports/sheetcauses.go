@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // SheetFindings returns an entry for each cause of some of the run's findings, the most harmful first.
@@ -60,7 +61,7 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 	if i := slices.IndexFunc(all, func(c runCause) bool { return slices.ContainsFunc(c.findings, Finding.showsEarlyEnd) }); i >= 0 {
 		all[i].findings = append(all[i].findings, unmeasured...)
 	}
-	slices.SortStableFunc(all, func(a, b runCause) int {
+	sorting.Stable(all, func(a, b runCause) int {
 		return cmp.Or(cmp.Compare(order(a.findings[0]), order(b.findings[0])), cmp.Compare(len(b.findings), len(a.findings)))
 	})
 	showMissingEarly(all)

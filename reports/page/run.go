@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // folded is a list of which the first screen has only the beginning.
@@ -129,7 +130,7 @@ func objectives(run *reports.Report, compared *baseline.Result) (all []objective
 	for _, n := range run.NotMeasured() {
 		all = append(all, objective{Name: n.Subject, State: stateOf(reports.NotSeen), Note: n.Message})
 	}
-	slices.SortStableFunc(all, func(a, b objective) int { return order(a.State) - order(b.State) })
+	sorting.Stable(all, func(a, b objective) int { return order(a.State) - order(b.State) })
 	return all
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // spread shows a figure for all seeds of a scenario, on an axis from Low to High.
@@ -141,7 +142,7 @@ func (g *group) spreadSection() sheet.Section {
 }
 
 func (s *spread) draw(runs int) {
-	slices.SortStableFunc(s.samples, func(a, b sample) int { return cmp.Compare(a.value, b.value) })
+	sorting.Stable(s.samples, func(a, b sample) int { return cmp.Compare(a.value, b.value) })
 	least, most := s.samples[0], s.samples[len(s.samples)-1]
 	s.Range, s.Missing = between(least.text, most.text), runs-len(s.samples)
 	if n := len(s.samples); n > 2 {

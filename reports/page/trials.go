@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // trial is an expectation over time.
@@ -41,6 +42,6 @@ func newTrials(r *reports.Report, a *axis) (all []trial) {
 		}
 		all = append(all, drawn)
 	}
-	slices.SortStableFunc(all, func(a, b trial) int { return order(a.State) - order(b.State) })
+	sorting.Stable(all, func(a, b trial) int { return order(a.State) - order(b.State) })
 	return all
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"gonum.org/v1/gonum/stat/distuv"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // StepDown returns a lower limit for the p-value of each pair of paired samples, which allows for the choice of that pair among many.
@@ -18,7 +20,7 @@ func StepDown(samples [][]float64) [][]float64 {
 	}
 	sums, _ := rankSums(distinct)
 	ordered := slices.Clone(distinct)
-	slices.SortStableFunc(ordered, func(a, b []float64) int { return cmp.Compare(sums[find(distinct, a)], sums[find(distinct, b)]) })
+	sorting.Stable(ordered, func(a, b []float64) int { return cmp.Compare(sums[find(distinct, a)], sums[find(distinct, b)]) })
 	ranges := map[[2]int]float64{}
 	for first := range ordered {
 		for last := len(ordered) - 1; last > first; last-- {

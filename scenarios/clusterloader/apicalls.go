@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // codeThresholdExceeded is the code of the note that a threshold is exceeded and the test does not fail by it.
@@ -145,7 +146,7 @@ func (m *apiResponsiveness) results(d *driver, c *call) (all []callResult) {
 		}
 		all = append(all, r)
 	}
-	slices.SortStableFunc(all, func(a, b callResult) int { return cmp.Compare(b.Perc99, a.Perc99) })
+	sorting.Stable(all, func(a, b callResult) int { return cmp.Compare(b.Perc99, a.Perc99) })
 	return all
 }
 
@@ -169,7 +170,7 @@ func (d *driver) judgeCalls(c *call, results []callResult) (failure error) {
 		}
 		members[k] = append(members[k], r)
 	}
-	slices.SortFunc(classes, func(a, b class) int { return cmp.Compare(b.name, a.name) })
+	sorting.Sort(classes, func(a, b class) int { return cmp.Compare(b.name, a.name) })
 	for _, k := range classes {
 		tooSlow := slices.IndexFunc(members[k], func(r callResult) bool {
 			return r.Perc99 > k.limit && (c.AllowedSlowCalls == 0 || r.slow > int64(c.AllowedSlowCalls))

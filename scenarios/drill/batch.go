@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // errDecided ends the trials for Options.StopAtFailure.
@@ -149,7 +150,7 @@ func (d *drill) count(planned *trial, r *trialResult) {
 		harms := harmsOf(o, w.Replicas)
 		t.Victims = append(t.Victims, Victim{Workload: w.Name, Replicas: w.Replicas, Outcome: o, Harm: slices.MaxFunc(harms, compareHarms), Moves: h.Moves})
 	}
-	slices.SortStableFunc(t.Victims, func(a, b Victim) int { return compareHarms(b.Harm, a.Harm) })
+	sorting.Stable(t.Victims, func(a, b Victim) int { return compareHarms(b.Harm, a.Harm) })
 	c.Trials, c.Blockers = append(c.Trials, t), append(c.Blockers, r.Blockers...)
 	if u := r.Upgrade; u != nil {
 		c.Upgrades = append(c.Upgrades, *u)

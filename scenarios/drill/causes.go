@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Cause is one reason for harm, with all that it leads to in the trials.
@@ -199,7 +200,7 @@ func groupByCause(all []weakness) (causes []*Cause) {
 
 // sumUp sets what follows from the weaknesses.
 func (c *Cause) sumUp() {
-	slices.SortStableFunc(c.weaknesses, func(a, b weakness) int { return compareBools(b.root == c.root, a.root == c.root) })
+	sorting.Stable(c.weaknesses, func(a, b weakness) int { return compareBools(b.root == c.root, a.root == c.root) })
 	worst := map[string]float64{}
 	for _, w := range c.weaknesses {
 		c.Workloads, c.Trials = appendNew(c.Workloads, w.workload.Name), appendNew(c.Trials, trialKinds[w.outcome.Trial])

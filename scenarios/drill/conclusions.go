@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // conclude sums up the trials.
@@ -160,7 +161,7 @@ func (d *drill) findSinglePoints() {
 			c.SinglePoints = append(c.SinglePoints, p)
 		}
 	}
-	slices.SortStableFunc(c.SinglePoints, func(a, b SinglePoint) int {
+	sorting.Stable(c.SinglePoints, func(a, b SinglePoint) int {
 		return cmp.Or(compareBools(a.Kind == PoolLoss, b.Kind == PoolLoss), compareBools(b.Total || b.ControlPlaneDown || len(b.Webhooks) > 0, a.Total || a.ControlPlaneDown || len(a.Webhooks) > 0),
 			len(b.Lasting)-len(a.Lasting), len(b.Workloads)-len(a.Workloads))
 	})

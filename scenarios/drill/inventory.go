@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // inventory is what runs before the trials. All trials share it, and none changes it.
@@ -223,7 +224,7 @@ func (inv *inventory) tiedVolumes(store *cluster.Store) (tied []TiedVolume) {
 			}
 		}
 	}
-	slices.SortStableFunc(tied, func(a, b TiedVolume) int { return cmp.Compare(a.Zone, b.Zone) }) // Those of nodes come first.
+	sorting.Stable(tied, func(a, b TiedVolume) int { return cmp.Compare(a.Zone, b.Zone) }) // Those of nodes come first.
 	return tied
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // teller finds out what led to a finding. Nothing can be left out of a trial that was made small, so that every fault in it has to do with the
@@ -71,7 +72,7 @@ func (t *teller) tell(timeline []story.Event) []story.Event {
 			t.told = append(t.told, *e)
 		}
 	}
-	slices.SortStableFunc(t.told, func(a, b story.Event) int { return int(a.At - b.At) })
+	sorting.Stable(t.told, func(a, b story.Event) int { return int(a.At - b.At) })
 	t.told = slices.DeleteFunc(t.told, func(e story.Event) bool { return e.At < t.from && !e.Key })
 	t.addUnknown(t.related(main))
 	for _, f := range t.wrong[:min(len(t.wrong), mostNamed)] {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Plans are drawn by the machines that their faults hit. Their effect can be larger: two nodes that fail one after the other are missed at
@@ -104,7 +105,7 @@ func (g *Ground) exceedsInEffect(p *plan, items []item, b Budget) string {
 	for _, i := range items {
 		effects = append(effects, p.impactOf(i))
 	}
-	slices.SortStableFunc(effects, func(a, b impact) int { return cmp.Compare(a.when.from, b.when.from) })
+	sorting.Stable(effects, func(a, b impact) int { return cmp.Compare(a.when.from, b.when.from) })
 	unlimited := Budget{Nodes: math.MaxInt, Zones: math.MaxInt}
 	pods, room := newLedger(g, unlimited), newLedger(g, unlimited)
 	for _, e := range effects {

@@ -3,10 +3,10 @@ package hunt
 import (
 	"context"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 const (
@@ -27,7 +27,7 @@ func Inevitable(ctx context.Context, r Runner, t *Trial, want *Finding, boot, en
 		c, err := chance(ctx, r, t, want, boot+at)
 		c.At = at
 		all = append(all, c)
-		slices.SortFunc(all, func(a, b story.Chance) int { return int(a.At - b.At) })
+		sorting.Sort(all, func(a, b story.Chance) int { return int(a.At - b.At) })
 		return err
 	}
 	first := []time.Duration{0}

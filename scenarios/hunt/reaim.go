@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // otherNodes is how many nodes are tried in place of a victim.
@@ -39,7 +40,7 @@ func (s *shrinker) withoutEarlyEpisodes() string {
 	timed := slices.DeleteFunc(slices.Clone(s.scenario.Spec.Steps), func(step format.Step) bool {
 		return !step.HasAt || !slices.Contains(s.best.added, step.Name)
 	})
-	slices.SortStableFunc(timed, func(a, b format.Step) int { return cmp.Compare(a.At, b.At) })
+	sorting.Stable(timed, func(a, b format.Step) int { return cmp.Compare(a.At, b.At) })
 	first := len(timed) - 1
 	for first > 0 && (timed[first].At-timed[first-1].At).Duration() < recovery {
 		first--

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 const (
@@ -27,7 +28,7 @@ func (s *shrinker) reseed() error {
 		_, isFault := step.Do.(scenarios.Chaos)
 		return !step.HasAt || !isFault && !slices.Contains(s.best.added, step.Name)
 	})
-	slices.SortStableFunc(faults, func(a, b format.Step) int { return cmp.Compare(a.At, b.At) })
+	sorting.Stable(faults, func(a, b format.Step) int { return cmp.Compare(a.At, b.At) })
 	early := faults[:max(len(faults)-fewFaults, 0)]
 	c := *s.scenario
 	c.Source = nil

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // mostTargets is how many workloads a block of seeds follows.
@@ -53,7 +54,7 @@ func (g *Ground) targets(block uint64) (all []targetWorkload) {
 		return all
 	}
 	d := newDraws(block, "targets")
-	slices.SortStableFunc(all, func(a, b targetWorkload) int {
+	sorting.Stable(all, func(a, b targetWorkload) int {
 		return cmp.Or(b.weight-a.weight, min(b.replicas, 1)-min(a.replicas, 1), cmp.Compare(d.of(a.key).key, d.of(b.key).key))
 	})
 	return slices.Clone(all[:mostTargets])

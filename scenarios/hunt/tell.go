@@ -21,6 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Tell explains why a trial fails. It runs the trial again, with a log. repeat is the command that does the same. The story
@@ -170,7 +171,7 @@ func moveToWrites(timeline []story.Event, s *scenarios.Scenario, report *reports
 			e.At = seconds(*report.Timeline[row].FaultActed)
 		}
 	}
-	slices.SortStableFunc(timeline, func(a, b story.Event) int { return int(a.At - b.At) })
+	sorting.Stable(timeline, func(a, b story.Event) int { return int(a.At - b.At) })
 }
 
 // followBreakingChange returns where the objects will be whose change breaks an expectation. There are none for other findings, and if
@@ -336,6 +337,6 @@ func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration
 		all = append(all, e)
 	}
 	all = append(all, outages...)
-	slices.SortStableFunc(all, func(a, b story.Event) int { return int(a.At - b.At) })
+	sorting.Stable(all, func(a, b story.Event) int { return int(a.At - b.At) })
 	return all
 }

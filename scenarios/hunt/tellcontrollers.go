@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // deeds are what registered controllers did in a run, and what faults did to them.
@@ -119,7 +120,7 @@ func (d *deeds) tell(f *Finding) (told []story.Event) {
 			all = append(all, deed{at: s.Ended.Sub(origin), text: fmt.Sprintf("%s exits with %d: %s", s.Controller, s.Exit.Code, general(s.Exit.Message))})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b deed) int { return int(a.at - b.at) })
+	sorting.Stable(all, func(a, b deed) int { return int(a.at - b.at) })
 	chosen := make([]bool, len(all))
 	choose := func(from, step, n int, wanted func(*deed) bool) {
 		for i := from; i >= 0 && i < len(all) && n > 0; i += step {

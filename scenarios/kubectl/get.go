@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // wanted is one resource of which the arguments ask for some objects, or all that the selectors match.
@@ -159,7 +160,7 @@ func (e *execution) inAll() []wanted {
 			all = append(all, wanted{r, nil})
 		}
 	}
-	slices.SortFunc(all, func(a, b wanted) int {
+	sorting.Sort(all, func(a, b wanted) int {
 		return cmp.Or(cmp.Compare(a.resource.Group, b.resource.Group), cmp.Compare(a.resource.Name, b.resource.Name))
 	})
 	return all

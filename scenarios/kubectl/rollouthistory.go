@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/controller/history"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 const (
@@ -46,7 +47,7 @@ func (e *execution) revisions(o api.Object) ([]revision, error) {
 			own = append(own, revision{number, kept})
 		}
 	}
-	slices.SortStableFunc(own, func(a, b revision) int { return cmp.Compare(a.number, b.number) })
+	sorting.Stable(own, func(a, b revision) int { return cmp.Compare(a.number, b.number) })
 	return own, nil
 }
 

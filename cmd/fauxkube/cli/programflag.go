@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -81,7 +82,7 @@ func parsePrograms(values []string) (all builtPrograms, _ error) {
 		}
 		all = append(all, builtProgram{image, file})
 	}
-	slices.SortFunc(all, func(a, b builtProgram) int { return strings.Compare(a.image, b.image) })
+	sorting.Sort(all, func(a, b builtProgram) int { return strings.Compare(a.image, b.image) })
 	return all, nil
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // programSecrets creates what programs in the manifests would create. Many projects install a Job that creates the Secret with a
@@ -186,7 +187,7 @@ func secretCreators(objects []kubectl.Manifest, programs []string, namespace str
 			})
 		}
 	}
-	slices.SortStableFunc(creators, func(a, b secretCreator) int { return strings.Compare(a.account, b.account) })
+	sorting.Stable(creators, func(a, b secretCreator) int { return strings.Compare(a.account, b.account) })
 	return creators
 }
 

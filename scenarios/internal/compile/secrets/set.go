@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Mask takes the place of a value.
@@ -80,7 +80,7 @@ func (s *Set) addForm(f form) {
 // Redact returns the text with Mask in place of the set's values.
 func (s *Set) Redact(text string) string {
 	if !s.sorted {
-		slices.SortStableFunc(s.forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
+		sorting.Stable(s.forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
 		s.sorted = true
 	}
 	for _, f := range s.forms {

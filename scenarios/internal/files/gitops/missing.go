@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -73,7 +74,7 @@ func (f *follower) ofKind(kind string) (all []Reference) {
 			all = append(all, ref)
 		}
 	}
-	slices.SortFunc(all, func(a, b Reference) int {
+	sorting.Sort(all, func(a, b Reference) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace))
 	})
 	return all

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Owner is an object that has had pods, such as a Deployment or a CronJob.
@@ -164,6 +165,6 @@ func (o *Owner) placedStays(limit int) (all []Stay) {
 			all = append(all, *s)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Stay) int { return cmp.Compare(a.Node, b.Node) })
+	sorting.Stable(all, func(a, b Stay) int { return cmp.Compare(a.Node, b.Node) })
 	return all[:min(len(all), limit)]
 }

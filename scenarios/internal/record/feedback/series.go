@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // precision is that of all times in a record.
@@ -63,7 +65,7 @@ func (s series) peaks(end time.Duration) (all []phase) {
 			all = append(all, p)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b phase) int { return compareHeights(b, a, end) })
+	sorting.Stable(all, func(a, b phase) int { return compareHeights(b, a, end) })
 	return all
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 const (
@@ -149,7 +150,7 @@ func (m *Monitor) Report(origin sim.Time) (all []reports.Saturation) {
 		}
 	}
 	order := reports.Resources()
-	slices.SortStableFunc(all, func(a, b reports.Saturation) int {
+	sorting.Stable(all, func(a, b reports.Saturation) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Resource), slices.Index(order, b.Resource)), cmp.Compare(b.Seconds, a.Seconds))
 	})
 	return all

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Shortfall says why workloads have lacked replicas longest since a time. name is that of a workload, or "" for all.
@@ -81,7 +82,7 @@ func (t *Tracer) SlowStart(percentile float64, untilBound bool) *Result {
 	if len(all) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(all, func(a, b start) int { return cmp.Compare(a.to-a.from, b.to-b.from) })
+	sorting.Stable(all, func(a, b start) int { return cmp.Compare(a.to-a.from, b.to-b.from) })
 	s := all[min(int(float64(len(all))*cmp.Or(percentile, 100)/100), len(all)-1)]
 	found := t.pod(t.lastKnown(s.pod, s.to-1).(*corev1.Pod), s.to-1)
 	return t.result(found.continued(link{at: s.to, about: s.pod, text: "took " + layout.Seconds(s.to.Sub(s.from).Seconds())}))
@@ -122,6 +123,6 @@ func (t *Tracer) slowestWrites() (all []write) {
 			all = append(all, write{t.log.Entry(v.author.Cause).Time, v.at})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b write) int { return cmp.Compare(b.took(), a.took()) })
+	sorting.Stable(all, func(a, b write) int { return cmp.Compare(b.took(), a.took()) })
 	return all[:(len(all)+99)/100]
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // stage is how far a pod has come.
@@ -58,7 +59,7 @@ func (t *Tracer) periods(pod *corev1.Pod, at sim.Time) (all []period) {
 			all = append(all, period{decision: d, from: d.At})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	sorting.Stable(all, func(a, b period) int { return cmp.Compare(a.from, b.from) })
 	for i := range all {
 		if all[i].to = at; i+1 < len(all) {
 			all[i].to = all[i+1].from

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Run is a run at the moment at which it is asked.
@@ -178,7 +179,7 @@ func (t *Tracer) children(o api.Object) []decision.Object {
 		}
 	}
 	all := slices.Concat(t.controlled[o.GetUID()], t.present[o.GetUID()])
-	slices.SortFunc(all, func(a, b decision.Object) int {
+	sorting.Sort(all, func(a, b decision.Object) int {
 		return cmp.Or(cmp.Compare(a.Resource.Name, b.Resource.Name), cmp.Compare(a.Key, b.Key))
 	})
 	return slices.Compact(all)
