@@ -45,11 +45,13 @@ func TestAnAssumptionIsShownInFullIfTheVerdictDependsOnIt(t *testing.T) {
 	}
 }
 
-func TestAMeasureDependsOnEveryAssumption(t *testing.T) {
+func TestAFigureDependsOnEveryAssumption(t *testing.T) {
 	r := sample(1, Held)
 	r.Cluster.AssumedExits = []string{"migrate:1"}
 	says(t, onTerminal(t, r), "assumed: exits-assumed")
 	r.Measures = []Measure{{Metric: "pod_startup p99", Bound: LowerIsBetter, Verdict: Held}}
+	says(t, onTerminal(t, r), "warning: assumed to exit", "migrate:1")
+	r.Measures, r.Traffic = nil, []Traffic{{Step: "load"}}
 	says(t, onTerminal(t, r), "warning: assumed to exit", "migrate:1")
 }
 
