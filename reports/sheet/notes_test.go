@@ -22,8 +22,8 @@ func withAllRoles() *Sheet {
 func TestDefectsComeFirstAndAssumptionsShareALine(t *testing.T) {
 	const want = `held  shop: nothing fails, but a port is wrong (1 of 2 defects)
 
-defect: the port refuses requests
-defect: no eviction is allowed
+warning: defect: the port refuses requests
+warning: defect: no eviction is allowed
 warning: only seed 3 runs
 not checked: source-skipped; assumed: image-user
 7 trials; 1 known defect; --verbose shows more, and 1 detail
@@ -62,7 +62,7 @@ func TestManyNotesAreCounted(t *testing.T) {
 			Note{Code: fmt.Sprint("skipped-", i), Text: "b", Warning: true, Role: Unchecked},
 			Note{Code: "port", Text: fmt.Sprint("port ", i), Warning: true, Role: Defect})
 	}
-	const want = "defect: port 2\n  and 17 more like it\nnot checked: skipped-0, skipped-1, skipped-2 and 17 more; assumed: 20 things\n"
+	const want = "warning: defect: port 2\n  and 17 more like it\nnot checked: skipped-0, skipped-1, skipped-2 and 17 more; assumed: 20 things\n"
 	if got := onScreen(t, s, Screen{Width: 80}); !strings.Contains(got, want) {
 		t.Error(got)
 	}

@@ -266,7 +266,7 @@ func (t *terminal) countRest(n int) {
 func (t *terminal) defect(w warning) {
 	shown := min(len(w.Texts), t.defects)
 	for i := range shown {
-		t.warn(warning{Texts: w.Texts[i : i+1]}, "defect: ")
+		t.warn(warning{Texts: w.Texts[i : i+1]}, "warning: defect: ")
 	}
 	if rest := len(w.Texts) - shown; rest > 0 {
 		t.add(fmt.Sprintf("  and %d more like it", rest))

@@ -105,6 +105,13 @@ func rulesOf(store *cluster.Store) string {
 // has reports whether the baseline has a workload. It accepts nil.
 func (b *baseline) has(w *Workload) bool { return b != nil && b.workloads[w.Name] != nil }
 
+// servedInRollOut reports whether a single replica was replaced without an outage in the baseline.
+func (b *baseline) servedInRollOut(w *Workload) bool {
+	victims := victimsOf(b.trials(), w.Name, RollOut)
+	served := func(v *Victim) bool { return v.Outcome.Recovered && v.Outcome.Lowest > 0 }
+	return b.workloads[w.Name].Replicas == 1 && slices.ContainsFunc(victims, served)
+}
+
 // hadUnfinished reports whether the upgrade of a pool did not finish in the baseline. It accepts nil.
 func (b *baseline) hadUnfinished(pool string) bool {
 	return b != nil && slices.ContainsFunc(b.cluster().Upgrades, func(u Upgrade) bool {

@@ -180,7 +180,7 @@ func (c *change) markKnown(notes []reports.Note) {
 		n := &notes[i]
 		n.Known = n.Known || slices.ContainsFunc(old, func(other reports.Note) bool {
 			isNew := func(ref reports.Ref) bool { return !slices.Contains(other.Objects, ref) }
-			isAlike := other.Subject == n.Subject || len(n.Objects) > 0 && !n.IsDefect()
+			isAlike := other.Subject == n.Subject || !n.IsDefect() && (len(n.Objects) > 0 || n.Kind == reports.Assumed)
 			return other.Code == n.Code && isAlike && (n.IsDefect() && n.Subject != "" || !slices.ContainsFunc(n.Objects, isNew))
 		})
 	}

@@ -221,17 +221,20 @@ func TestChangesThatAreRefusedOrNeverReady(t *testing.T) {
 		{name: "selector", old: plain(shop), present: plain(reselected), want: refused, says: "the change is refused"},
 		{name: "Job", old: plain(shop + migration), present: plain(update(shop + migration)), want: refused, says: "immutable"},
 		{name: "Job that expires", old: plain(shop + expiring), present: plain(update(shop + expiring))},
-		{name: "Job of Flux", old: withFlux("prune: true", shop+migration), present: withFlux("prune: true", update(shop+migration)), want: refused},
-		{name: "forced Job", old: withFlux("prune: true", shop+migration), present: withFlux("prune: true, force: true", update(shop+migration)),
-			want: []string{"defect going-back-fails"}},
+		{name: "Job of Flux", old: withFlux("prune: true", shop+migration), present: withFlux("prune: true", update(shop+migration)),
+			want: refused},
+		{name: "forced Job", old: withFlux("prune: true", shop+migration),
+			present: withFlux("prune: true, force: true", update(shop+migration)), want: []string{"defect going-back-fails"}},
 		{name: "removal of what pods read", old: plain(reads + settings), present: plain(reads), want: []string{"not-recovered"}},
-		{name: "the same without pruning", old: withFlux("prune: false", reads+settings), present: withFlux("prune: false", reads)},
+		{name: "the same without pruning", old: withFlux("prune: false", reads+settings), present: withFlux("prune: false", reads),
+			want: []string{"defect installation-fails"}},
 	})
 }
 
 func TestTheOldVersionIsKnownToRun(t *testing.T) {
 	needy := with(shop, "env: []", "envFrom: [{secretRef: {name: outside}}]", "      containers:",
 		"      nodeSelector: {team: shop}\n      serviceAccountName: shop\n      containers:", "namespace: default", "namespace: shop")
+	const recreatedOne = "replicas: 1\n  strategy: {type: Recreate}"
 	single := with(shop, "replicas: 3", "replicas: 1", "lifecycle: {preStop: {sleep: {seconds: 5}}}", "")
 	checkChanges(t, []changeCase{
 		{name: "what both lack", old: plain(needy), present: plain(with(needy, "web:1", "web:2"))},
@@ -242,6 +245,8 @@ func TestTheOldVersionIsKnownToRun(t *testing.T) {
 		{name: "weakness that stays", old: plain(single), present: plain(with(single, "web:1", "web:2"))},
 		{name: "weakness that is new", old: plain(shop), present: plain(with(shop, "lifecycle: {preStop: {sleep: {seconds: 5}}}", "")),
 			want: []string{"defect drill-lost-requests"}},
+		{name: "strategy that is new", old: plain(single), present: plain(with(single, "replicas: 1", recreatedOne)),
+			want: []string{"all-replicas-lost"}, says: "the update strategy"},
 		{name: "old version that cannot be read", old: plain("{"), present: plain(shop), says: "everything is judged"},
 	})
 }
@@ -260,7 +265,7 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 	checkChanges(t, []changeCase{
 		{name: "old anti-affinity", old: plain(spread), present: update(spread)},
 		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
-		{name: "old volume", old: plain(stored), present: update(stored), want: []string{"defect may-wait-for-volume"}},
+		{name: "old volume", old: plain(stored), present: update(stored), says: "1 known defect"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
 	})
 }

@@ -16,13 +16,15 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
-// This file has the deployments whose harm is a defect: going back after a change, and deploying the same manifests again.
+// This file has the deployments whose harm is a defect: going back after a change, installing it without the old version, and
+// deploying the same manifests again.
 
 // The codes of those defects.
 const (
 	codeGoingBackFails reports.Code = "going-back-fails"
 	codeNextFails      reports.Code = "next-deployment-fails"
 	codeReplicasReset  reports.Code = "replicas-reset"
+	codeInstallation   reports.Code = "installation-fails"
 )
 
 // deployed is what a deployment has done.
@@ -105,6 +107,16 @@ func resetNote(r transition.Reset) reports.Note {
 	}
 }
 
+// tryDeployments follows the trials.
+func (d *drill) tryDeployments(ctx context.Context) error {
+	for _, try := range []func(context.Context) error{d.goBack, d.installAlone, d.deployAgain} {
+		if err := try(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // goBack undoes a change that has not failed by itself.
 func (d *drill) goBack(ctx context.Context) error {
 	c := d.options.change
@@ -127,6 +139,27 @@ func (d *drill) goBack(ctx context.Context) error {
 	return err
 }
 
+// installAlone deploys the new version of a change on an empty cluster, as the drill without an old version would.
+func (d *drill) installAlone(ctx context.Context) error {
+	const what = "a new installation"
+	if !d.hasOldVersion() || d.hasFailed() { // It would be likely to fail for the same cause.
+		return nil
+	}
+	c, err := d.options.change.versions.Alone(d.options.change.plain)
+	if err == nil {
+		err = scenarios.Check(c.Scenario)
+	}
+	if err != nil {
+		d.result.leaveOut(what, layout.OneLine(err.Error()))
+		return nil
+	}
+	result, err := d.deploy(ctx, c)
+	if len(result.findings) > 0 {
+		d.result.Notes = append(d.result.Notes, failureNote(&result.findings[0], codeInstallation, what))
+	}
+	return err
+}
+
 // deployAgain adds the defects that only a second deployment shows. Those that the old version has too are known.
 func (d *drill) deployAgain(ctx context.Context) error {
 	o := &d.options
@@ -138,9 +171,7 @@ func (d *drill) deployAgain(ctx context.Context) error {
 		plain, versions = o.change.plain, o.change.versions
 	}
 	notes, err := d.secondDeployment(ctx, plain, versions, d.finishedRollOuts())
-	notes = slices.DeleteFunc(notes, func(n reports.Note) bool {
-		return slices.ContainsFunc(d.result.Notes, func(other reports.Note) bool { return other.Code == n.Code && other.Subject == n.Subject })
-	})
+	notes = slices.DeleteFunc(notes, func(n reports.Note) bool { return findNote(d.result.Notes, &n) != nil })
 	d.result.Notes = slices.Concat(notes, d.result.Notes)
 	if err != nil || o.change == nil || !slices.ContainsFunc(d.result.Notes, isOfSecondDeployment) {
 		return err
@@ -200,8 +231,12 @@ func (d *drill) isOfDeploying(f *reports.Finding, rolling, busy []reports.Ref) b
 	if f.Source == reports.SourceStep && f.Reason != reports.ReasonTimedOut {
 		return true
 	}
-	return !slices.ContainsFunc(append(slices.Clone(f.Objects), api.Deref(f.Cause, reports.RootCause{}).Object), func(ref reports.Ref) bool {
+	return !slices.ContainsFunc(objectsAndCause(f), func(ref reports.Ref) bool {
 		w := d.inventory.find(ref)
 		return w != nil && !w.finite && (!slices.Contains(rolling, ref) || slices.Contains(busy, ref))
 	})
+}
+
+func objectsAndCause(f *reports.Finding) []reports.Ref {
+	return append(slices.Clone(f.Objects), api.Deref(f.Cause, reports.RootCause{}).Object)
 }

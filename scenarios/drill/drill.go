@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -101,7 +100,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	}
 	d.result.Causes = groupByCause(d.weaknesses)
 	if err == nil && d.isComplete() {
-		err = cmp.Or(d.goBack(ctx), d.deployAgain(ctx))
+		err = d.tryDeployments(ctx)
 	}
 	if err == nil && o.TryFixes && d.isComplete() && !o.Batch.Split.OfOtherBuild() {
 		err = tryFixes(ctx, d)
@@ -124,6 +123,8 @@ type drill struct {
 	enlargedRun *reports.Report
 	// secondNodes is true if the default cluster has got a second node in each zone, and lacksSecondNodes if it has yet to.
 	secondNodes, lacksSecondNodes bool
+	// withFirstNodes is the drill before it got second nodes, or nil.
+	withFirstNodes *drill
 
 	// The first run sets these. begins is when the trials begin, counted from the first step.
 	inventory *inventory

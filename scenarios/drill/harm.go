@@ -83,6 +83,9 @@ func (d *drill) judgeVictim(t *Trial, v *Victim, blockers []Blocker) {
 		if whole, is := wholeLoss(t, spot, found); is && (spot || d.baseline == nil) {
 			found, counts = whole, true
 		}
+		if existed && found.kind == CauseSingleReplica && t.Kind == RollOut && o.Target == w.Name && d.baseline.servedInRollOut(w) {
+			found.root, found.warns = root{kind: CauseRollOutTakesAll}, false
+		}
 		if counts {
 			d.observed = append(d.observed, found)
 		}

@@ -5,15 +5,12 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // Whether a roll-out finishes can depend on the number of nodes, which the default cluster only guesses. If the old version has the same
 // rules, the user's cluster is taken to suit them, and a change does not fail for them.
-
-const codeMayWaitForVolume reports.Code = "may-wait-for-volume"
 
 // nodesForSurge returns how many nodes the default cluster needs so that a change can replace pods that each need a node. The old
 // version runs with the same rules, so the user's cluster has them. It is 0 if no such pod waits.
@@ -35,7 +32,7 @@ func (d *drill) nodesForSurge(c *cluster.Cluster, first *reports.Report) (nodes 
 // workloadsOf returns those that the findings of a run are about.
 func (d *drill) workloadsOf(run *reports.Report) (all []*Workload) {
 	for _, f := range run.Findings() {
-		for _, ref := range append(slices.Clone(f.Objects), api.Deref(f.Cause, reports.RootCause{}).Object) {
+		for _, ref := range objectsAndCause(&f) {
 			if w := d.inventory.find(ref); w != nil {
 				all = appendNew(all, w)
 			}
@@ -53,11 +50,17 @@ func (d *drill) waitsForOldVolumes(failed *reports.Report) bool {
 	})
 }
 
-func (d *drill) noteOldVolumes(failed *reports.Report) {
-	const text = "the change never finishes for %s if its new pod comes to another node; its volume %s is for one node, so use Recreate"
+// keepOldVolumes compares the drill with the old version on the same nodes, and notes the weakness that both have.
+func (d *drill) keepOldVolumes(failed *reports.Report) {
+	if c := d.options.change; c.before.withFirstNodes != nil {
+		*c.before = *c.before.withFirstNodes // Its trials point to this drill.
+		d.options.Baseline = c.before.finish()
+		d.baseline = newBaseline(d.options.Baseline, d.inventory, true)
+	}
+	const text = "a roll-out of %s never finishes if its new pod comes to another node; its volume %s is for one node, so use Recreate"
 	for _, w := range d.workloadsOf(failed) {
 		d.result.Notes = append(d.result.Notes, reports.Note{
-			Kind: reports.Remark, Code: codeMayWaitForVolume, Subject: w.Name, Objects: []reports.Ref{w.ref},
+			Kind: reports.Remark, Code: codeSameNode, Subject: w.Name, Objects: []reports.Ref{w.ref}, Known: true,
 			Message: fmt.Sprintf(text, w.Name, w.singleNode),
 		})
 	}

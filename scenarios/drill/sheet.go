@@ -130,13 +130,24 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		why = "a guarantee of the cluster was violated"
 	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective && f.Missing == nil }):
 		why = "the application became ready, but some of its objects do not work"
+		if r.changed {
+			why = "with the change, some objects do not work"
+		}
 	case r.changed && found[0].Code == reports.CodeStepFailed && found[0].Reason != reports.ReasonTimedOut:
 		why = "the change is refused"
 	case r.changed:
 		why = "the change never became ready"
 	}
+	if r.Change.extent() != "" { // The run's own sheet has all that the old version has done too.
+		s.Subject, s.Sections, s.Notes = r.name, slices.DeleteFunc(s.Sections, isTableInTerminal), nil
+		reports.AddNotesOfVerdict(s, r.Findings, r.Notes...)
+	}
 	s.Status, s.Reason, s.Digest = r.status(), why+", so nothing was tried", ""
 	return s
+}
+
+func isTableInTerminal(s sheet.Section) bool {
+	return len(s.Table) > 0 && (s.Shown == sheet.Everywhere || s.Shown == sheet.AsText)
 }
 
 // withMarkedNotes returns a copy of a run's report in which the notes are known and accepted as they are in the result.

@@ -43,9 +43,12 @@ func (d *drill) survey(ctx context.Context) error {
 	if err = d.survey(ctx); err != nil {
 		return err
 	}
+	if small.lacksSecondNodes {
+		d.withFirstNodes = &small
+	}
 	if failed := d.result.NotReady; failed != nil && small.lacksSecondNodes && small.waitsForOldVolumes(failed) {
 		*d = small
-		d.noteOldVolumes(failed)
+		d.keepOldVolumes(failed)
 	} else if failed != nil && !d.secondNodes && d.options.change == nil { // The commands in a report look at the cluster that run has.
 		*d, d.enlargedRun = small, failed
 	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && nodes > 0 && lacksRoom(first) {

@@ -5,10 +5,10 @@ package codes
 var drills = []Row{
 	{Code: "not-recovered", Kind: Finding, Meaning: "replicas find no room or are missing at the end, or a roll-out never finishes"},
 	{Code: "drain-blocked", Kind: Finding, Meaning: "a drain could not evict the pods of a workload"},
-	{Code: "next-deployment-fails", Class: Defect, Meaning: "the next deployment or the chart's next version is refused, or does harm"},
-	{Code: "may-wait-for-volume", Class: Defect, Meaning: "a change finishes only if a new pod comes to the node that has its volume"},
 	{Code: "replicas-reset", Class: Defect, Meaning: "a deployment lowers the number of replicas that an autoscaler has set"},
+	{Code: "next-deployment-fails", Class: Defect, Meaning: "the next deployment or the chart's next version is refused, or does harm"},
 	{Code: "going-back-fails", Class: Defect, Meaning: "the old version cannot be deployed over the change without harm"},
+	{Code: "installation-fails", Class: Defect, Meaning: "the new version works only where the old one was deployed before"},
 	{Code: "drill-lost-requests", Kind: Finding, Class: Defect,
 		Meaning: "a drain or a roll-out lost requests. It is a note unless `--strict` is set"},
 	{Code: "single-node", Kind: Finding, Meaning: "the loss of the only node takes all workloads down"},

@@ -101,7 +101,9 @@ func (l *List) addFinding(t *reports.Tally, f *reports.Tallied) {
 
 func (l *List) addWarnings(subject string, notes []reports.Note) {
 	for _, n := range notes {
-		if n.Place.File != "" && n.Code.Level() == reports.Warning {
+		isAccepted := n.Kind == reports.Accepted && n.Class != reports.ClassRemark // A finding with the level warn has that class.
+		isWarning := n.Code.Level() == reports.Warning && !n.Known && n.Kind != reports.Assumed && !isAccepted
+		if n.Place.File != "" && (n.IsDefect() || isWarning) {
 			identity := []string{subject, lastingName(n.Objects)}
 			l.add(annotation{level: levelWarning, code: n.Code, text: l.subject + n.Message, place: n.Place, identity: identity})
 		}

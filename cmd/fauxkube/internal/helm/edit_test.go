@@ -34,3 +34,13 @@ func TestAnEditChangesOnlyACopy(t *testing.T) {
 		t.Errorf("the original has become %s", kept)
 	}
 }
+
+func TestTheNextVersionRaisesTheLastNumberBeforeASuffix(t *testing.T) {
+	for version, want := range map[string]string{
+		"1.2.3": "1.2.4", "v0.9": "v0.10", "1.0.0-rc.1": "1.0.1-rc.1", "16-alpine3.20": "17-alpine3.20", "latest": "latest", "": "",
+	} {
+		if got := nextVersion(version); got != want {
+			t.Errorf("%q: got %q, want %q", version, got, want)
+		}
+	}
+}

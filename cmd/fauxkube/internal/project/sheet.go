@@ -214,7 +214,8 @@ func (r *Result) Brief(whole *sheet.Sheet, screen sheet.Screen) *sheet.Sheet {
 
 func (r *Result) insistsOn(code string) bool {
 	needed := []reports.Code{codeRemoved, "change-not-judged", "old-version-unused"}
-	return slices.Contains(needed, reports.Code(code)) || slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
+	isAskedFor := slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
+	return isAskedFor || slices.Contains(needed, reports.Code(code))
 }
 
 func linesOf(s *sheet.Sheet, screen sheet.Screen) int {

@@ -251,7 +251,8 @@ func (r *Record) Gaps() (all []Gap) {
 
 func (r *Record) gapOf(s *service, p *port) Gap {
 	measured := p.empty
-	if !p.closed.open && p.closed.longest > measured.longest { // A pod may listen at a port that it does not declare, unless new pods do.
+	// A pod may listen at a port that it does not declare. That is unlikely only if the new pods declare it.
+	if !p.closed.open && p.closed.longest > measured.longest {
 		measured = p.closed
 	}
 	_, exists := s.present(p.original)

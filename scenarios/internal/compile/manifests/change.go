@@ -64,6 +64,15 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	return c, nil
 }
 
+// Alone returns the installation of the present version, with all that is known from the old one.
+func (v *Versions) Alone(s *format.Scenario) (*Change, error) {
+	d, err := v.known.addTo(v.source).buildAccepting()
+	if err != nil {
+		return nil, err
+	}
+	return sequence{versions: v, settings: s, last: d}.change(), nil
+}
+
 // overOld returns the deployment of a source after that of the old version, and also the latter.
 func (v *Versions) overOld(s *format.Scenario, rest time.Duration, from source) (q sequence, old deployment, err error) {
 	old, err = v.known.addTo(*v.old).buildAccepting()

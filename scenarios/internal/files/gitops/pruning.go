@@ -61,7 +61,8 @@ func (u *Unit) cascades() bool {
 		policy := u.text("spec", "deletionPolicy")
 		return policy != "Orphan" && (u.prunes() || policy == "Delete" || policy == "WaitForTermination")
 	case Application:
-		if set := u.Parent; set != nil && set.GetKind() == applicationSet && !set.isSet("spec", "syncPolicy", "preserveResourcesOnDeletion") {
+		isGenerated := u.Parent != nil && u.Parent.GetKind() == applicationSet
+		if isGenerated && !u.Parent.isSet("spec", "syncPolicy", "preserveResourcesOnDeletion") {
 			return true
 		}
 		return slices.ContainsFunc(u.GetFinalizers(), func(name string) bool { return strings.HasPrefix(name, argoFinalizer) })
