@@ -291,7 +291,7 @@ func (f *Finding) remedy(r *Report) string {
 	case c.Origin != nil && c.Origin.Kind != OriginField &&
 		!slices.Contains([]CauseKind{CauseScheduling, CauseWebhook, CauseMissing}, c.Kind):
 		return "run --html FILE, whose timeline shows all links"
-	case c.Kind == CauseMissing:
+	case c.Kind == CauseMissing && c.Object != Ref{}:
 		return fmt.Sprintf("add %s to the manifests, or correct its name in the pods' spec", c.Object)
 	case c.Kind == CauseImage:
 		return fmt.Sprintf("check the name %s, and what the scenario says about its pulls", c.Subject)

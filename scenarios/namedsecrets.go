@@ -15,8 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -28,10 +30,29 @@ type namedSecret struct {
 
 // namedSecrets returns the Secrets that assumed add-ons write, except for kinds that are accepted as inactive.
 func (p *plan) namedSecrets() (all []namedSecret) {
-	objects, origins := slices.Clone(p.addOns.manifests), map[api.Object]api.Object{}
+	deployments, numbers := make([][]kubectl.Manifest, 1), map[string]int{}
+	for _, step := range p.scenario.Spec.Steps {
+		if step.Role == roles.Rest {
+			deployments = append(deployments, nil)
+		}
+		numbers[step.Name] = len(deployments) - 1
+	}
 	for _, m := range p.addOns.manifests {
+		n := numbers[p.addOns.steps[m.Object()].Name]
+		deployments[n] = append(deployments[n], m)
+	}
+	for _, objects := range deployments {
+		all = append(all, p.namedSecretsOf(objects)...)
+	}
+	return all
+}
+
+// namedSecretsOf is namedSecrets for one of several versions.
+func (p *plan) namedSecretsOf(deployed []kubectl.Manifest) (all []namedSecret) {
+	objects, origins := slices.Clone(deployed), map[api.Object]api.Object{}
+	for _, m := range deployed {
 		origins[m.Object()] = m.Object()
-		for _, created := range externalSecretsOf(m, p.addOns.manifests) {
+		for _, created := range externalSecretsOf(m, deployed) {
 			objects, origins[created.Object()] = append(objects, created), m.Object()
 		}
 	}

@@ -67,6 +67,26 @@ func (d *drill) judgeTransition(between *transition.Record) {
 	}
 }
 
+// judgeReferences reports what the change has taken from objects that need not become ready, and what they newly lack.
+func (d *drill) judgeReferences(store *cluster.Store, before []transition.Dangling) {
+	for _, r := range transition.DanglingOf(store, d.options.change.Unready) {
+		if slices.Contains(before, r) || r.Target.Kind == api.StorageClasses.Kind { // Claims can bind without their class.
+			continue
+		}
+		text := fmt.Sprintf("after the change it needs %s, which does not exist", nameOf(r.Target))
+		if r.Part != "" {
+			text = fmt.Sprintf("after the change it needs %s of %s, which lacks it", r.Part, nameOf(r.Target))
+		}
+		d.tally.Findings = append(d.tally.Findings, &reports.Tallied{
+			Repeat: d.options.Repeat, Seeds: []uint64{d.options.Seed},
+			Finding: reports.Finding{
+				Source: reports.SourceObject, Code: CodeHarmedByChange, Subject: nameOf(r.Target) + " " + r.Part, Object: nameOf(r.User),
+				Objects: []reports.Ref{r.User, r.Target}, Message: text,
+			},
+		})
+	}
+}
+
 func (d *drill) addGap(gap transition.Gap) {
 	old := d.options.Baseline.inventory.find(gap.Workloads[0])
 	if old == nil || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Subject == old.Name }) {

@@ -34,6 +34,8 @@ type change struct {
 	// versions is nil unless they have an old one, and plain is their scenario.
 	versions *manifests.Versions
 	plain    *scenarios.Scenario
+	// firstNotes are those of the first run without the change. Which of its trials run depends on the options.
+	firstNotes []reports.Note
 }
 
 // mostAssumptions limits how often the old version is installed again with what it has lacked. Stubs can need further stubs.
@@ -76,6 +78,7 @@ func afterFirstRun(ctx context.Context, s *scenarios.Scenario, o Options) (*dril
 
 func (c *change) drill(o Options) (*drill, error) {
 	o.change, o.Before, o.Baseline = c, c.before.scenario, c.before.finish()
+	c.firstNotes = slices.Concat(c.before.result.Notes, c.before.tally.Notes)
 	return newDrill(c.Scenario, o)
 }
 
@@ -109,6 +112,36 @@ func beginOverOld(ctx context.Context, s *scenarios.Scenario, versions *manifest
 	}
 	o.GetFlags = nil // No other command deploys a change.
 	return c.drill(o)
+}
+
+// withNeedsOfUpgrades begins again if a change lacks objects that an upgrade to the old version needs too, such as those of its hooks.
+func (d *drill) withNeedsOfUpgrades(ctx context.Context, o Options) (*drill, error) {
+	lacksNothing := func(f reports.Finding) bool { return len(f.Missing) == 0 }
+	if !d.hasOldVersion() || d.result.NotReady == nil || len(slices.DeleteFunc(d.result.NotReady.Findings(), lacksNothing)) == 0 {
+		return d, nil
+	}
+	c, old := d.options.change, d.options.change.before
+	upgrade, _, err := manifests.VersionsOf(old.scenario).Again(old.scenario, nil, old.restLimit())
+	if err != nil || scenarios.Check(upgrade.Scenario) != nil {
+		return d, nil //nolint:nilerr // Nothing further is known then.
+	}
+	result, err := old.deploy(ctx, upgrade)
+	next := c.versions.Assuming(old.scenario, slices.DeleteFunc(result.findings, lacksNothing))
+	if err != nil || next == nil {
+		return d, err
+	}
+	if d, err = beginOverOld(ctx, c.plain, next, o); err != nil {
+		return nil, err
+	}
+	return d, d.survey(ctx)
+}
+
+// drillBefore returns the drill without the change, or nil if c is nil.
+func (c *change) drillBefore() *drill {
+	if c == nil {
+		return nil
+	}
+	return c.before
 }
 
 func beginAsWhole(s *scenarios.Scenario, o Options, why string) (*drill, error) {
@@ -175,9 +208,12 @@ func isSameFinding(a, b *reports.Finding) bool {
 
 // markKnown marks the notes that the old version has too.
 func (c *change) markKnown(notes []reports.Note) {
-	old := slices.Concat(c.before.result.Notes, c.before.tally.Notes)
+	ofAllRuns := slices.Concat(c.before.result.Notes, c.before.tally.Notes)
 	for i := range notes {
-		n := &notes[i]
+		n, old := &notes[i], c.firstNotes
+		if n.IsDefect() {
+			old = ofAllRuns
+		}
 		n.Known = n.Known || slices.ContainsFunc(old, func(other reports.Note) bool {
 			isNew := func(ref reports.Ref) bool { return !slices.Contains(other.Objects, ref) }
 			isAlike := other.Subject == n.Subject || !n.IsDefect() && (len(n.Objects) > 0 || n.Kind == reports.Assumed)

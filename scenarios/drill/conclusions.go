@@ -232,8 +232,11 @@ func (d *drill) noteConclusions() {
 			add(CodeMajorityLost, w.Name, fmt.Sprintf("%s leaves %s without a majority, which no placement on these nodes avoids", eventOf(&w.Outcomes[i]), w.Name), w.ref)
 		}
 	}
-	if len(d.byChance) > 0 {
-		add(CodeByChance, "", "worse only because of where the scheduler happened to put pods, and not counted: "+abridge(d.byChance))
+	isCounted := func(name string) bool {
+		return slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Subject == name })
+	}
+	if names := slices.DeleteFunc(slices.Clone(d.byChance), isCounted); len(names) > 0 {
+		add(CodeByChance, "", "worse only because of where the scheduler happened to put pods, and not counted: "+abridge(names))
 	}
 }
 

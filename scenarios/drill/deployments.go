@@ -65,7 +65,11 @@ func (d *drill) hasLike(f *reports.Finding) bool {
 }
 
 func resetsIn(record *transition.Record, c *manifests.Change) []transition.Reset {
-	return slices.DeleteFunc(record.Resets(), func(r transition.Reset) bool { return slices.Contains(c.KeepReplicas, r.Workload) })
+	all := slices.DeleteFunc(record.Resets(), func(r transition.Reset) bool { return slices.Contains(c.KeepReplicas, r.Workload) })
+	for i := range all {
+		all[i].ToDefault = slices.Contains(c.WithoutReplicas, all[i].Workload)
+	}
+	return all
 }
 
 // defects returns a note for the first finding, and one for each gap. what names the deployment.
@@ -100,10 +104,14 @@ func failureNote(f *reports.Finding, code reports.Code, what string) reports.Not
 }
 
 func resetNote(r transition.Reset) reports.Note {
-	const text = "deploying %s takes replicas from its autoscaler; it sets them from %d to %d against %s, so remove spec.replicas"
+	const text = "deploying %s takes replicas from its autoscaler; it sets them from %d to %d against %s, %s"
+	subject, advice := nameOf(r.Workload), "so remove spec.replicas"
+	if r.ToDefault {
+		subject, advice = subject+" once", "because spec.replicas is removed; first let the autoscaler alone own that field"
+	}
 	return reports.Note{
-		Kind: reports.Remark, Code: codeReplicasReset, Subject: nameOf(r.Workload), Objects: []reports.Ref{r.Workload, r.Autoscaler},
-		Message: fmt.Sprintf(text, nameOf(r.Workload), r.From, r.To, nameOf(r.Autoscaler)),
+		Kind: reports.Remark, Code: codeReplicasReset, Subject: subject, Objects: []reports.Ref{r.Workload, r.Autoscaler},
+		Message: fmt.Sprintf(text, nameOf(r.Workload), r.From, r.To, nameOf(r.Autoscaler), advice),
 	}
 }
 

@@ -83,19 +83,19 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if err != nil {
 		return nil, err
 	}
-	var before *drill
-	if c := d.options.change; c != nil {
-		if before = c.before; before.result.NotReady != nil {
-			return before.result, nil
-		}
+	if before := d.options.change.drillBefore(); before != nil && before.result.NotReady != nil {
+		return before.result, nil
 	}
 	if err := d.survey(ctx); err != nil {
+		return nil, err
+	}
+	if d, err = d.withNeedsOfUpgrades(ctx, o); err != nil {
 		return nil, err
 	}
 	if d.result.NotReady != nil {
 		return d.finish(), nil
 	}
-	if err = d.try(ctx, before); o.Batch.Split.Sharding() {
+	if err = d.try(ctx, d.options.change.drillBefore()); o.Batch.Split.Sharding() {
 		return nil, err
 	}
 	d.result.Causes = groupByCause(d.weaknesses)

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
 // WriteTerminal prints the result's sheet.
@@ -177,6 +178,8 @@ func (v *overview) reason() string {
 		return "nothing fails"
 	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
 		return "all that the change makes worse is accepted"
+	case r.hasNote(func(n reports.Note) bool { return n.Code == manifests.CodeChangeNotJudged }):
+		return "nothing fails, but a part of the change cannot be judged"
 	case v.Compared && len(v.Workloads) == 0:
 		return "the change is deployed without harm"
 	case v.Compared:

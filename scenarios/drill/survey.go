@@ -68,8 +68,10 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	}
 	var applying *tracker
 	var between *transition.Record
+	var dangling []transition.Dangling
 	if d.options.change != nil {
 		applying, between = track(run.Cluster(), d.options.Baseline.inventory), transition.Watch(run.Cluster())
+		dangling = transition.DanglingOf(run.Cluster().Store(), d.options.change.Unready)
 	}
 	d.begins = pause
 	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
@@ -92,6 +94,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		if d.takeStock(run.Cluster()); applying != nil {
 			d.judgeChange(run.Cluster().Store(), applying)
 			d.judgeTransition(between)
+			d.judgeReferences(run.Cluster().Store(), dangling)
 		}
 		d.lacksSecondNodes = d.scenario.DefaultNodes && !d.secondNodes && needsSecondNodes(run.Cluster(), d.inventory)
 	}

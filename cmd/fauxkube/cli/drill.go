@@ -169,6 +169,12 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first})+strings.Join(words[2+len(first.options.GetFlags):], " ")+operators.Fingerprint())
 	}
 	words = append(words, f.judgingWords()...)
+	if f.from.options != nil { // No flags name both versions.
+		words = []string{"fauxkube", "drill", "--from", f.from.name, "--seed", uintText(o.Seed)}
+	}
+	if f.from.version != nil { // The other commands have no such flag.
+		o.GetFlags = nil
+	}
 	o.Repeat, o.Batch.Jobs = layout.Command(words...), cmp.Or(o.Batch.Jobs, runtime.GOMAXPROCS(0))
 	if o.Batch.Split = a.split; len(sources) > 1 {
 		o.Before = sources[1].scenario

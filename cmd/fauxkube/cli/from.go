@@ -15,6 +15,9 @@ type fromFlag struct {
 	name string
 	// version is nil until open is called.
 	version *revision.Version
+	// options and files are those of the old version, if the project's file had other ones then.
+	options *scenarios.ManifestOptions
+	files   []string
 }
 
 func (f *fromFlag) add(flags *pflag.FlagSet) {
@@ -49,5 +52,5 @@ func (f *fromFlag) scenario(files []string, o scenarios.ManifestOptions) (*scena
 
 // old returns the version that open has found.
 func (f *fromFlag) old() scenarios.OldVersion {
-	return scenarios.OldVersion{Name: f.name, Path: f.version.Path}
+	return scenarios.OldVersion{Name: f.name, Path: f.version.Path, Options: f.options, Files: f.files}
 }

@@ -141,6 +141,9 @@ func (d *projectDrill) drillTarget(ctx context.Context, t *project.Target) (*pro
 		o.Unchanged = true
 		return o, nil
 	}
+	if d.changes != nil {
+		d.changes.setOldInputs(t, f)
+	}
 	var err error
 	f.accepted, err = d.project.Weaknesses(t)
 	if err == nil {

@@ -20,6 +20,24 @@ type targetChanges struct {
 	sameCluster map[string]bool
 }
 
+// setOldInputs makes the flags read the old version with the entry that its target had then.
+func (c *targetChanges) setOldInputs(t *project.Target, f *drillFlags) {
+	if c.old == nil || c.old.Target(t.Name) == nil {
+		return
+	}
+	old := targetFlags(c.project, c.old.Target(t.Name), c.flags)
+	isSame := slices.Equal(old.originWords(), f.originWords()) && old.namespace == f.namespace && old.createNamespaces == f.createNamespaces
+	if isSame || !old.hasManifests() {
+		return
+	}
+	old.cluster = ""
+	o, err := manifestOptions(c.app, &old.runFlags, new([]reports.Note))
+	if err != nil { // A folder of its sources is gone.
+		o.GitOps, _ = gitOpsOptions(c.app, &f.manifestFlags, new([]reports.Note)) // The present version reports its own error.
+	}
+	f.from.options, f.from.files = &o, old.manifests
+}
+
 func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
 	switch {
 	case c.old != nil && c.old.Settings(t.Name) != c.project.Settings(t.Name):

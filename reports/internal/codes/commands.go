@@ -8,6 +8,8 @@ var drills = []Row{
 	{Code: "replicas-reset", Class: Defect, Meaning: "a deployment lowers the number of replicas that an autoscaler has set"},
 	{Code: "next-deployment-fails", Class: Defect, Meaning: "the next deployment or the chart's next version is refused, or does harm"},
 	{Code: "going-back-fails", Class: Defect, Meaning: "the old version cannot be deployed over the change without harm"},
+	{Code: "claim-deleted", Class: Defect, Meaning: "a change deletes the claim of a workload that remains"},
+	{Code: "deleted-in-handover", Class: Defect, Meaning: "Argo CD or Flux may delete objects that a change moves to another owner"},
 	{Code: "installation-fails", Class: Defect, Meaning: "the new version works only where the old one was deployed before"},
 	{Code: "drill-lost-requests", Kind: Finding, Class: Defect,
 		Meaning: "a drain or a roll-out lost requests. It is a note unless `--strict` is set"},

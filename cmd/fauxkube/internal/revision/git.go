@@ -143,6 +143,9 @@ func (c checkout) complete(ctx context.Context, v *Version, index []string, fold
 		if filepath.Base(path) == "Chart.yaml" {
 			v.charts = append(v.charts, filepath.Dir(filepath.Join(c.root, path)))
 		}
+		if err := v.relink(filepath.Join(folder, path), words); err != nil {
+			return err
+		}
 		if len(words) < 2 || words[0] != submoduleMode || !exists(filepath.Join(inner.root, ".git")) {
 			continue
 		}
@@ -152,6 +155,22 @@ func (c checkout) complete(ctx context.Context, v *Version, index []string, fold
 		}
 	}
 	return nil
+}
+
+// relink makes an absolute link into the present tree lead into the old one. entry is what git says about the path.
+func (v *Version) relink(path string, entry []string) error {
+	const linkMode = "120000"
+	if len(entry) == 0 || entry[0] != linkMode {
+		return nil
+	}
+	target, _ := os.Readlink(path) // Where git writes links as files, there is none.
+	if !filepath.IsAbs(target) || !isBelow(absolute(target), v.base) {
+		return nil
+	}
+	if err := os.Remove(path); err != nil {
+		return err
+	}
+	return os.Symlink(v.inTree(absolute(target)), path)
 }
 
 // ignored returns the absolute paths of the files and folders that git ignores.

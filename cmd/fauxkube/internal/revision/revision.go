@@ -17,7 +17,7 @@ type Version struct {
 	Name string
 	// base is the present tree, and root the old one. Both are absolute.
 	base, root string
-	// isPart says that the tree is one input, which may refer to the files beside it.
+	// isPart says that the tree is a folder of the user, which may refer to the files beside it.
 	isPart bool
 	// untracked are the files and folders of base that git ignores. Both versions use them.
 	untracked []string
@@ -37,18 +37,33 @@ func Open(ctx context.Context, from string, origins []string) (*Version, error) 
 	case notFound == nil && notOnDisk == nil:
 		return nil, fmt.Errorf("--from: %s is both a revision and a path: write ./%[1]s for the path, or %[1]s^0 for the revision", from)
 	case notFound == nil:
-		return checkout.export(ctx, from, commit)
+		v, err := checkout.export(ctx, from, commit)
+		if err == nil {
+			v.treatAsNew(origins)
+		}
+		return v, err
 	case notOnDisk == nil:
-		return inFolder(from, origins, checkout.root)
+		v, err := inFolder(from, origins, checkout.root)
+		if err == nil && withoutAnyLink(v.root) == withoutAnyLink(v.base) {
+			return nil, fmt.Errorf("--from: %s is the present version: want a git revision, or a copy with the old one", from)
+		}
+		return v, err
 	}
 	return nil, notFound
+}
+
+// treatAsNew keeps the old version from using origins that git ignores, such as rendered manifests. They would always seem unchanged.
+func (v *Version) treatAsNew(origins []string) {
+	v.untracked = slices.DeleteFunc(v.untracked, func(ignored string) bool {
+		return slices.ContainsFunc(origins, func(origin string) bool { return isBelow(absolute(origin), ignored) })
+	})
 }
 
 // inFolder returns the version in a folder or file. That is a copy of the checkout, of the current folder, or of the only origin.
 func inFolder(from string, origins []string, checkout string) (*Version, error) {
 	root := absolute(from)
-	for _, base := range []string{absolute("."), checkout} {
-		v := &Version{Name: from, base: base, root: root}
+	for _, base := range []string{checkout, absolute(".")} {
+		v := &Version{Name: from, base: base, root: root, isPart: true}
 		hasOrigin := func(origin string) bool { return isBelow(absolute(origin), base) && exists(v.Path(origin)) }
 		if base != "" && isFolder(root) && (len(origins) == 0 || slices.ContainsFunc(origins, hasOrigin)) {
 			return v, nil
@@ -59,7 +74,7 @@ func inFolder(from string, origins []string, checkout string) (*Version, error) 
 		if isFolder(root) && !isFolder(v.base) {
 			v.base = filepath.Dir(v.base)
 		}
-		if exists(v.Path(origins[0])) {
+		if exists(v.Path(origins[0])) && isFolder(root) == isFolder(v.base) {
 			return v, nil
 		}
 	}
@@ -114,6 +129,10 @@ func withoutLinks(path string) string {
 		return filepath.Join(resolved, name)
 	}
 	return filepath.Join(withoutLinks(folder), name)
+}
+
+func withoutAnyLink(path string) string {
+	return filepath.Dir(withoutLinks(filepath.Join(path, "file")))
 }
 
 func isBelow(path, folder string) bool {

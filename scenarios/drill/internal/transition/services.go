@@ -56,6 +56,8 @@ type port struct {
 	empty, closed spell
 	// wasOpen says that a pod had the port before.
 	wasOpen bool
+	// wasDeclared says that a pod declared it.
+	wasDeclared bool
 }
 
 // spell measures the longest period in which something is the case.
@@ -110,6 +112,7 @@ func (r *Record) addPort(s *service, original corev1.ServicePort) {
 	for _, b := range r.backends(s, original) {
 		p.workloads = append(p.workloads, health.OwnerOf(r.cluster.Store(), b.pod).Ref)
 		p.wasOpen = p.wasOpen || b.hasPort()
+		p.wasDeclared = p.wasDeclared || slices.Contains(b.declaredPorts(), b.port)
 	}
 	if p.workloads = refs.Distinct(p.workloads); len(p.workloads) > 0 {
 		s.ports = append(s.ports, p)
@@ -124,14 +127,20 @@ type backend struct {
 
 // hasPort reports whether the pod declares or probes the port, or none at all.
 func (b backend) hasPort() bool {
-	var ports []int32
+	ports := b.declaredPorts()
+	for _, c := range slices.Concat(b.pod.Spec.InitContainers, b.pod.Spec.Containers) {
+		ports = append(ports, probedPorts(c.ReadinessProbe, c.LivenessProbe, c.StartupProbe)...)
+	}
+	return len(ports) == 0 || b.port == 0 || slices.Contains(ports, b.port)
+}
+
+func (b backend) declaredPorts() (ports []int32) {
 	for _, c := range slices.Concat(b.pod.Spec.InitContainers, b.pod.Spec.Containers) {
 		for _, p := range c.Ports {
 			ports = append(ports, p.ContainerPort)
 		}
-		ports = append(ports, probedPorts(c.ReadinessProbe, c.LivenessProbe, c.StartupProbe)...)
 	}
-	return len(ports) == 0 || b.port == 0 || slices.Contains(ports, b.port)
+	return ports
 }
 
 // probedPorts leaves out ports with names, which are declared.
@@ -251,15 +260,26 @@ func (r *Record) Gaps() (all []Gap) {
 
 func (r *Record) gapOf(s *service, p *port) Gap {
 	measured := p.empty
-	// A pod may listen at a port that it does not declare. That is unlikely only if the new pods declare it.
+	// A pod may listen at a port that it does not declare. That is unlikely if the new pods declare it, or if the old ones did.
 	if !p.closed.open && p.closed.longest > measured.longest {
 		measured = p.closed
 	}
-	_, exists := s.present(p.original)
-	if !exists || !p.empty.open && r.haveAllStopped(p.workloads) {
+	present, exists := s.present(p.original)
+	gap := Gap{Service: refs.Of(s.original), Workloads: p.workloads, Duration: measured.longest, Lasts: p.empty.open, Reason: measured.reason}
+	switch {
+	case !exists:
+		return Gap{}
+	case !p.empty.open && p.closed.open && p.wasDeclared && haveOtherPorts(r.backends(s, present)):
+		gap.Duration, gap.Lasts, gap.Reason = max(p.closed.longest, shortestGap), true, TargetPort
+	case !p.empty.open && r.haveAllStopped(p.workloads):
 		return Gap{}
 	}
-	return Gap{Service: refs.Of(s.original), Workloads: p.workloads, Duration: measured.longest, Lasts: p.empty.open, Reason: measured.reason}
+	return gap
+}
+
+// haveOtherPorts reports whether pods that lack a port all declare other ones.
+func haveOtherPorts(all []backend) bool {
+	return !slices.ContainsFunc(all, func(b backend) bool { return len(b.declaredPorts()) == 0 })
 }
 
 // haveAllStopped reports whether workloads were without a pod that serves, and have one again. Their controllers stop the last old pod
@@ -267,6 +287,6 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 func (r *Record) haveAllStopped(workloads []reports.Ref) bool {
 	return !slices.ContainsFunc(workloads, func(ref reports.Ref) bool {
 		w := health.Of(r.cluster).Workload(ref)
-		return !r.wasDown[ref] || w == nil || w.Serving == 0
+		return !r.wasDown[ref] || r.deleted[ref] || w == nil || w.Serving == 0
 	})
 }

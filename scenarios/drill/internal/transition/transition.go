@@ -28,6 +28,8 @@ type Record struct {
 	byKey    map[string]*service
 	// wasDown has the workloads that have had no pod that serves.
 	wasDown map[reports.Ref]bool
+	// deleted has the objects that the deployment has deleted.
+	deleted map[reports.Ref]bool
 	// autoscalers has the HorizontalPodAutoscaler of each workload that has one.
 	autoscalers map[reports.Ref]reports.Ref
 	resets      []Reset
@@ -37,11 +39,16 @@ type Record struct {
 type Reset struct {
 	Workload, Autoscaler reports.Ref
 	From, To             int32
+	// ToDefault says that the manifest has lost its number. The record cannot tell, and leaves it to the caller.
+	ToDefault bool
 }
 
 // Watch begins to record.
 func Watch(c *cluster.Cluster) *Record {
-	r := &Record{cluster: c, byKey: map[string]*service{}, wasDown: map[reports.Ref]bool{}, autoscalers: map[reports.Ref]reports.Ref{}}
+	r := &Record{
+		cluster: c, byKey: map[string]*service{}, wasDown: map[reports.Ref]bool{}, deleted: map[reports.Ref]bool{},
+		autoscalers: map[reports.Ref]reports.Ref{},
+	}
 	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](c.Store().List(api.HorizontalPodAutoscalers, "", nil)) {
 		target, _ := needs.ScaleTarget(h)
 		r.autoscalers[target] = refs.Of(h)
@@ -62,6 +69,8 @@ func (r *Record) follow(commit cluster.Commit) {
 			r.serviceChanged(c)
 		case isDeployer && c.Old != nil && c.New != nil:
 			r.noteReset(c)
+		case isDeployer && c.New == nil:
+			r.deleted[refs.Of(c.Old)] = true
 		}
 	}
 }
@@ -72,7 +81,7 @@ func (r *Record) noteReset(c *cluster.Change) {
 	from, _ := api.ReplicasOf(c.Old)
 	to, _ := api.ReplicasOf(c.New)
 	if isScaled && to.Desired < from.Desired {
-		r.resets = append(r.resets, Reset{workload, autoscaler, from.Desired, to.Desired})
+		r.resets = append(r.resets, Reset{Workload: workload, Autoscaler: autoscaler, From: from.Desired, To: to.Desired})
 	}
 }
 

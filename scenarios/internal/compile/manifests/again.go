@@ -102,6 +102,15 @@ func (in *inputs) keepingReplicas() (all []reports.Ref) {
 	return all
 }
 
+func (in *inputs) withoutReplicas() (all []reports.Ref) {
+	for _, m := range in.lasting() {
+		if r := m.Resource(); r.HasScale() && !r.Custom && *r.Scale(m.Object()).Replicas == nil {
+			all = append(all, refOf(m.Object()))
+		}
+	}
+	return all
+}
+
 // maximumOf returns the most replicas that an autoscaler sets.
 func maximumOf(m kubectl.Manifest) int64 {
 	limits := struct {

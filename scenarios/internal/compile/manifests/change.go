@@ -16,7 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
-const codeChangeNotJudged reports.Code = "change-not-judged"
+// CodeChangeNotJudged is the code of the note about changed objects on which a run says nothing.
+const CodeChangeNotJudged reports.Code = "change-not-judged"
 
 // Change is a scenario in which a version is deployed over another one. The deployment begins after its last step with the role Rest,
 // or else at once.
@@ -24,8 +25,12 @@ type Change struct {
 	Scenario *format.Scenario
 	// Changed are the objects that are new or differ from the old version, and Removed those that the change deletes.
 	Changed, Removed []reports.Ref
+	// Unready are the objects that do not work here in the old version, and therefore need not work in the new one.
+	Unready []reports.Ref
 	// KeepReplicas are the workloads whose tool does not write their number of replicas, although the steps do.
 	KeepReplicas []reports.Ref
+	// WithoutReplicas are the workloads whose manifests have no such number.
+	WithoutReplicas []reports.Ref
 	// Back returns the change that follows this one and undoes it, or nil if that cannot be tried. For rest, see Versions.Change.
 	Back func(rest time.Duration) (*Change, error)
 }
@@ -48,9 +53,10 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	}
 	c := forward.change()
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
-	c.Scenario.AddNote(v.notJudged(c.Changed)...)
+	c.Unready = v.known.unready
+	c.Scenario.AddNote(slices.Concat(v.notJudged(c), old.in.deletedClaims(forward.last.in), old.in.handovers(forward.last.in))...)
 	past := v.known.addTo(*v.old)
-	past.options.variant.rollsBack = old.in.chart.release != nil
+	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)
 	c.Back = func(rest time.Duration) (*Change, error) {
 		if len(old.in.replacedStubs(forward.last.in)) > 0 { // What the old version needs is now assumed to be the new one's.
 			return nil, nil
@@ -62,6 +68,10 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 		return back.change(), nil
 	}
 	return c, nil
+}
+
+func isSameRelease(a, b *release) bool {
+	return a != nil && b != nil && a.name == b.name && a.namespace == b.namespace
 }
 
 // Alone returns the installation of the present version, with all that is known from the old one.
@@ -165,7 +175,7 @@ func (q sequence) change() *Change {
 	c.Scenario.Notes = nil
 	c.Scenario.AddNote(notes...)
 	c.Scenario.AddNote(q.versions.known.note(q.versions.From)...)
-	c.KeepReplicas = q.last.in.keepingReplicas()
+	c.KeepReplicas, c.WithoutReplicas = q.last.in.keepingReplicas(), q.last.in.withoutReplicas()
 	return c
 }
 
@@ -260,10 +270,16 @@ func unitRef(u *gitops.Unit) reports.Ref {
 }
 
 // notJudged names the changed objects about which no run can say anything.
-func (v *Versions) notJudged(changed []reports.Ref) []reports.Note {
-	n := reports.Note{Kind: reports.Skipped, Code: codeChangeNotJudged}
+func (v *Versions) notJudged(c *Change) []reports.Note {
+	n := reports.Note{Kind: reports.Skipped, Code: CodeChangeNotJudged}
 	var names []string
-	for _, ref := range changed {
+	var needed []reports.Ref
+	for _, o := range objectsIn(v.present.in.all()) {
+		if slices.Contains(v.known.unready, refOf(o)) {
+			needed = append(needed, needsOf(o)...)
+		}
+	}
+	for _, ref := range c.Changed {
 		isSkipped := slices.ContainsFunc(v.present.in.sync.skippedUnits(), func(u *gitops.Unit) bool { return unitRef(u) == ref })
 		switch {
 		case isSkipped:
@@ -272,6 +288,8 @@ func (v *Versions) notJudged(changed []reports.Ref) []reports.Note {
 			names = append(names, ref.String()+" (its kind is not simulated)")
 		case slices.Contains(v.known.unready, ref):
 			names = append(names, ref.String()+" (the old one does not work here either)")
+		case slices.Contains(needed, ref):
+			names = append(names, ref.String()+" (an object that needs it does not work here in the old version either)")
 		default:
 			continue
 		}

@@ -101,14 +101,13 @@ func (in *inputs) replacedStubs(next *inputs) []api.Object {
 	})
 }
 
-// clearingSteps returns the steps that remove what would be in the way of the next version here, but not in the user's cluster.
+// clearingSteps returns the steps that remove objects before the next version: those that are only here, and those that tools replace.
 func (in *inputs) clearingSteps(next *inputs, run Runner) (steps []format.Step, err error) {
-	var lines []string
-	for _, o := range slices.Concat(in.expiringJobs(), in.replacedStubs(next)) {
-		lines = append(lines, "delete "+targetOf(o)+" --ignore-not-found")
-	}
-	if len(lines) > 0 {
+	if lines := deletions(slices.Concat(in.expiringJobs(), in.replacedStubs(next))); len(lines) > 0 {
 		steps = []format.Step{{Name: "expired Jobs and replaced stubs", Do: run.Kubectl(lines...)}}
+	}
+	if uninstalled := in.uninstalledBy(next); len(uninstalled) > 0 {
+		steps = append(steps, format.Step{Name: "uninstall renamed releases", Role: roles.Remove, Do: run.Kubectl(deletions(uninstalled)...)})
 	}
 	before := textsOf(in)
 	for _, m := range next.applied() {
@@ -124,6 +123,13 @@ func (in *inputs) clearingSteps(next *inputs, run Runner) (steps []format.Step, 
 		}
 	}
 	return steps, nil
+}
+
+func deletions(objects []api.Object) (lines []string) {
+	for _, o := range objects {
+		lines = append(lines, "delete "+targetOf(o)+" --ignore-not-found")
+	}
+	return lines
 }
 
 // textsOf returns the text of each object.

@@ -4,9 +4,12 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -73,7 +76,10 @@ func (v *Versions) Assuming(old *format.Scenario, findings []reports.Finding) *V
 		return f.Source == reports.SourceExpectation || f.Reason == reports.ReasonTimedOut
 	}
 	addedKinds := k.addKinds(findings)
-	if k.addMissing(findings) || k.addUnready(findings, isAboutState, given) || addedKinds || k.addUnready(findings, isAboutWait, given) {
+	if k.addMissing(findings) || k.addVolumes(findings, VersionsOf(old).present.in) {
+		return &next
+	}
+	if k.addUnready(findings, isAboutState, given) || addedKinds || k.addUnready(findings, isAboutWait, given) {
 		return &next
 	}
 	return nil
@@ -88,6 +94,22 @@ func (k *known) addMissing(findings []reports.Finding) (added bool) {
 		}
 	}
 	return added
+}
+
+// addVolumes adds a volume for each claim that a finding names, unless the claim names its volume.
+func (k *known) addVolumes(findings []reports.Finding, old *inputs) bool {
+	var volumes reports.Finding
+	for _, o := range objectsIn(old.all()) {
+		claim, isClaim := o.(*corev1.PersistentVolumeClaim)
+		isNamed := func(f reports.Finding) bool {
+			return slices.Contains(f.Objects, refOf(o)) || f.Cause != nil && f.Cause.Object == refOf(o)
+		}
+		if isClaim && claim.Spec.VolumeName == "" && slices.ContainsFunc(findings, isNamed) {
+			n := needs.VolumeOf(claim)
+			volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), Stubs: reports.Stubs(n.Stubs())})
+		}
+	}
+	return k.addMissing([]reports.Finding{volumes})
 }
 
 func (k *known) addKinds(findings []reports.Finding) (added bool) {

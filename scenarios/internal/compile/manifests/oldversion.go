@@ -13,10 +13,19 @@ type OldVersion struct {
 	Name string
 	// Path returns where that version has a path of the present one. The result need not exist.
 	Path func(path string) string
+	// Options, if not nil, and Files name the manifests of that version, if it has others. Their paths are given to Path too.
+	// Only the fields that say what is deployed, and in which namespace, are used.
+	Options *Options
+	Files   []string
 }
 
 // inputs returns the files and options with which the old version is read. They keep the present paths, and lack those that are new.
 func (v OldVersion) inputs(files []string, o Options) ([]string, Options) {
+	if own := v.Options; own != nil {
+		files, o.Recursive, o.Kustomizations, o.GitOps = v.Files, own.Recursive, own.Kustomizations, own.GitOps
+		o.Chart, o.Values, o.Release, o.Helm = own.Chart, own.Values, own.Release, own.Helm
+		o.Namespace, o.CreateNamespaces = own.Namespace, own.CreateNamespaces
+	}
 	read := o.Read
 	if read == nil {
 		read = folders.Disk

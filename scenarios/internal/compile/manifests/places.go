@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -18,7 +19,7 @@ import (
 
 // IsFile reports whether a name is that of a file which the user can open again, unlike standard input or a pipe.
 func IsFile(name string) bool {
-	return name != "" && name != "-" && name != "standard input" && name != standardInput && !strings.HasPrefix(name, "/dev/fd/")
+	return !slices.Contains([]string{"", "-", "standard input", standardInput, "recording"}, name) && !strings.HasPrefix(name, "/dev/fd/")
 }
 
 // BesideScenario returns a place whose file a scenario has named, with the path from the current folder.

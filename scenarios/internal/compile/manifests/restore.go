@@ -14,7 +14,8 @@ import (
 
 // OnCluster returns the change that the manifests make to an imported cluster. Going back writes the objects of the dump again.
 func (v *Versions) OnCluster(s *format.Scenario) *Change {
-	c := &Change{Scenario: s, Removed: v.present.in.removedRefs(), KeepReplicas: v.present.in.keepingReplicas()}
+	in := v.present.in
+	c := &Change{Scenario: s, Removed: in.removedRefs(), KeepReplicas: in.keepingReplicas(), WithoutReplicas: in.withoutReplicas()}
 	c.Back = func(rest time.Duration) (*Change, error) { return v.restore(s, rest), nil }
 	return c
 }

@@ -81,17 +81,15 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
 	before, k, unreadable := readOld(past)
-	switch {
-	case unreadable != nil && !onWorkloads:
-		s, err := Scenario(files, o, run)
-		if err == nil {
-			s.AddNote(OldVersionUnused(old.Name, unreadable.Error()))
-		}
-		return s, err
-	case onWorkloads:
+	if unreadable != nil {
+		return present.without(old, unreadable, onWorkloads)
+	}
+	if onWorkloads {
 		return present.overCluster(before)
 	}
-	present.options.Release = before.releaseName(o.Release)
+	if r := before.in.chart.release; r != nil && past.options.Release+o.Release == "" {
+		present.options.Release = r.name // It stays even if the chart's own name changes.
+	}
 	v, err := k.addTo(present).versions()
 	if err != nil {
 		return nil, err
@@ -100,6 +98,21 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	s := v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))
 	s.Source = fmt.Appendf(s.Source, "\n# from\n%s", before.scenario.Source)
+	return s, nil
+}
+
+// without returns the scenario of the present version, with a note that says why the old one is not used.
+func (from source) without(old OldVersion, why error, onWorkloads bool) (*format.Scenario, error) {
+	s, err := Scenario(from.files, from.options, from.run)
+	if err != nil {
+		return nil, err
+	}
+	n := OldVersionUnused(old.Name, why.Error())
+	if onWorkloads {
+		const text = "the change deletes nothing here, because the version of %s cannot be read: %s"
+		n.Message = fmt.Sprintf(text, old.Name, layout.OneLine(why.Error()))
+	}
+	s.AddNote(n)
 	return s, nil
 }
 
@@ -136,23 +149,13 @@ func appendUndefined(kinds []string, err error) []string {
 	return kinds
 }
 
-// releaseName returns the name of the release, which stays even if the chart's own changes.
-func (d deployment) releaseName(given string) string {
-	if r := d.in.chart.release; r != nil {
-		return r.name
-	}
-	return given
-}
-
-// overCluster returns the scenario that applies the manifests to a cluster with workloads. old is zero if it could not be read.
+// overCluster returns the scenario that applies the manifests to a cluster with workloads.
 func (from source) overCluster(old deployment) (*format.Scenario, error) {
 	v, err := from.versions()
 	if err != nil {
 		return nil, err
 	}
-	if old.in != nil {
-		from.options.variant.dropped = old.in.droppedBy(v.present.in)
-	}
+	from.options.variant.dropped = old.in.droppedBy(v.present.in)
 	if len(from.options.variant.dropped) == 0 {
 		return v.present.scenario, nil
 	}

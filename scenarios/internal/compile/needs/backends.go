@@ -82,8 +82,8 @@ func backendsOf(i *networkingv1.Ingress) (all []*networkingv1.IngressServiceBack
 	})
 }
 
-// firstFreePort is where the numbers begin for ports that are only known by name. It is the first of IANA's dynamic range.
-const firstFreePort = 49152
+// FirstFreePort is where the numbers begin for ports that are only known by name. It is the first of IANA's dynamic range.
+const FirstFreePort = 49152
 
 // addPort adds a Service with a port, of which either the name or the number is given.
 func (l *List) addPort(user api.Object, namespace, name string, port corev1.ServicePort) {
@@ -93,7 +93,7 @@ func (l *List) addPort(user api.Object, namespace, name string, port corev1.Serv
 		port.Name = fmt.Sprintf("%s-%d", strings.ToLower(string(cmp.Or(port.Protocol, corev1.ProtocolTCP))), port.Port)
 	}
 	if !slices.ContainsFunc(spec.Ports, func(known corev1.ServicePort) bool { return known.Name == port.Name }) {
-		port.Port = cmp.Or(port.Port, int32(firstFreePort+len(spec.Ports)))
+		port.Port = cmp.Or(port.Port, int32(FirstFreePort+len(spec.Ports)))
 		port.TargetPort.IntVal = port.Port
 		spec.Ports = append(spec.Ports, port)
 	}

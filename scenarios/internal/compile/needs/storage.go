@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -51,6 +52,13 @@ func volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 		VolumeMode: spec.VolumeMode, ClaimRef: reservation,
 		PersistentVolumeSource: corev1.PersistentVolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/assumed/" + spec.VolumeName}},
 	}}
+}
+
+// VolumeOf returns the need for a volume that is reserved for a claim.
+func VolumeOf(claim *corev1.PersistentVolumeClaim) *Need {
+	named := claim.DeepCopy()
+	named.Spec.VolumeName = claim.Namespace + "." + claim.Name
+	return &Need{Object: volumeFor(named), Users: []reports.Ref{refs.Of(claim)}}
 }
 
 // addClaims adds the claims of a pod's volumes, and what the claims of its ephemeral volumes need.

@@ -30,6 +30,9 @@ func (u *Unit) Deletes(o metav1.Object, next []*Unit) bool {
 	return successor.prunes() && !u.spares(o, "Prune")
 }
 
+// IsGone reports whether the units of the next version lack this one.
+func (u *Unit) IsGone(next []*Unit) bool { return u.among(next) == nil }
+
 func (u *Unit) among(units []*Unit) *Unit {
 	if i := slices.IndexFunc(units, func(other *Unit) bool { return other.Reference() == u.Reference() }); i >= 0 {
 		return units[i]
