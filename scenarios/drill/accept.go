@@ -19,6 +19,17 @@ import (
 // CodeAcceptUnused is the code of the note about an entry of Accepted that excuses nothing.
 const CodeAcceptUnused reports.Code = "accept-unused"
 
+// deploying stands for the deployment of a change in entries, where others have a kind of trial.
+const deploying TrialKind = "Change"
+
+// trialKind returns what has shown a weakness.
+func (w *weakness) trialKind() TrialKind {
+	if w.outcome.Trial == "" {
+		return deploying
+	}
+	return trialKinds[w.outcome.Trial]
+}
+
 // Accepted lists known weaknesses, which do not fail a drill.
 type Accepted struct {
 	file    string
@@ -82,8 +93,8 @@ func (a *acceptance) problem() (field, what string) {
 	switch {
 	case a.Workload != "*" && (len(parts) < 2 || len(parts) > 3 || slices.Contains(parts, "")) || badPattern != nil:
 		return "workload", fmt.Sprintf(`%q: want a name as in the drill's table, such as statefulset/shop/db, or "*" for all`, a.Workload)
-	case !slices.Contains([]TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss}, a.Trial):
-		return "trial", fmt.Sprintf("%q: want NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss or WebhookLoss", a.Trial)
+	case !slices.Contains([]TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss, deploying}, a.Trial):
+		return "trial", fmt.Sprintf("%q: want NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss or Change", a.Trial)
 	case !slices.Contains([]Harm{"", HarmDown, HarmOutage, HarmDegraded, HarmBlocks, HarmInterrupted}, a.Harm):
 		return "harm", fmt.Sprintf("%q: want down, outage, degraded, blocks or interrupted", a.Harm)
 	case a.Lowest < 0:
@@ -96,7 +107,7 @@ func (a *acceptance) problem() (field, what string) {
 
 // concerns reports whether an entry is about the workload and the kind of trial of a weakness.
 func (a *acceptance) concerns(w *weakness) bool {
-	return a.matches(w.workload.ref, w.workload.Name, trialKinds[w.outcome.Trial])
+	return a.matches(w.workload.ref, w.workload.Name, w.trialKind())
 }
 
 func (a *acceptance) matches(ref reports.Ref, name string, trial TrialKind) bool {

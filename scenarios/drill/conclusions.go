@@ -126,7 +126,7 @@ func (w *Workload) sumUp(trials []Trial, victims []*Victim) {
 // suggest adds an entry that would accept a weakness.
 func (d *drill) suggest(w weakness) {
 	all := &d.result.toAccept
-	entry := acceptance{Workload: w.workload.Name, Trial: trialKinds[w.outcome.Trial], Harm: w.harm}
+	entry := acceptance{Workload: w.workload.Name, Trial: w.trialKind(), Harm: w.harm}
 	if isTotal(w.code) {
 		entry.Workload, entry.Harm = "*", HarmDown
 	} else if w.harm == HarmDegraded {

@@ -42,7 +42,8 @@ func (r *Result) Sheet() *sheet.Sheet {
 		for _, entry := range r.toAccept {
 			entries = append(entries, entry.String())
 		}
-		s.Sections = append(s.Sections, sheet.Section{Title: "To accept a known weakness, put it in a file for --accept", Shown: sheet.Folded, Code: strings.Join(entries, "\n")})
+		const title = "To accept a known weakness, put it in a file for --accept, or in fauxkube.yaml"
+		s.Sections = append(s.Sections, sheet.Section{Title: title, Shown: sheet.Folded, Code: strings.Join(entries, "\n")})
 		s.Next = append(s.Next, sheet.Fact{Label: "hint", Text: "--accept FILE excuses known weaknesses; --verbose shows the entries for it"})
 	}
 	s.Sections = append(s.Sections, sheet.Section{Title: "To repeat this drill", Shown: sheet.InPage, Code: r.repeat})
@@ -182,6 +183,8 @@ func (v *overview) reason() string {
 		return "nothing fails, but a part of the change cannot be judged"
 	case v.Compared && len(v.Workloads) == 0:
 		return "the change is deployed without harm"
+	case v.Compared && len(v.Workloads) == 1:
+		return "the change does not make the workload worse"
 	case v.Compared:
 		return "the change makes none of " + layout.Count(len(v.Workloads), "workload") + " worse"
 	}

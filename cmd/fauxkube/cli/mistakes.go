@@ -1,6 +1,12 @@
 package cli
 
 import (
+	"path/filepath"
+	"regexp"
+	"strconv"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -12,7 +18,12 @@ func mistakesIn(err error) (all []reports.RelatedPlace) {
 		if e.Line > 0 && isFile(e.File) {
 			return []reports.RelatedPlace{{Place: reports.Place{File: e.File, Line: e.Line}, Text: e.Error()}}
 		}
-		return mistakesIn(e.Cause)
+		if all = mistakesIn(e.Cause); len(all) > 0 {
+			return all
+		}
+		if place := placeInFolder(e); place.File != "" {
+			return []reports.RelatedPlace{{Place: place, Text: e.Error()}}
+		}
 	case interface{ Unwrap() error }:
 		return mistakesIn(e.Unwrap())
 	case interface{ Unwrap() []error }:
@@ -21,4 +32,25 @@ func mistakesIn(err error) (all []reports.RelatedPlace) {
 		}
 	}
 	return all
+}
+
+// inTemplate matches the path of a template below its chart, and a line. helm gives them only in the text of its errors.
+var inTemplate = regexp.MustCompile(`[^\s"(/]+/((?:[^\s"]+/)?templates/[^\s:"]+)(?::(\d+))?`)
+
+// placeInFolder returns the place of an error about a chart or a kustomization, as far as it is known.
+func placeInFolder(e *format.Error) reports.Place {
+	var places []reports.Place
+	if found := inTemplate.FindStringSubmatch(e.Error()); found != nil { //wording:allow It only finds a place to show.
+		line, _ := strconv.Atoi(found[2]) // It may be absent.
+		places = append(places, reports.Place{File: found[1], Line: max(line, 1)})
+	}
+	for _, name := range append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml") {
+		places = append(places, reports.Place{File: name, Line: 1})
+	}
+	for _, place := range places {
+		if place.File = filepath.Join(e.File, place.File); e.File != "" && isFile(place.File) {
+			return place
+		}
+	}
+	return reports.Place{}
 }

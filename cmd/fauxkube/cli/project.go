@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -107,9 +109,12 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	defer end()
 	var outcomes []*project.Outcome
 	var problems []error
+	read := map[string]bool{}
 	for i := range d.project.Targets {
 		t := &d.project.Targets[i]
-		o, err := d.drillTarget(ctx, t)
+		var o *project.Outcome
+		var err error
+		maps.Copy(read, d.boundary.Record(func() { o, err = d.drillTarget(ctx, t) }))
 		if err != nil {
 			problem := findingOf(err)
 			problem.Object = cmp.Or(problem.Object, t.Name)
@@ -118,13 +123,19 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		outcomes = append(outcomes, o)
 	}
 	var old *project.Project
+	var unlisted []reports.Note
 	if d.changes != nil {
 		old = d.changes.old
+	}
+	if d.changes != nil && len(problems) == 0 { // A target with a mistake has not read all its files.
+		unlisted = d.project.Unlisted(d.flags.from.version.Added(filepath.Dir(d.project.File), project.MayBeTarget), read)
 	}
 	if ctx.Err() != nil {
 		problems = []error{errInterrupted}
 	}
-	return project.NewResult(d.project, old, d.flags.from.name, outcomes), errors.Join(problems...)
+	result := project.NewResult(d.project, old, d.flags.from.name, outcomes)
+	result.Notes = append(result.Notes, unlisted...)
+	return result, errors.Join(problems...)
 }
 
 // drillTarget returns an outcome even if there is an error.

@@ -9,6 +9,7 @@ var drills = []Row{
 	{Code: "next-deployment-fails", Class: Defect, Meaning: "the next deployment or the chart's next version is refused, or does harm"},
 	{Code: "going-back-fails", Class: Defect, Meaning: "the old version cannot be deployed over the change without harm"},
 	{Code: "claim-deleted", Class: Defect, Meaning: "a change deletes the claim of a workload that remains"},
+	{Code: "claims-left-behind", Class: Defect, Meaning: "a change renames a StatefulSet, which then has new volumes"},
 	{Code: "deleted-in-handover", Class: Defect, Meaning: "Argo CD or Flux may delete objects that a change moves to another owner"},
 	{Code: "installation-fails", Class: Defect, Meaning: "the new version works only where the old one was deployed before"},
 	{Code: "drill-lost-requests", Kind: Finding, Class: Defect,

@@ -40,6 +40,7 @@ var commands = []Row{
 	{Code: "file-skipped", Meaning: "files in a folder were not run as scenarios"},
 	{Code: "level-lowered", Level: Detail, Meaning: "the [levels](project.md#levels) of `fauxkube.yaml` have lowered findings or notes"},
 	{Code: "target-unchanged", Level: Detail, Meaning: "a target was not drilled, because it is the same in the version of `--from`"},
+	{Code: "target-unlisted", Meaning: "a change adds an overlay, a chart or values that no target uses"},
 	{Code: "target-removed", Meaning: "the old version of `fauxkube.yaml` has a target that the new one lacks"},
 	{Code: "target-left-out", Meaning: "`init` has found manifests that it does not list as a target"},
 	{Code: "target-unreadable", Meaning: "`init` has listed a target that cannot be read yet"},

@@ -37,6 +37,8 @@ type annotation struct {
 	identity []string
 	// cause is equal for the findings of a subject that have one cause. It is the zero value if that is unknown.
 	cause cause
+	// subject begins the text if there are several.
+	subject string
 }
 
 type cause struct {
@@ -115,6 +117,7 @@ func (l *List) add(a annotation) {
 	for i := range a.related {
 		a.related[i].File = l.checkout.pathOf(a.related[i].File)
 	}
+	a.subject = l.subject
 	l.all = append(l.all, a)
 }
 
@@ -132,6 +135,9 @@ func textOf(f *reports.Tallied) string {
 		if !slices.Contains(lines, detail) { //wording:allow It only avoids saying the same twice.
 			lines = append(lines, detail)
 		}
+	}
+	if f.Cause != nil && f.Cause.Origin != nil && f.Cause.Origin.Advice != "" {
+		lines = append(lines, "try: "+f.Cause.Origin.Advice)
 	}
 	if f.Repeat != "" {
 		lines = append(lines, "repeat with: "+f.Repeat)

@@ -33,17 +33,20 @@ func (l *List) WriteWorkflowCommands(w io.Writer) error {
 	return err
 }
 
-// distinct returns the annotations without an excuse. Of those with one cause and one place, it returns the first.
+// distinct returns the annotations without an excuse. Of those with one place, and one cause or first line, it returns the first.
 func (l *List) distinct() (all []annotation) {
 	type key struct {
 		cause cause
 		place reports.Place
+		line  string
 	}
 	seen := map[key]bool{}
 	for _, a := range l.all {
 		k := key{cause: a.cause, place: a.place}
-		if a.excuse == "" && !seen[k] {
-			seen[k] = a.cause != cause{}
+		line, _, _ := strings.Cut(strings.TrimPrefix(a.text, a.subject), "\n") //wording:allow It only avoids saying the same twice.
+		said := key{place: a.place, line: line}
+		if a.excuse == "" && !seen[k] && !seen[said] {
+			seen[k], seen[said] = a.cause != cause{}, a.place.File != ""
 			all = append(all, a)
 		}
 	}

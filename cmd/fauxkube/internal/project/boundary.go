@@ -83,11 +83,11 @@ func (b *Boundary) Explain(err error) error {
 	return fmt.Errorf("%s: %w\n%w", refused, errOutside, err)
 }
 
-// Record returns the absolute paths of the files that are read while f runs. The boundary must be enforced.
+// Record returns the absolute paths of the files that are read while f runs. The boundary must be enforced. Calls may be nested.
 func (b *Boundary) Record(f func()) map[string]bool {
 	read := map[string]bool{}
-	b.recordIn(read)
-	defer b.recordIn(nil)
+	outer := b.recordIn(read)
+	defer b.recordIn(outer)
 	f()
 	return read
 }

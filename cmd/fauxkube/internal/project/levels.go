@@ -29,10 +29,11 @@ type Levels map[string]Level
 const (
 	codeLowered   reports.Code = "level-lowered"
 	codeUnchanged reports.Code = "target-unchanged"
+	codeUnlisted  reports.Code = "target-unlisted"
 	codeRemoved   reports.Code = "target-removed"
 )
 
-var ownCodes = []reports.Code{codeLowered, codeUnchanged, codeRemoved}
+var ownCodes = []reports.Code{codeLowered, codeUnchanged, codeUnlisted, codeRemoved}
 
 // alwaysFailing are violated guarantees, bugs of Fauxkube, and the codes that say that a run did not reach its end.
 var alwaysFailing = []reports.Code{
@@ -113,7 +114,7 @@ func findingOf(n reports.Note, name string) reports.Finding {
 	}
 	return reports.Finding{
 		Source: reports.SourceObject, Code: n.Code, Subject: n.Subject, Object: name, Objects: n.Objects, Message: n.Message,
-		Place: n.Place,
+		Place:   n.Place,
 		Details: []string{fmt.Sprintf("%s gives %s the level fail", FileName, n.Code)},
 	}
 }

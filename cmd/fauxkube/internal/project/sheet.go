@@ -32,7 +32,7 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 		s.Extent = r.extent(parts)
 	}
 	if r.Verdict != reports.Held {
-		hint := "add flags to the command of a finding, or fields to " + r.File + "; see help project"
+		hint := "to accept a weakness or to add stubs, use the fields accept and stubs of " + r.File + "; see help project"
 		s.Next = []sheet.Fact{{Label: "hint", Text: hint}}
 	}
 	return s, err
@@ -85,6 +85,9 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 }
 
 func (r *Result) reason(parts []part) string {
+	if len(parts) == 0 && slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeUnlisted }) {
+		return "nothing was drilled, because what is new is in no target"
+	}
 	if len(parts) == 0 {
 		return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
 	}
@@ -95,12 +98,19 @@ func (r *Result) reason(parts []part) string {
 	if len(parts) == 1 {
 		return worst.Name + ": " + worst.sheet.Reason
 	}
+	if worst.Verdict == reports.Held && slices.ContainsFunc(parts, part.hasAccepted) {
+		return "all " + layout.Count(len(parts), noun) + " held, with weaknesses that are accepted"
+	}
 	if worst.Verdict == reports.Held {
 		return "all " + layout.Count(len(parts), noun) + " held"
 	}
 	alike := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return p.Verdict != worst.Verdict })
 	share := fmt.Sprintf("%d of %s %s", len(alike), layout.Count(len(parts), noun), worst.Verdict)
 	return fmt.Sprintf("%s; in %s, %s", share, worst.Name, worst.sheet.Reason)
+}
+
+func (p part) hasAccepted() bool {
+	return p.Drill != nil && slices.ContainsFunc(p.Drill.Findings, func(f *reports.Tallied) bool { return f.Excuse == reports.AcceptedByUser })
 }
 
 func (r *Result) extent(parts []part) string {
@@ -122,7 +132,7 @@ func findingsOf(parts []part) []sheet.Finding {
 	var worst, others []sheet.Finding
 	for _, p := range parts {
 		for i, f := range p.sheet.Findings {
-			f.Text = p.Name + ": " + f.Text
+			f.Text = p.Name + ": " + strings.TrimPrefix(f.Text, p.Name+": ") //wording:allow It only avoids naming a folder twice.
 			repeat := sheet.Repeat(p.Repeat)
 			if !slices.ContainsFunc(f.Facts, func(fact sheet.Fact) bool { return fact.Label == repeat.Label }) {
 				f.Facts = append(slices.Clip(f.Facts), repeat)
@@ -213,7 +223,7 @@ func (r *Result) Brief(whole *sheet.Sheet, screen sheet.Screen) *sheet.Sheet {
 }
 
 func (r *Result) insistsOn(code string) bool {
-	needed := []reports.Code{codeRemoved, "change-not-judged", "old-version-unused"}
+	needed := []reports.Code{codeRemoved, codeUnlisted, "change-not-judged", "old-version-unused"}
 	isAskedFor := slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
 	return isAskedFor || slices.Contains(needed, reports.Code(code))
 }

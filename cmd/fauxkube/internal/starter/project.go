@@ -119,7 +119,9 @@ func (c *contents) sheet() *sheet.Sheet {
 		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	if len(c.targets) > 0 {
-		s.Next = append(s.Next, sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
+		s.Next = append(s.Next,
+			sheet.Fact{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main"), Command: true},
+			sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
 	}
 	if len(c.suites) > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "run the suites with", Text: layout.Command("fauxkube", "test"), Command: true})

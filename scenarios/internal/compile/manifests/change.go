@@ -53,8 +53,8 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	}
 	c := forward.change()
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
-	c.Unready = v.known.unready
-	c.Scenario.AddNote(slices.Concat(v.notJudged(c), old.in.deletedClaims(forward.last.in), old.in.handovers(forward.last.in))...)
+	c.Unready, c.Scenario.Places = v.known.unready, v.placesOfChange(c.Scenario.Places, c.Changed)
+	c.Scenario.AddNote(slices.Concat(v.notJudged(c), old.in.lossesBy(forward.last.in))...)
 	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)
 	c.Back = func(rest time.Duration) (*Change, error) {

@@ -41,6 +41,8 @@ type inputs struct {
 	rewritten bool
 	// plain are the objects of files and kustomizations.
 	plain []kubectl.Manifest
+	// edits has the places where kustomizations may edit each of their objects.
+	edits map[reports.Ref][]reports.Place
 	chart chart
 	// removed are the objects that an upgrade or pruning deletes.
 	removed []api.Object

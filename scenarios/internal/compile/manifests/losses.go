@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -17,8 +18,41 @@ import (
 
 const (
 	codeClaimDeleted reports.Code = "claim-deleted"
+	codeClaimsLeft   reports.Code = "claims-left-behind"
 	codeHandover     reports.Code = "deleted-in-handover"
 )
+
+// lossesBy returns the defects of a change to the next version.
+func (in *inputs) lossesBy(next *inputs) []reports.Note {
+	return slices.Concat(in.deletedClaims(next), in.leftClaims(next), in.handovers(next))
+}
+
+// leftClaims returns a defect for each StatefulSet with claims that is removed while a new one with such claims appears beside it.
+func (in *inputs) leftClaims(next *inputs) (notes []reports.Note) {
+	const text = "the change replaces %s with %s; that starts on new, empty volumes, because its claims are other ones"
+	before, successors := refSet(in.all()), objectsIn(next.lasting())
+	for _, o := range next.allRemoved() {
+		old, _ := o.(*appsv1.StatefulSet)
+		i := slices.IndexFunc(successors, func(other api.Object) bool {
+			set, _ := other.(*appsv1.StatefulSet)
+			return old != nil && set != nil && !before[refOf(set)] && sharesClaimTemplate(old, set)
+		})
+		if i >= 0 {
+			successor := refOf(successors[i])
+			notes = append(notes, reports.Note{
+				Kind: reports.Remark, Code: codeClaimsLeft, Subject: refOf(o).String(), Objects: []reports.Ref{successor},
+				Message: fmt.Sprintf(text, references.Title(refOf(o)), references.Title(successor)),
+			})
+		}
+	}
+	return notes
+}
+
+func sharesClaimTemplate(a, b *appsv1.StatefulSet) bool {
+	return slices.ContainsFunc(a.Spec.VolumeClaimTemplates, func(c corev1.PersistentVolumeClaim) bool {
+		return slices.ContainsFunc(b.Spec.VolumeClaimTemplates, func(other corev1.PersistentVolumeClaim) bool { return other.Name == c.Name })
+	})
+}
 
 // needsOf returns the objects that an object names.
 func needsOf(o api.Object) (all []reports.Ref) {

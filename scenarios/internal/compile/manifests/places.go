@@ -49,6 +49,12 @@ func (r *reader) placePlain(path string, isBuilt bool, objects []kubectl.Manifes
 	if isBuilt {
 		origins := kustomize.OriginsIn(r.scenario.Read, path)
 		placeOf = func(m kubectl.Manifest) reports.Place { return origins.Of(refOf(m.Object())) }
+		if r.edits == nil {
+			r.edits = map[reports.Ref][]reports.Place{}
+		}
+		for _, m := range objects {
+			r.edits[refOf(m.Object())] = origins.EditsOf(refOf(m.Object()))
+		}
 	}
 	for _, m := range objects {
 		r.setPlace(placeOf(m), m)

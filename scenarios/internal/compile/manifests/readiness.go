@@ -124,7 +124,7 @@ func acted(o api.Object) bool { return kinds.Active(api.ResourceOf(o)) && kinds.
 func tolerates(patterns []string, o api.Object) bool {
 	return slices.ContainsFunc(patterns, func(text string) bool {
 		pattern, err := convergence.ParsePattern(text)
-		return err == nil && pattern.Matches(o)
+		return err == nil && pattern.Matches(o) || text == refOf(o).String() // The latter may be of a custom kind.
 	})
 }
 

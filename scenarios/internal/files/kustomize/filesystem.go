@@ -2,10 +2,13 @@ package kustomize
 
 import (
 	"bytes"
+	"errors"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -144,4 +147,21 @@ func (f *fileSystem) CleanedAbs(path string) (filesys.ConfirmedDir, string, erro
 		return "", "", err
 	}
 	return filesys.ConfirmedDir(filepath.Dir(path)), filepath.Base(path), nil
+}
+
+// syntaxError returns the first mistake in the YAML files that have been read, or nil. The library's errors have no paths.
+func (f *fileSystem) syntaxError() error {
+	for _, in := range f.inputs {
+		if !slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(in.path)) {
+			continue
+		}
+		decoder, err := yaml.NewDecoder(bytes.NewReader(in.data)), error(nil)
+		for err == nil {
+			err = decoder.Decode(new(yaml.Node))
+		}
+		if !errors.Is(err, io.EOF) {
+			return format.SyntaxError(outside(in.path), 0, err)
+		}
+	}
+	return nil
 }

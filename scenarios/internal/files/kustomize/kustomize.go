@@ -86,7 +86,7 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, 
 			err = fmt.Errorf("%v", r)
 		}
 		if problem := new(format.Error); err != nil && !errors.As(err, &problem) {
-			err = &format.Error{File: folder, What: "kustomize: " + shorten(err.Error()), Cause: err}
+			err = &format.Error{File: folder, What: "kustomize: " + shorten(err.Error()), Cause: errors.Join(err, files.syntaxError())}
 		}
 	}()
 	g := &guard{files: files, seen: map[visit]bool{}, warnings: warnings}

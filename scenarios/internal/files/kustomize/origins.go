@@ -24,6 +24,8 @@ type Origins struct {
 	// root is the first line of the kustomization.
 	root   reports.Place
 	byKind map[string][]declaration
+	// patches are in the order in which they are applied.
+	patches []patch
 }
 
 // declaration is an object in a file, or the entry of a generator.
@@ -46,6 +48,7 @@ func OriginsIn(read folders.Read, folder string) *Origins {
 	for _, d := range w.addFolder(nil, root) {
 		o.byKind[d.kind] = append(o.byKind[d.kind], d)
 	}
+	o.patches = w.patches
 	return o
 }
 
@@ -90,7 +93,8 @@ func (d *declaration) likeness(ref reports.Ref) int {
 type walker struct {
 	files *fileSystem
 	// open are the folders that are being read. It ends a cycle.
-	open []string
+	open    []string
+	patches []patch
 }
 
 func (w *walker) kustomizationIn(folder string) (f file, found bool) {
@@ -119,6 +123,7 @@ func (w *walker) addFolder(all []declaration, folder string) []declaration {
 	for _, entry := range k.Components {
 		all = w.addFolder(all, w.pathOf(folder, entry))
 	}
+	w.addPatches(f, folder)
 	w.open = w.open[:len(w.open)-1]
 	for i := range all {
 		all[i].builtName = k.NamePrefix + all[i].builtName + k.NameSuffix

@@ -97,7 +97,7 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 		return acts(d) && d.Reason == pod.Status.Reason
 	})
 	d := cmp.Or(ended, t.decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool { return stillHolds(d, pod) }))
-	if d == nil {
+	if d == nil || t.hasGotItsClaim(d, at) {
 		return nil
 	}
 	found := t.explainPod(d, pod, at)
@@ -105,6 +105,15 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 		found = found.continued(link{at: at, about: name, text: "waits for its next start (CrashLoopBackOff)", minor: true})
 	}
 	return found
+}
+
+// hasGotItsClaim reports whether the scheduler has refused a pod for lack of a claim that exists by now. It records no further decision
+// while it waits for the claim's volume.
+func (t *Tracer) hasGotItsClaim(d *decision.Recorded, at sim.Time) bool {
+	return d.Class == decision.Scheduling && slices.ContainsFunc(d.Inputs, func(in decision.Input) bool {
+		isOfClaim := in.Kind == decision.OfExistence && in.Object.Resource == api.PersistentVolumeClaims
+		return isOfClaim && t.get(in.Object, d.At) == nil && t.get(in.Object, at) != nil
+	})
 }
 
 // edited follows the change of its own spec for which a pod has ceased to serve. It is nil if there was none.

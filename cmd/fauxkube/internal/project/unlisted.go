@@ -1,0 +1,45 @@
+package project
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// MayBeTarget reports whether a file is a kustomization, a chart's Chart.yaml, or values beside one.
+func MayBeTarget(path string) bool {
+	name := filepath.Base(path)
+	if strings.HasPrefix(name, "values") && name != "values.yaml" && slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(name)) {
+		_, err := os.Stat(filepath.Join(filepath.Dir(path), "Chart.yaml"))
+		return err == nil
+	}
+	return name == "Chart.yaml" || slices.Contains(konfig.RecognizedKustomizationFileNames(), name)
+}
+
+// Unlisted returns a note for each added file that no target names or has read. read has absolute paths.
+func (p *Project) Unlisted(added []string, read map[string]bool) (notes []reports.Note) {
+	for _, file := range added {
+		absolute, _ := filepath.Abs(file) // The project's file has been found from the current folder.
+		resolved, _ := filepath.EvalSymlinks(absolute)
+		if read[absolute] || read[resolved] || slices.ContainsFunc(p.Targets, func(t Target) bool { return p.namesForHelm(&t, file) }) {
+			continue
+		}
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: codeUnlisted, Subject: file, Place: reports.Place{File: file, Line: 1},
+			Message: "this new file is not checked, because no target uses it; add one to " + p.File,
+		})
+	}
+	return notes
+}
+
+// namesForHelm reports whether a file is among the values of a target, or is the Chart.yaml of its chart or of a dependency.
+func (p *Project) namesForHelm(t *Target, file string) bool {
+	relative, err := filepath.Rel(p.Path(t.Chart), file)
+	isInChart := t.Chart != "" && err == nil && filepath.IsLocal(relative) && filepath.Base(file) == "Chart.yaml"
+	return isInChart || slices.Contains(p.Paths(t.Values), filepath.Clean(file))
+}

@@ -1,0 +1,112 @@
+package drill
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func withVolume(text, name string) string {
+	volume := "      volumes: [{name: data, persistentVolumeClaim: {claimName: " + name + "}}]\n      containers:"
+	return with(text, "      containers:", volume, "env: []", "env: []\n        volumeMounts: [{name: data, mountPath: /data}]") + `
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: ` + name + `, namespace: default}
+spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}`
+}
+
+func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
+	huge := with(shop, "env: []", "env: []\n        resources: {requests: {cpu: 9000}}")
+	reads := func(text string) string { return with(text, "env: []", "envFrom: [{configMapRef: {name: settings}}]") }
+	shared, harmed := withVolume(shop, "files"), []string{"harmed-by-change"}
+	checkChanges(t, []changeCase{
+		{name: "new image", old: plain(huge), present: plain(with(huge, "web:1", "web:2")), says: "a part of the change cannot be judged"},
+		{name: "new reference", old: plain(huge), present: plain(reads(huge)), want: harmed, says: "needs configmap/settings"},
+		{name: "reference that both lack", old: plain(reads(huge)), present: plain(with(reads(huge), "web:1", "web:2"))},
+		{name: "removed object", old: plain(reads(huge) + settings), present: plain(reads(huge)), want: harmed},
+		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")), says: "does not make the workload worse"},
+		{name: "shared claim and a mistake", old: plain(shared), present: plain(reads(shared)), want: []string{"not-ready", "missing"}},
+	})
+}
+
+func TestAServiceAndItsPodsMustKeepAgreeingOnAPort(t *testing.T) {
+	cutOff := []string{"service-cut-off", "defect target-port-undeclared"}
+	undeclared := with(shop, "ports: [{name: http, containerPort: 8080}]", "", "port: http", "port: 8081")
+	checkChanges(t, []changeCase{
+		{name: "Service", old: plain(shop), present: plain(with(shop, "targetPort: 8080", "targetPort: 9090")), want: cutOff},
+		{name: "pods", old: plain(shop), present: plain(with(shop, "containerPort: 8080", "containerPort: 9090")), want: cutOff},
+		{name: "pods that declare nothing", old: plain(shop), present: plain(undeclared)},
+	})
+}
+
+const database = `
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {containers: [{name: db, image: "db:1", volumeMounts: [{name: data, mountPath: /data}]}]}
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}`
+
+func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
+	own := func(name string) tree {
+		const single = "replicas: 1\n  strategy: {type: Recreate}"
+		return plain(with(withVolume(shop, name), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", single))
+	}
+	renamed := func(fields string) tree {
+		files := withFlux(fields, shop)
+		files["app.yaml"] = with(files["app.yaml"], "Kustomization\nmetadata: {name: shop", "Kustomization\nmetadata: {name: store")
+		return files
+	}
+	scaled := with(shop, "env: []", "resources: {requests: {cpu: 100m}}") + scaler
+	checkChanges(t, []changeCase{
+		{name: "claim", old: own("a"), present: own("b"), want: []string{"defect claim-deleted"}},
+		{name: "StatefulSet", old: plain(database), present: plain(with(database, "db", "store")), want: []string{"defect claims-left-behind"}},
+		{name: "unit", old: withFlux("prune: true", shop), present: renamed("prune: true"), want: []string{"defect deleted-in-handover"}},
+		{name: "unit without pruning", old: withFlux("prune: false", shop), present: renamed("prune: true")},
+		{name: "number of replicas", old: plain(scaled), present: plain(with(scaled, "  replicas: 3\n", "")),
+			want: []string{"defect replicas-reset"}, says: "from 3 to 1"},
+	})
+}
+
+func TestASecretCanBecomeAnExternalOne(t *testing.T) {
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]") + "\n---\n"
+	const secret = "{apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {a: b}}"
+	const external = `{apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: login},
+  spec: {secretStoreRef: {name: vault, kind: ClusterSecretStore}, data: [{secretKey: a, remoteRef: {key: a}}]}}`
+	checkChanges(t, []changeCase{{name: "files", old: plain(reads + secret), present: plain(reads + external)}})
+}
+
+func TestHooksOfUpgradesMayNeedWhatTheyNeededBefore(t *testing.T) {
+	hook := with(migration, "namespace: default}", "annotations: {helm.sh/hook: pre-upgrade}}",
+		"image:", "envFrom: [{secretRef: {name: outside}}], image:")
+	old := tree{"chart": shop + hook}
+	checkChanges(t, []changeCase{{name: "same Secret", old: old, present: tree{"chart": with(shop+hook, "web:1", "web:2")}}})
+	r := drillChange(t, changeOfTrees(t, old, tree{"chart": with(shop+hook, "outside", "other")}), Options{Skip: allBut(RollOut)})
+	if !r.Failed() || !slices.Contains(verdictOf(r), "missing") {
+		t.Errorf("another Secret gives %q, want that it is missing", verdictOf(r))
+	}
+}
+
+func TestAnEntryForAChangeAcceptsNoTrial(t *testing.T) {
+	t.Parallel()
+	const entry = `workload: "deployment/web", trial: Change, harm: outage`
+	moved := changeOfTrees(t, plain(shop), plain(with(shop, "8080", "9090")))
+	if r := drillChange(t, moved, Options{Skip: allBut(RollOut)}); len(r.toAccept) != 1 || !strings.Contains(r.toAccept[0].String(), entry) {
+		t.Errorf("it suggests %v, want %s", r.toAccept, entry)
+	}
+	o := Options{Skip: allBut(RollOut), Accept: accepting(t, entry)}
+	if r := drillChange(t, moved, o); r.Failed() {
+		t.Errorf("the accepted change fails:\n%s", textOf(t, r))
+	}
+	recreated := changeOfTrees(t, plain(shop), plain(with(shop, "replicas: 3", "replicas: 3\n  strategy: {type: Recreate}")))
+	if r := drillChange(t, recreated, o); !r.Failed() {
+		t.Errorf("the entry accepts the outage of each roll-out:\n%s", textOf(t, r))
+	}
+}
