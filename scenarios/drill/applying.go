@@ -135,6 +135,8 @@ func explainGap(gap transition.Gap) string {
 
 func adviseGap(gap transition.Gap) (field, advice string) {
 	switch {
+	case gap.Lasts && gap.Reason == transition.TargetPort:
+		return "spec.ports", "correct the targetPort, or declare that port if the program listens there"
 	case gap.Reason == transition.TargetPort:
 		return "spec.ports", "give the port one name in the old and the new pods, and use that name as the targetPort"
 	case gap.Lasts:

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func withVolume(text, name string) string {
+func withSharedClaim(text, name string) string {
 	volume := "      volumes: [{name: data, persistentVolumeClaim: {claimName: " + name + "}}]\n      containers:"
 	return with(text, "      containers:", volume, "env: []", "env: []\n        volumeMounts: [{name: data, mountPath: /data}]") + `
 ---
@@ -19,23 +19,29 @@ spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}`
 func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
 	huge := with(shop, "env: []", "env: []\n        resources: {requests: {cpu: 9000}}")
 	reads := func(text string) string { return with(text, "env: []", "envFrom: [{configMapRef: {name: settings}}]") }
-	shared, harmed := withVolume(shop, "files"), []string{"harmed-by-change"}
+	shared, harmed := withSharedClaim(shop, "files"), []string{"harmed-by-change"}
+	classed := with(shared, "spec: {accessModes", "spec: {storageClassName: files, accessModes")
 	checkChanges(t, []changeCase{
 		{name: "new image", old: plain(huge), present: plain(with(huge, "web:1", "web:2")), says: "a part of the change cannot be judged"},
 		{name: "new reference", old: plain(huge), present: plain(reads(huge)), want: harmed, says: "needs configmap/settings"},
 		{name: "reference that both lack", old: plain(reads(huge)), present: plain(with(reads(huge), "web:1", "web:2"))},
 		{name: "removed object", old: plain(reads(huge) + settings), present: plain(reads(huge)), want: harmed},
 		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")), says: "does not make the workload worse"},
+		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")), want: []string{"defect going-back-fails"}},
+		{name: "another shared claim", old: plain(shared), present: plain(withSharedClaim(shop, "other")), want: []string{"defect claim-deleted"}},
 		{name: "shared claim and a mistake", old: plain(shared), present: plain(reads(shared)), want: []string{"not-ready", "missing"}},
 	})
 }
 
 func TestAServiceAndItsPodsMustKeepAgreeingOnAPort(t *testing.T) {
-	cutOff := []string{"service-cut-off", "defect target-port-undeclared"}
+	cutOff := []string{"service-cut-off", "defect undeclared-port"}
+	const sidecar = "      initContainers: [{name: proxy, image: proxy, restartPolicy: Always, ports: [{containerPort: 4180}]}]\n"
+	proxied := with(shop, "      containers:", sidecar+"      containers:")
 	undeclared := with(shop, "ports: [{name: http, containerPort: 8080}]", "", "port: http", "port: 8081")
 	checkChanges(t, []changeCase{
 		{name: "Service", old: plain(shop), present: plain(with(shop, "targetPort: 8080", "targetPort: 9090")), want: cutOff},
 		{name: "pods", old: plain(shop), present: plain(with(shop, "containerPort: 8080", "containerPort: 9090")), want: cutOff},
+		{name: "port of a sidecar", old: plain(proxied), present: plain(with(proxied, "targetPort: 8080", "targetPort: 4180"))},
 		{name: "pods that declare nothing", old: plain(shop), present: plain(undeclared)},
 	})
 }
@@ -57,7 +63,7 @@ spec:
 func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
 	own := func(name string) tree {
 		const single = "replicas: 1\n  strategy: {type: Recreate}"
-		return plain(with(withVolume(shop, name), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", single))
+		return plain(with(withSharedClaim(shop, name), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", single))
 	}
 	renamed := func(fields string) tree {
 		files := withFlux(fields, shop)
@@ -67,9 +73,12 @@ func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
 	scaled := with(shop, "env: []", "resources: {requests: {cpu: 100m}}") + scaler
 	checkChanges(t, []changeCase{
 		{name: "claim", old: own("a"), present: own("b"), want: []string{"defect claim-deleted"}},
-		{name: "StatefulSet", old: plain(database), present: plain(with(database, "db", "store")), want: []string{"defect claims-left-behind"}},
+		{name: "StatefulSet", old: plain(database), present: plain(with(database, "{name: db}", "{name: store}")),
+			want: []string{"defect claims-left-behind"}},
+		{name: "another program", old: plain(database), present: plain(with(database, "db", "queue"))},
 		{name: "unit", old: withFlux("prune: true", shop), present: renamed("prune: true"), want: []string{"defect deleted-in-handover"}},
 		{name: "unit without pruning", old: withFlux("prune: false", shop), present: renamed("prune: true")},
+		{name: "new autoscaler", old: plain(shop), present: plain(with(scaled, "  replicas: 3\n", "")), want: []string{"defect replicas-reset"}},
 		{name: "number of replicas", old: plain(scaled), present: plain(with(scaled, "  replicas: 3\n", "")),
 			want: []string{"defect replicas-reset"}, says: "from 3 to 1"},
 	})
@@ -108,5 +117,13 @@ func TestAnEntryForAChangeAcceptsNoTrial(t *testing.T) {
 	recreated := changeOfTrees(t, plain(shop), plain(with(shop, "replicas: 3", "replicas: 3\n  strategy: {type: Recreate}")))
 	if r := drillChange(t, recreated, o); !r.Failed() {
 		t.Errorf("the entry accepts the outage of each roll-out:\n%s", textOf(t, r))
+	}
+}
+
+func TestAClaimThatComesAfterItsPodIsNotCalledMissing(t *testing.T) {
+	t.Parallel()
+	r := drillChange(t, changeOfTrees(t, tree{}, plain(withSharedClaim(shop, "files"))), Options{})
+	if text := textOf(t, r); !strings.Contains(text, "ReadWriteMany") || strings.Contains(text, "does not exist") {
+		t.Errorf("want only the access mode as the cause:\n%s", text)
 	}
 }

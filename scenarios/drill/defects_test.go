@@ -73,7 +73,8 @@ func TestOnlyNewDefectsFailTheChangeOfACluster(t *testing.T) {
 		{name: "another object changes", target: "9090", change: budgetOf("web", "maxUnavailable: 1")},
 		{name: "the Service is applied as it is", target: "9090", change: serviceTo("9090")},
 		{name: "it gets another wrong port", target: "9090", change: serviceTo("9091"), findings: fails},
-		{name: "its workload gets another port", target: "80", change: deploymentOf("web", 2, listening("81")), findings: fails},
+		{name: "its workload gets another port", target: "80", change: deploymentOf("web", 2, listening("81")),
+			findings: append([]string{"service/web service-cut-off "}, fails...)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := twoZones().deployment("web", listening("80"), "a", "b")

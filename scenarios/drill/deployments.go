@@ -65,11 +65,8 @@ func (d *drill) hasLike(f *reports.Finding) bool {
 }
 
 func resetsIn(record *transition.Record, c *manifests.Change) []transition.Reset {
-	all := slices.DeleteFunc(record.Resets(), func(r transition.Reset) bool { return slices.Contains(c.KeepReplicas, r.Workload) })
-	for i := range all {
-		all[i].ToDefault = slices.Contains(c.WithoutReplicas, all[i].Workload)
-	}
-	return all
+	isKept := func(r transition.Reset) bool { return slices.Contains(c.KeepReplicas, r.Workload) }
+	return slices.DeleteFunc(record.Resets(c.WithoutReplicas), isKept)
 }
 
 // defects returns a note for the first finding, and one for each gap. what names the deployment.

@@ -300,7 +300,7 @@ spec: {template: {spec: {restartPolicy: Never, ` + podSpec("1500m", "priorityCla
 	r := twoZones().deployment("web", spec, "a").deployment("idle", spec, "b").drill(t, change, Options{}, RollOut)
 	checkFindings(t, r, "deployment/web harmed-by-change ", "deployment/idle harmed-by-change ")
 	checkShown(t, r, "(1 of 2 causes)", "deployment/web: applying the change preempts 1 pod, and 0 of 1 serve", "deployment/idle: the change leaves it without a ready pod",
-		`- {workload: "deployment/idle", harm: down, reason: WHY}`)
+		`- {workload: "deployment/idle", trial: Change, harm: down, reason: WHY}`)
 }
 
 func TestAShardKnowsTheTrialsOfAllShards(t *testing.T) {

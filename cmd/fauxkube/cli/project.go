@@ -152,11 +152,13 @@ func (d *projectDrill) drillTarget(ctx context.Context, t *project.Target) (*pro
 		o.Unchanged = true
 		return o, nil
 	}
+	var old *project.Project
 	if d.changes != nil {
+		old = d.changes.old
 		d.changes.setOldInputs(t, f)
 	}
 	var err error
-	f.accepted, err = d.project.Weaknesses(t)
+	f.accepted, err = d.project.Weaknesses(t, old)
 	if err == nil {
 		_, o.Drill, err = runDrill(ctx, d.app, f)
 	}

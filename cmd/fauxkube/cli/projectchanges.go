@@ -22,10 +22,11 @@ type targetChanges struct {
 
 // setOldInputs makes the flags read the old version with the entry that its target had then.
 func (c *targetChanges) setOldInputs(t *project.Target, f *drillFlags) {
-	if c.old == nil || c.old.Target(t.Name) == nil {
+	entry := c.project.Predecessor(t, c.old)
+	if entry == nil {
 		return
 	}
-	old := targetFlags(c.project, c.old.Target(t.Name), c.flags)
+	old := targetFlags(c.project, entry, c.flags)
 	isSame := slices.Equal(old.originWords(), f.originWords()) && old.namespace == f.namespace && old.createNamespaces == f.createNamespaces
 	if isSame || !old.hasManifests() {
 		return

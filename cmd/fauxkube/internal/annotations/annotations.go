@@ -37,8 +37,9 @@ type annotation struct {
 	identity []string
 	// cause is equal for the findings of a subject that have one cause. It is the zero value if that is unknown.
 	cause cause
-	// subject begins the text if there are several.
+	// subject is empty unless there are several. others have the same at this place.
 	subject string
+	others  []string
 }
 
 type cause struct {
@@ -117,7 +118,7 @@ func (l *List) add(a annotation) {
 	for i := range a.related {
 		a.related[i].File = l.checkout.pathOf(a.related[i].File)
 	}
-	a.subject = l.subject
+	a.subject = strings.TrimSuffix(l.subject, ": ")
 	l.all = append(l.all, a)
 }
 

@@ -108,3 +108,18 @@ func TestFingerprintsAreDistinctAndOutlastMoves(t *testing.T) {
 		t.Errorf("the fingerprints are %v and then %v", before, after)
 	}
 }
+
+func TestTargetsShareAnAnnotationAtOnePlace(t *testing.T) {
+	s := &reports.Summary{}
+	for _, name := range []string{"dev", "prod"} {
+		f := reports.Finding{Code: "not-ready", Message: "in " + name, Place: reports.Place{File: "a.yaml", Line: 2}}
+		s.Tallies = append(s.Tallies, &reports.Tally{Name: name, Findings: []*reports.Tallied{{Finding: f}}})
+	}
+	var out strings.Builder
+	if err := Of(s).WriteWorkflowCommands(&out); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.HasSuffix(got, "%0Aalso in: prod\n") {
+		t.Errorf("got %q, want one line that names both", got)
+	}
+}

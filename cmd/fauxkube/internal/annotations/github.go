@@ -3,6 +3,7 @@ package annotations
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -33,24 +34,37 @@ func (l *List) WriteWorkflowCommands(w io.Writer) error {
 	return err
 }
 
-// distinct returns the annotations without an excuse. Of those with one place, and one cause or first line, it returns the first.
+// distinct returns the annotations without an excuse. Of those with one cause and one place, it returns the first.
 func (l *List) distinct() (all []annotation) {
 	type key struct {
 		cause cause
 		place reports.Place
-		line  string
 	}
 	seen := map[key]bool{}
 	for _, a := range l.all {
 		k := key{cause: a.cause, place: a.place}
-		line, _, _ := strings.Cut(strings.TrimPrefix(a.text, a.subject), "\n") //wording:allow It only avoids saying the same twice.
-		said := key{place: a.place, line: line}
-		if a.excuse == "" && !seen[k] && !seen[said] {
-			seen[k], seen[said] = a.cause != cause{}, a.place.File != ""
+		if a.excuse == "" && !seen[k] {
+			seen[k] = a.cause != cause{}
 			all = append(all, a)
 		}
 	}
-	return all
+	return acrossSubjects(all)
+}
+
+// acrossSubjects joins the annotations that several subjects have with one code at one place. The first names the other subjects.
+func acrossSubjects(all []annotation) (joined []annotation) {
+	for _, a := range all {
+		i := slices.IndexFunc(joined, func(first annotation) bool {
+			isOther := first.subject != a.subject && !slices.Contains(first.others, a.subject)
+			return isOther && first.place == a.place && a.place.File != "" && first.code == a.code && first.level == a.level
+		})
+		if i < 0 {
+			joined = append(joined, a)
+			continue
+		}
+		joined[i].others = append(joined[i].others, a.subject)
+	}
+	return joined
 }
 
 // command returns one line, whatever the texts contain.
@@ -58,6 +72,9 @@ func (a annotation) command() string {
 	properties := "title=" + escapeProperty("Fauxkube: "+string(a.code))
 	if a.place.File != "" {
 		properties = fmt.Sprintf("file=%s,line=%d,%s", escapeProperty(a.place.File), a.place.Line, properties)
+	}
+	if len(a.others) > 0 {
+		a.text += "\nalso in: " + strings.Join(a.others, ", ")
 	}
 	return fmt.Sprintf("::%s %s::%s\n", a.level, properties, escapeData(a.text))
 }

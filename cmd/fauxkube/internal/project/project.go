@@ -34,6 +34,8 @@ type Project struct {
 
 	// File is the path of the file from the current folder.
 	File string `json:"-"`
+	// unreadable says why an old version has no targets, or is nil.
+	unreadable error
 }
 
 // Target is one deployment. Its fields stand for the flags of drill.
@@ -135,6 +137,26 @@ func (p *Project) Target(name string) *Target {
 	return nil
 }
 
+// Predecessor returns the entry that a target had in an old version of the file: that with its name, or else one that has lost its
+// name and has a chart, kustomization or file in common. It may return nil, and old may be nil.
+func (p *Project) Predecessor(t *Target, old *Project) *Target {
+	if old == nil {
+		return nil
+	}
+	if same := old.Target(t.Name); same != nil {
+		return same
+	}
+	isShared := func(path string) bool { return path != "" && slices.Contains(t.origins(), path) }
+	for i := range old.Targets {
+		if other := &old.Targets[i]; p.Target(other.Name) == nil && slices.ContainsFunc(other.origins(), isShared) {
+			return other
+		}
+	}
+	return nil
+}
+
+func (t *Target) origins() []string { return slices.Concat(t.Files, t.Kustomize, []string{t.Chart}) }
+
 // LevelsOf returns the levels that apply to a target.
 func (p *Project) LevelsOf(t *Target) Levels {
 	levels := Levels{}
@@ -156,9 +178,20 @@ func (p *Project) Settings(name string) string {
 	return string(text)
 }
 
-// Weaknesses returns the accepted weaknesses of a target's workloads.
-func (p *Project) Weaknesses(t *Target) (*drill.Accepted, error) {
-	return parseWeaknesses(p.File, slices.Concat(t.Accept, p.Accept))
+// Weaknesses returns the accepted weaknesses of a target's workloads. An entry for the deployment of a change counts only in the change
+// that adds it. old may be nil.
+func (p *Project) Weaknesses(t *Target, old *Project) (*drill.Accepted, error) {
+	var earlier []Acceptance
+	if before := p.Predecessor(t, old); before != nil {
+		earlier = slices.Concat(before.Accept, old.Accept)
+	}
+	isSpent := func(entry Acceptance) bool {
+		return entry.Trial == "Change" && slices.ContainsFunc(earlier, func(other Acceptance) bool {
+			other.Line = entry.Line
+			return other == entry
+		})
+	}
+	return parseWeaknesses(p.File, slices.DeleteFunc(slices.Concat(t.Accept, p.Accept), isSpent))
 }
 
 // parseWeaknesses writes entries as a file for --accept. Each is on its own line again, because the drill's messages name that.

@@ -152,15 +152,29 @@ func TestAnEntryForAllTargetsIsUnusedOnlyIfNoneUsesIt(t *testing.T) {
 func TestAChangeThatHoldsHasFiveLinesAndCountsTheOtherWarnings(t *testing.T) {
 	p := &Project{File: FileName, Targets: []Target{{Name: "a"}}, Levels: Levels{"pod-lost": Warn}}
 	var notes []reports.Note
-	for _, code := range []reports.Code{"source-skipped", "file-skipped", "by-chance", "pod-lost"} {
+	for _, code := range []reports.Code{"accept-unused", "file-skipped", "by-chance", "pod-lost"} {
 		notes = append(notes, reports.Note{Code: code, Message: string(code)})
 	}
 	r := NewResult(p, nil, "main", []*Outcome{outcomeWith("a", notes...)})
 	whole, _ := r.Sheet(false)
 	var text strings.Builder
 	_ = r.Brief(whole, sheet.Screen{}).WriteTerminal(&text, sheet.Screen{})
-	const want = "\n\nwarning: source-skipped\nwarning: pod-lost\n1 trial, 2 warnings not shown;"
+	const want = "\n\nwarning: accept-unused\nwarning: pod-lost\n1 trial, 2 warnings not shown;"
 	if got := text.String(); !strings.Contains(got, want) || strings.Count(got, "\n") != briefLines {
 		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestAnEntryForAChangeCountsOnlyInTheChangeThatAddsIt(t *testing.T) {
+	entry := Acceptance{Workload: "deployment/web", Trial: "Change", Harm: "outage", Reason: "a new port", Line: 1}
+	with := &Project{File: FileName, Targets: []Target{{Name: "a", Chart: "chart", Accept: []Acceptance{entry}}}}
+	renamed := &Project{File: FileName, Targets: []Target{{Name: "b", Chart: "chart", Accept: []Acceptance{entry}}}}
+	without := &Project{File: FileName, Targets: []Target{{Name: "a"}}}
+	for old, want := range map[*Project]bool{nil: true, without: true, with: false, renamed: false} {
+		accepted, err := with.Weaknesses(&with.Targets[0], old)
+		found := accepted.Find(reports.Ref{Kind: "Deployment", Namespace: "default", Name: "web"}, "Change", drill.HarmOutage, 0)
+		if err != nil || (found != nil) != want {
+			t.Errorf("after %+v: got %v and %v, want %v", old, found, err, want)
+		}
 	}
 }

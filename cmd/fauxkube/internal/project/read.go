@@ -66,7 +66,7 @@ func ReadOld(file string, b *Boundary) *Project {
 	}
 	c, err := decodeFile(file, b)
 	if err != nil {
-		return &Project{File: file}
+		return &Project{File: file, unreadable: err}
 	}
 	return c.project
 }

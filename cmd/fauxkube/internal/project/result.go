@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 )
 
@@ -78,8 +79,14 @@ func removedTargets(p, old *Project, from string) (notes []reports.Note) {
 	if old == nil {
 		return nil
 	}
-	for _, t := range old.Targets {
-		if p.Target(t.Name) == nil {
+	if old.unreadable != nil {
+		const text = "%s of %s cannot be read, so both versions are read with the present entries: %s"
+		message := fmt.Sprintf(text, p.File, from, layout.OneLine(old.unreadable.Error()))
+		return []reports.Note{{Kind: reports.Skipped, Code: "old-version-unused", Message: message}}
+	}
+	for i := range old.Targets {
+		t := &old.Targets[i]
+		if !slices.ContainsFunc(p.Targets, func(present Target) bool { return p.Predecessor(&present, old) == t }) {
 			message := fmt.Sprintf("%s is a target in %s, and is no longer checked", t.Name, from)
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRemoved, Subject: t.Name, Message: message})
 		}

@@ -31,7 +31,7 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 	if len(parts) > 0 {
 		s.Extent = r.extent(parts)
 	}
-	if r.Verdict != reports.Held {
+	if r.Verdict == reports.Failed {
 		hint := "to accept a weakness or to add stubs, use the fields accept and stubs of " + r.File + "; see help project"
 		s.Next = []sheet.Fact{{Label: "hint", Text: hint}}
 	}

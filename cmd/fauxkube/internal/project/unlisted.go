@@ -26,12 +26,14 @@ func (p *Project) Unlisted(added []string, read map[string]bool) (notes []report
 	for _, file := range added {
 		absolute, _ := filepath.Abs(file) // The project's file has been found from the current folder.
 		resolved, _ := filepath.EvalSymlinks(absolute)
-		if read[absolute] || read[resolved] || slices.ContainsFunc(p.Targets, func(t Target) bool { return p.namesForHelm(&t, file) }) {
+		isBesideChart := func(t Target) bool { return t.Chart != "" && p.Path(t.Chart) == filepath.Dir(file) } // All its files are read.
+		isRead := (read[absolute] || read[resolved]) && !slices.ContainsFunc(p.Targets, isBesideChart)
+		if isRead || slices.ContainsFunc(p.Targets, func(t Target) bool { return p.namesForHelm(&t, file) }) {
 			continue
 		}
 		notes = append(notes, reports.Note{
 			Kind: reports.Skipped, Code: codeUnlisted, Subject: file, Place: reports.Place{File: file, Line: 1},
-			Message: "this new file is not checked, because no target uses it; add one to " + p.File,
+			Message: file + " is new and not checked, because no target uses it",
 		})
 	}
 	return notes

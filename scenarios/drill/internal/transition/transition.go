@@ -30,7 +30,7 @@ type Record struct {
 	wasDown map[reports.Ref]bool
 	// deleted has the objects that the deployment has deleted.
 	deleted map[reports.Ref]bool
-	// autoscalers has the HorizontalPodAutoscaler of each workload that has one.
+	// autoscalers has the HorizontalPodAutoscaler of each workload that had one.
 	autoscalers map[reports.Ref]reports.Ref
 	resets      []Reset
 }
@@ -39,7 +39,7 @@ type Record struct {
 type Reset struct {
 	Workload, Autoscaler reports.Ref
 	From, To             int32
-	// ToDefault says that the manifest has lost its number. The record cannot tell, and leaves it to the caller.
+	// ToDefault says that the manifest has lost its number.
 	ToDefault bool
 }
 
@@ -47,11 +47,7 @@ type Reset struct {
 func Watch(c *cluster.Cluster) *Record {
 	r := &Record{
 		cluster: c, byKey: map[string]*service{}, wasDown: map[reports.Ref]bool{}, deleted: map[reports.Ref]bool{},
-		autoscalers: map[reports.Ref]reports.Ref{},
-	}
-	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](c.Store().List(api.HorizontalPodAutoscalers, "", nil)) {
-		target, _ := needs.ScaleTarget(h)
-		r.autoscalers[target] = refs.Of(h)
+		autoscalers: autoscalersIn(c.Store()),
 	}
 	r.findServices()
 	health.Of(c).OnChange(func(w *health.Workload, _ *health.Replica) {
@@ -76,19 +72,33 @@ func (r *Record) follow(commit cluster.Commit) {
 }
 
 func (r *Record) noteReset(c *cluster.Change) {
-	workload := refs.Of(c.New)
-	autoscaler, isScaled := r.autoscalers[workload]
 	from, _ := api.ReplicasOf(c.Old)
 	to, _ := api.ReplicasOf(c.New)
-	if isScaled && to.Desired < from.Desired {
-		r.resets = append(r.resets, Reset{Workload: workload, Autoscaler: autoscaler, From: from.Desired, To: to.Desired})
+	if to.Desired < from.Desired {
+		r.resets = append(r.resets, Reset{Workload: refs.Of(c.New), From: from.Desired, To: to.Desired})
 	}
 }
 
-// Resets leaves out those of autoscalers that are gone.
-func (r *Record) Resets() []Reset {
-	return slices.DeleteFunc(slices.Clone(r.resets), func(reset Reset) bool {
-		_, _, exists := refs.Get(r.cluster.Store(), reset.Autoscaler)
-		return !exists
-	})
+// Resets returns those of workloads that have an autoscaler now. If that is new, the deployment may have lowered the number on
+// purpose, so only the workloads count whose manifests have no number.
+func (r *Record) Resets(withoutReplicas []reports.Ref) (all []Reset) {
+	present := autoscalersIn(r.cluster.Store())
+	for _, reset := range r.resets {
+		_, wasScaled := r.autoscalers[reset.Workload]
+		autoscaler, isScaled := present[reset.Workload]
+		reset.Autoscaler, reset.ToDefault = autoscaler, slices.Contains(withoutReplicas, reset.Workload)
+		if isScaled && (wasScaled || reset.ToDefault) {
+			all = append(all, reset)
+		}
+	}
+	return all
+}
+
+func autoscalersIn(store *cluster.Store) map[reports.Ref]reports.Ref {
+	all := map[reports.Ref]reports.Ref{}
+	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](store.List(api.HorizontalPodAutoscalers, "", nil)) {
+		target, _ := needs.ScaleTarget(h)
+		all[target] = refs.Of(h)
+	}
+	return all
 }

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
@@ -76,7 +77,7 @@ func (v *Versions) Assuming(old *format.Scenario, findings []reports.Finding) *V
 		return f.Source == reports.SourceExpectation || f.Reason == reports.ReasonTimedOut
 	}
 	addedKinds := k.addKinds(findings)
-	if k.addMissing(findings) || k.addVolumes(findings, VersionsOf(old).present.in) {
+	if k.addMissing(findings) || k.addVolumes(findings, VersionsOf(old).present.in, v.present.in) {
 		return &next
 	}
 	if k.addUnready(findings, isAboutState, given) || addedKinds || k.addUnready(findings, isAboutWait, given) {
@@ -96,20 +97,38 @@ func (k *known) addMissing(findings []reports.Finding) (added bool) {
 	return added
 }
 
-// addVolumes adds a volume for each claim that a finding names, unless the claim names its volume.
-func (k *known) addVolumes(findings []reports.Finding, old *inputs) bool {
-	var volumes reports.Finding
-	for _, o := range objectsIn(old.all()) {
-		claim, isClaim := o.(*corev1.PersistentVolumeClaim)
-		isNamed := func(f reports.Finding) bool {
-			return slices.Contains(f.Objects, refOf(o)) || f.Cause != nil && f.Cause.Object == refOf(o)
+// addVolumes adds a volume for each claim of the old version that a finding names, and for the present claims of the same sort.
+func (k *known) addVolumes(findings []reports.Finding, old, present *inputs) bool {
+	unbound := slices.DeleteFunc(old.provisionedClaims(), func(c *corev1.PersistentVolumeClaim) bool {
+		return !slices.ContainsFunc(findings, func(f reports.Finding) bool {
+			return slices.Contains(f.Objects, refOf(c)) || f.Cause != nil && f.Cause.Object == refOf(c)
+		})
+	})
+	existing := refSet(old.all())
+	for _, c := range present.provisionedClaims() {
+		isAlike := func(other *corev1.PersistentVolumeClaim) bool {
+			return claims.Class(other) == claims.Class(c) && slices.Equal(other.Spec.AccessModes, c.Spec.AccessModes)
 		}
-		if isClaim && claim.Spec.VolumeName == "" && slices.ContainsFunc(findings, isNamed) {
-			n := needs.VolumeOf(claim)
-			volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), Stubs: reports.Stubs(n.Stubs())})
+		if !existing[refOf(c)] && slices.ContainsFunc(unbound, isAlike) {
+			unbound = append(unbound, c)
 		}
 	}
+	var volumes reports.Finding
+	for _, c := range unbound {
+		n := needs.VolumeOf(c)
+		volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), Stubs: reports.Stubs(n.Stubs())})
+	}
 	return k.addMissing([]reports.Finding{volumes})
+}
+
+// provisionedClaims returns those that name no volume.
+func (in *inputs) provisionedClaims() (all []*corev1.PersistentVolumeClaim) {
+	for _, o := range objectsIn(in.all()) {
+		if c, isClaim := o.(*corev1.PersistentVolumeClaim); isClaim && c.Spec.VolumeName == "" {
+			all = append(all, c)
+		}
+	}
+	return all
 }
 
 func (k *known) addKinds(findings []reports.Finding) (added bool) {

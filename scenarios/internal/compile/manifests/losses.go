@@ -2,7 +2,9 @@ package manifests
 
 import (
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -27,31 +29,47 @@ func (in *inputs) lossesBy(next *inputs) []reports.Note {
 	return slices.Concat(in.deletedClaims(next), in.leftClaims(next), in.handovers(next))
 }
 
-// leftClaims returns a defect for each StatefulSet with claims that is removed while a new one with such claims appears beside it.
+// successorOf returns a workload in the next version, or else a new one of its kind that runs the same program. It may return nil.
+func (in *inputs) successorOf(workload api.Object, next *inputs) api.Object {
+	before, all := refSet(in.all()), objectsIn(next.lasting())
+	i := slices.IndexFunc(all, func(o api.Object) bool { return refOf(o) == refOf(workload) })
+	if i < 0 {
+		i = slices.IndexFunc(all, func(o api.Object) bool {
+			return !before[refOf(o)] && refOf(o).Kind == refOf(workload).Kind && programOf(o) == programOf(workload)
+		})
+	}
+	if i < 0 || programOf(workload) == "" {
+		return nil
+	}
+	return all[i]
+}
+
+// programOf returns the image of an object's first container without its registry, folders and version, or "".
+func programOf(o api.Object) string {
+	spec := api.PodSpecOf(o)
+	if spec == nil || len(spec.Containers) == 0 {
+		return ""
+	}
+	image, _, _ := strings.Cut(spec.Containers[0].Image, "@")
+	name, _, _ := strings.Cut(path.Base(image), ":")
+	return name
+}
+
+// leftClaims returns a defect for each StatefulSet with claims that comes back under another name.
 func (in *inputs) leftClaims(next *inputs) (notes []reports.Note) {
 	const text = "the change replaces %s with %s; that starts on new, empty volumes, because its claims are other ones"
-	before, successors := refSet(in.all()), objectsIn(next.lasting())
 	for _, o := range next.allRemoved() {
-		old, _ := o.(*appsv1.StatefulSet)
-		i := slices.IndexFunc(successors, func(other api.Object) bool {
-			set, _ := other.(*appsv1.StatefulSet)
-			return old != nil && set != nil && !before[refOf(set)] && sharesClaimTemplate(old, set)
-		})
-		if i >= 0 {
-			successor := refOf(successors[i])
+		if set, isSet := o.(*appsv1.StatefulSet); !isSet || len(set.Spec.VolumeClaimTemplates) == 0 {
+			continue
+		}
+		if successor := in.successorOf(o, next); successor != nil {
 			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeClaimsLeft, Subject: refOf(o).String(), Objects: []reports.Ref{successor},
-				Message: fmt.Sprintf(text, references.Title(refOf(o)), references.Title(successor)),
+				Kind: reports.Remark, Code: codeClaimsLeft, Subject: refOf(o).String(), Objects: []reports.Ref{refOf(successor)},
+				Message: fmt.Sprintf(text, references.Title(refOf(o)), references.Title(refOf(successor))),
 			})
 		}
 	}
 	return notes
-}
-
-func sharesClaimTemplate(a, b *appsv1.StatefulSet) bool {
-	return slices.ContainsFunc(a.Spec.VolumeClaimTemplates, func(c corev1.PersistentVolumeClaim) bool {
-		return slices.ContainsFunc(b.Spec.VolumeClaimTemplates, func(other corev1.PersistentVolumeClaim) bool { return other.Name == c.Name })
-	})
 }
 
 // needsOf returns the objects that an object names.
@@ -63,28 +81,40 @@ func needsOf(o api.Object) (all []reports.Ref) {
 	return all
 }
 
-// deletedClaims returns a defect for each claim that is deleted although a workload that has mounted it remains.
+// deletedClaims returns a defect for each claim that is deleted although a workload that has mounted it goes on.
 func (in *inputs) deletedClaims(next *inputs) (notes []reports.Note) {
-	const text = "the change deletes %s; %s remains, and loses the data that it had there"
-	remaining := refSet(next.all())
+	const text = "the change deletes %s; %s goes on without the data that was there"
 	for _, o := range slices.Concat(in.uninstalledBy(next), next.allRemoved()) {
 		if _, isClaim := o.(*corev1.PersistentVolumeClaim); !isClaim {
 			continue
 		}
-		claim, users := refOf(o), objectsIn(in.lasting())
-		if i := slices.IndexFunc(users, func(u api.Object) bool { return remaining[refOf(u)] && slices.Contains(needsOf(u), claim) }); i >= 0 {
+		if claim, user := refOf(o), in.remainingUser(refOf(o), next); user != nil {
 			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeClaimDeleted, Subject: claim.String(), Objects: []reports.Ref{claim, refOf(users[i])},
-				Message: fmt.Sprintf(text, references.Title(claim), references.Title(refOf(users[i]))),
+				Kind: reports.Remark, Code: codeClaimDeleted, Subject: claim.String(), Objects: []reports.Ref{claim, refOf(user)},
+				Message: fmt.Sprintf(text, references.Title(claim), references.Title(refOf(user))),
 			})
 		}
 	}
 	return notes
 }
 
+// remainingUser returns the successor of a workload that mounts a claim, or nil.
+func (in *inputs) remainingUser(claim reports.Ref, next *inputs) api.Object {
+	for _, o := range objectsIn(in.lasting()) {
+		if !slices.Contains(needsOf(o), claim) {
+			continue
+		}
+		if successor := in.successorOf(o, next); successor != nil {
+			return successor
+		}
+	}
+	return nil
+}
+
 // handovers returns a defect for each unit whose deletion may delete pods or data that another unit is to take over.
 func (in *inputs) handovers(next *inputs) (notes []reports.Note) {
-	const text = "the change deletes %s, which may delete %s before its new owner has it; first turn its pruning off, or remove its finalizer"
+	const text = "the change deletes %s, which may delete %s before its new owner has it; " +
+		"first make it keep its objects when it is deleted"
 	remaining := refSet(next.all())
 	for _, m := range in.applied() {
 		o, r := m.Object(), m.Resource()

@@ -28,7 +28,7 @@ func (l *List) addStorage(user api.Object, claim *corev1.PersistentVolumeClaim) 
 	}
 	class := need(l, user, &storagev1.StorageClass{
 		ObjectMeta: named(claims.Class(claim)), Provisioner: volume.DefaultDriver,
-		VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
+		VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer), AllowVolumeExpansion: new(true),
 	})
 	modes := claim.Spec.AccessModes
 	switch {
@@ -54,10 +54,11 @@ func volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 	}}
 }
 
-// VolumeOf returns the need for a volume that is reserved for a claim.
+// VolumeOf returns the need for a volume that is reserved for a claim, and that is large enough if the claim grows.
 func VolumeOf(claim *corev1.PersistentVolumeClaim) *Need {
 	named := claim.DeepCopy()
 	named.Spec.VolumeName = claim.Namespace + "." + claim.Name
+	named.Spec.Resources.Requests = api.Quantities("storage", "1Pi")
 	return &Need{Object: volumeFor(named), Users: []reports.Ref{refs.Of(claim)}}
 }
 

@@ -24,6 +24,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 const reasonNoMatch reports.Reason = "SelectsNothing"
@@ -230,9 +231,9 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 		}
 		var ports []runtime.Port
 		for _, c := range selected {
-			for j := range c.spec.Containers {
-				open, _ := cluster.ProgramPorts(s.running, c.spec.Containers[j].Image)
-				ports = slices.Concat(ports, runtime.PortsOf(&c.spec.Containers[j]), open)
+			for _, container := range refs.LastingContainers(c.spec) {
+				open, _ := cluster.ProgramPorts(s.running, container.Image)
+				ports = slices.Concat(ports, runtime.PortsOf(&container), open)
 			}
 		}
 		if listens, _ := runtime.Listens(ports, port.TargetPort.IntVal, port.Protocol); !listens && port.TargetPort.IntVal != 0 {

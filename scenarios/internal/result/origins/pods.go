@@ -111,8 +111,7 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 // while it waits for the claim's volume.
 func (t *Tracer) hasGotItsClaim(d *decision.Recorded, at sim.Time) bool {
 	return d.Class == decision.Scheduling && slices.ContainsFunc(d.Inputs, func(in decision.Input) bool {
-		isOfClaim := in.Kind == decision.OfExistence && in.Object.Resource == api.PersistentVolumeClaims
-		return isOfClaim && t.get(in.Object, d.At) == nil && t.get(in.Object, at) != nil
+		return in.Object.Resource == api.PersistentVolumeClaims && t.get(in.Object, d.At) == nil && t.get(in.Object, at) != nil
 	})
 }
 
