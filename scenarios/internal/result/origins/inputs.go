@@ -31,6 +31,9 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 		return nil
 	}
 	return t.ask(question{"decision " + d.Reason, d.About, d.At}, func() *trail {
+		if late := t.lateClaim(d); late != nil {
+			return late
+		}
 		best, w := t.weighAtOnset(d)
 		inner := best.clone().root
 		if w == weightNone && d.Class == decision.Limit {

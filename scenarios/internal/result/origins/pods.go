@@ -97,7 +97,7 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 		return acts(d) && d.Reason == pod.Status.Reason
 	})
 	d := cmp.Or(ended, t.decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool { return stillHolds(d, pod) }))
-	if d == nil || t.hasGotItsClaim(d, at) {
+	if d == nil {
 		return nil
 	}
 	found := t.explainPod(d, pod, at)
@@ -107,12 +107,18 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 	return found
 }
 
-// hasGotItsClaim reports whether the scheduler has refused a pod for lack of a claim that exists by now. It records no further decision
-// while it waits for the claim's volume.
-func (t *Tracer) hasGotItsClaim(d *decision.Recorded, at sim.Time) bool {
-	return d.Class == decision.Scheduling && slices.ContainsFunc(d.Inputs, func(in decision.Input) bool {
-		return in.Object.Resource == api.PersistentVolumeClaims && t.get(in.Object, d.At) == nil && t.get(in.Object, at) != nil
-	})
+// lateClaim follows a claim that the scheduler has missed, and that has come since but is still not bound. It is nil if there is none.
+// The scheduler records no further decision while it waits for the claim's volume.
+func (t *Tracer) lateClaim(d *decision.Recorded) *trail {
+	for _, in := range d.Inputs {
+		if d.Class != decision.Scheduling || in.Object.Resource != api.PersistentVolumeClaims || t.get(in.Object, d.At) != nil {
+			continue
+		}
+		if claim, exists := t.get(in.Object, t.Now).(*corev1.PersistentVolumeClaim); exists && claim.Status.Phase == corev1.ClaimPending {
+			return t.unready(in.Object, t.Now).continued(link{at: t.Now, about: d.About, text: "waits for that claim"})
+		}
+	}
+	return nil
 }
 
 // edited follows the change of its own spec for which a pod has ceased to serve. It is nil if there was none.
