@@ -62,7 +62,8 @@ func TestTheFirstLineNamesTheWorstDefectThatIsNew(t *testing.T) {
 	r.AddNote(Note{Code: "unknown-port", Message: "as before", Known: true})
 	r.AddNote(Note{Code: "undeclared-port", Subject: "metrics", Message: "only a doubt", Class: ClassRemark})
 	const worst = ", but there is a defect: port 90 refuses requests (1 of 2 defects)"
-	says(t, onTerminal(t, r), "1 expectation met"+worst, "declare it warning: defect: it blocks drains warning: only a doubt", "1 known defect")
+	says(t, onTerminal(t, r), "1 expectation met"+worst,
+		"declare it warning: defect: it blocks drains warning: only a doubt", "1 known defect")
 	var suite strings.Builder
 	if err := WriteRuns(&suite, []*Report{r}, Screen{Width: 80}); err != nil {
 		t.Fatal(err)

@@ -62,7 +62,8 @@ func TestManyNotesAreCounted(t *testing.T) {
 			Note{Code: fmt.Sprint("skipped-", i), Text: "b", Warning: true, Role: Unchecked},
 			Note{Code: "port", Text: fmt.Sprint("port ", i), Warning: true, Role: Defect})
 	}
-	const want = "warning: defect: port 2\n  and 17 more like it\nnot checked: skipped-0, skipped-1, skipped-2 and 17 more; assumed: 20 things\n"
+	const want = "warning: defect: port 2\n  and 17 more like it\n" +
+		"not checked: skipped-0, skipped-1, skipped-2 and 17 more; assumed: 20 things\n"
 	if got := onScreen(t, s, Screen{Width: 80}); !strings.Contains(got, want) {
 		t.Error(got)
 	}

@@ -90,11 +90,13 @@ func ParseAccepted(file string, data []byte) (*Accepted, error) {
 func (a *acceptance) problem() (field, what string) {
 	_, badPattern := path.Match(a.Workload, "")
 	parts := strings.Split(a.Workload, "/")
+	kinds := []TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss, deploying}
 	switch {
 	case a.Workload != "*" && (len(parts) < 2 || len(parts) > 3 || slices.Contains(parts, "")) || badPattern != nil:
 		return "workload", fmt.Sprintf(`%q: want a name as in the drill's table, such as statefulset/shop/db, or "*" for all`, a.Workload)
-	case !slices.Contains([]TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss, deploying}, a.Trial):
-		return "trial", fmt.Sprintf("%q: want NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss or Change", a.Trial)
+	case !slices.Contains(kinds, a.Trial):
+		const want = "NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss or Change"
+		return "trial", fmt.Sprintf("%q: want %s", a.Trial, want)
 	case !slices.Contains([]Harm{"", HarmDown, HarmOutage, HarmDegraded, HarmBlocks, HarmInterrupted}, a.Harm):
 		return "harm", fmt.Sprintf("%q: want down, outage, degraded, blocks or interrupted", a.Harm)
 	case a.Lowest < 0:

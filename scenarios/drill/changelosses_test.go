@@ -26,9 +26,12 @@ func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
 		{name: "new reference", old: plain(huge), present: plain(reads(huge)), want: harmed, says: "needs configmap/settings"},
 		{name: "reference that both lack", old: plain(reads(huge)), present: plain(with(reads(huge), "web:1", "web:2"))},
 		{name: "removed object", old: plain(reads(huge) + settings), present: plain(reads(huge)), want: harmed},
-		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")), says: "does not make the workload worse"},
-		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")), want: []string{"defect going-back-fails"}},
-		{name: "another shared claim", old: plain(shared), present: plain(withSharedClaim(shop, "other")), want: []string{"defect claim-deleted"}},
+		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")),
+			says: "does not make the workload worse"},
+		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")),
+			want: []string{"defect going-back-fails"}},
+		{name: "another shared claim", old: plain(shared), present: plain(withSharedClaim(shop, "other")),
+			want: []string{"defect claim-deleted"}},
 		{name: "shared claim and a mistake", old: plain(shared), present: plain(reads(shared)), want: []string{"not-ready", "missing"}},
 	})
 }
@@ -78,7 +81,8 @@ func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
 		{name: "another program", old: plain(database), present: plain(with(database, "db", "queue"))},
 		{name: "unit", old: withFlux("prune: true", shop), present: renamed("prune: true"), want: []string{"defect deleted-in-handover"}},
 		{name: "unit without pruning", old: withFlux("prune: false", shop), present: renamed("prune: true")},
-		{name: "new autoscaler", old: plain(shop), present: plain(with(scaled, "  replicas: 3\n", "")), want: []string{"defect replicas-reset"}},
+		{name: "new autoscaler", old: plain(shop), present: plain(with(scaled, "  replicas: 3\n", "")),
+			want: []string{"defect replicas-reset"}},
 		{name: "number of replicas", old: plain(scaled), present: plain(with(scaled, "  replicas: 3\n", "")),
 			want: []string{"defect replicas-reset"}, says: "from 3 to 1"},
 	})
@@ -107,7 +111,8 @@ func TestAnEntryForAChangeAcceptsNoTrial(t *testing.T) {
 	t.Parallel()
 	const entry = `workload: "deployment/web", trial: Change, harm: outage`
 	moved := changeOfTrees(t, plain(shop), plain(with(shop, "8080", "9090")))
-	if r := drillChange(t, moved, Options{Skip: allBut(RollOut)}); len(r.toAccept) != 1 || !strings.Contains(r.toAccept[0].String(), entry) {
+	r := drillChange(t, moved, Options{Skip: allBut(RollOut)})
+	if len(r.toAccept) != 1 || !strings.Contains(r.toAccept[0].String(), entry) {
 		t.Errorf("it suggests %v, want %s", r.toAccept, entry)
 	}
 	o := Options{Skip: allBut(RollOut), Accept: accepting(t, entry)}

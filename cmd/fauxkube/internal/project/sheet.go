@@ -110,7 +110,8 @@ func (r *Result) reason(parts []part) string {
 }
 
 func (p part) hasAccepted() bool {
-	return p.Drill != nil && slices.ContainsFunc(p.Drill.Findings, func(f *reports.Tallied) bool { return f.Excuse == reports.AcceptedByUser })
+	isAccepted := func(f *reports.Tallied) bool { return f.Excuse == reports.AcceptedByUser }
+	return p.Drill != nil && slices.ContainsFunc(p.Drill.Findings, isAccepted)
 }
 
 func (r *Result) extent(parts []part) string {

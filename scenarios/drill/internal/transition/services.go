@@ -265,7 +265,9 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 		measured = p.closed
 	}
 	present, exists := s.present(p.original)
-	gap := Gap{Service: refs.Of(s.original), Workloads: p.workloads, Duration: measured.longest, Lasts: p.empty.open, Reason: measured.reason}
+	gap := Gap{
+		Service: refs.Of(s.original), Workloads: p.workloads, Duration: measured.longest, Lasts: p.empty.open, Reason: measured.reason,
+	}
 	switch {
 	case !exists:
 		return Gap{}

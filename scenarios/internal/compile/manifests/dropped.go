@@ -107,7 +107,8 @@ func (in *inputs) clearingSteps(next *inputs, run Runner) (steps []format.Step, 
 		steps = []format.Step{{Name: "expired Jobs and replaced stubs", Do: run.Kubectl(lines...)}}
 	}
 	if uninstalled := in.uninstalledBy(next); len(uninstalled) > 0 {
-		steps = append(steps, format.Step{Name: "uninstall renamed releases", Role: roles.Remove, Do: run.Kubectl(deletions(uninstalled)...)})
+		do := run.Kubectl(deletions(uninstalled)...)
+		steps = append(steps, format.Step{Name: "uninstall renamed releases", Role: roles.Remove, Do: do})
 	}
 	before := textsOf(in)
 	for _, m := range next.applied() {
