@@ -39,7 +39,7 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 		}
 		return f.harm()
 	}
-	findings = slices.SortedStableFunc(slices.Values(findings), func(a, b Finding) int { return cmp.Compare(order(a), order(b)) })
+	findings = sorting.Sorted(slices.Values(findings), func(a, b Finding) int { return cmp.Compare(order(a), order(b)) })
 	if onlyCutOff(findings) >= 0 {
 		return []runCause{{r, findings}}
 	}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 func (s *scaledObject) target() autoscalingv2.CrossVersionObjectReference {
@@ -36,7 +37,7 @@ func (s *scaledObject) autoscaler(triggers []trigger) *autoscalingv2.HorizontalP
 	for i := range triggers {
 		h.Spec.Metrics = append(h.Spec.Metrics, triggers[i].metric)
 	}
-	slices.SortStableFunc(h.Spec.Metrics, func(a, b autoscalingv2.MetricSpec) int { return cmp.Compare(a.Type, b.Type) })
+	sorting.Stable(h.Spec.Metrics, func(a, b autoscalingv2.MetricSpec) int { return cmp.Compare(a.Type, b.Type) })
 	return h
 }
 

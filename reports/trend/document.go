@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Version is the version of the Document format.
@@ -179,9 +180,9 @@ func (s *Scenario) findShifts() {
 	}
 	order := func(a, b Shift) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.size(), a.size())) }
 	for _, e := range s.Entries {
-		slices.SortStableFunc(e.Shifts, order)
+		sorting.Stable(e.Shifts, order)
 	}
-	slices.SortStableFunc(s.SinceFirst, order)
+	sorting.Stable(s.SinceFirst, order)
 }
 
 func newShift(c *baseline.Curve, found baseline.Shift) Shift {

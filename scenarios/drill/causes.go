@@ -174,7 +174,7 @@ func compareWeaknesses(a, b weakness) int {
 
 // groupByCause returns the causes of weaknesses: those that fail, the warnings, and the accepted ones, each by their weight.
 func groupByCause(all []weakness) (causes []*Cause) {
-	all = slices.SortedStableFunc(slices.Values(all), compareWeaknesses)
+	all = sorting.Sorted(slices.Values(all), compareWeaknesses)
 	own := map[*Workload][]*weakness{}
 	for i := range all {
 		own[all[i].workload] = append(own[all[i].workload], &all[i])
@@ -192,7 +192,7 @@ func groupByCause(all []weakness) (causes []*Cause) {
 	for _, c := range causes {
 		c.sumUp()
 	}
-	slices.SortStableFunc(causes, func(a, b *Cause) int {
+	sorting.Stable(causes, func(a, b *Cause) int {
 		return cmp.Or(compareBools(a.Accepted, b.Accepted), compareBools(a.Warning, b.Warning), cmp.Compare(b.weight, a.weight))
 	})
 	return causes

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Budget is what a scenario must survive: how many machines are away or disturbed at a time. Between two disturbances that use the
@@ -198,7 +200,7 @@ func (g *Ground) parts(p *plan, b Budget) (parts [][]item) {
 
 // divide returns sets of items that fit. Every item that fits by itself is in one of them, along with as many others as there is room for.
 func divide(items []item, fits func([]item) bool) (parts [][]item) {
-	items = slices.SortedStableFunc(slices.Values(items), func(a, b item) int { return cmp.Compare(a.when.from, b.when.from) })
+	items = sorting.Sorted(slices.Values(items), func(a, b item) int { return cmp.Compare(a.when.from, b.when.from) })
 	covered := map[string]bool{}
 	for _, first := range items {
 		taken := []item{first}

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // move says how a fault or an operation was made, so that another plan can have it again, at another time or with another victim.
@@ -168,7 +169,7 @@ type luck struct {
 func (o *outline) build(g *Ground, b Budget) *plan {
 	p, l := &plan{luck: o.luck, isLearned: true, window: g.steps.Truncate(second) + second}, newLedger(g, b)
 	p.settings = slices.Clip(p.settings)
-	inOrder := slices.SortedStableFunc(slices.Values(o.moves), func(a, b move) int { return cmp.Compare(a.at, b.at) })
+	inOrder := sorting.Sorted(slices.Values(o.moves), func(a, b move) int { return cmp.Compare(a.at, b.at) })
 	for _, m := range inOrder {
 		if !p.place(l, m) {
 			return nil

@@ -6,7 +6,11 @@
 // The package is for Fauxkube's own packages. It is not internal only because several layers sort.
 package sorting
 
-import "sort"
+import (
+	"iter"
+	"slices"
+	"sort"
+)
 
 // Stable is slices.SortStableFunc.
 func Stable[T any](s []T, compare func(a, b T) int) {
@@ -16,4 +20,11 @@ func Stable[T any](s []T, compare func(a, b T) int) {
 // Sort is slices.SortFunc.
 func Sort[T any](s []T, compare func(a, b T) int) {
 	sort.Slice(s, func(i, j int) bool { return compare(s[i], s[j]) < 0 })
+}
+
+// Sorted is slices.SortedStableFunc.
+func Sorted[T any](values iter.Seq[T], compare func(a, b T) int) []T {
+	s := slices.Collect(values)
+	Stable(s, compare)
+	return s
 }

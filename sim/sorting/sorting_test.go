@@ -25,5 +25,6 @@ func TestTheOrderIsThatOfPackageSlices(t *testing.T) {
 		}
 		check("Stable", Stable, slices.SortStableFunc)
 		check("Sort", Sort, slices.SortFunc)
+		check("Sorted", func(s []item, by func(a, b item) int) { copy(s, Sorted(slices.Values(s), by)) }, slices.SortStableFunc)
 	})
 }

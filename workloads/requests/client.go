@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Config configures a client. It has one of Every, Rate and Users.
@@ -143,7 +144,7 @@ func (c *Client) StatsSince(step string) *Stats {
 
 // Losses returns the failed requests by cause and moment, the most frequent first.
 func (c *Client) Losses() []Loss {
-	return slices.SortedStableFunc(slices.Values(c.tallies[0].losses), func(a, b Loss) int { return int(b.Count - a.Count) })
+	return sorting.Sorted(slices.Values(c.tallies[0].losses), func(a, b Loss) int { return int(b.Count - a.Count) })
 }
 
 // IdleSince returns since when no pod has been there to send requests, up to the last that was due; false if one was.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Parameters of the published evaluation.
@@ -20,7 +21,7 @@ const (
 // inOrder returns the pods in order of arrival, with their types set.
 func inOrder(t *Trace, r *rand.Rand) []policies.Pod {
 	sorted := slices.Clone(t.Pods)
-	slices.SortStableFunc(sorted, func(a, b policies.Pod) int { return cmp.Compare(a.Name, b.Name) })
+	sorting.Stable(sorted, func(a, b policies.Pod) int { return cmp.Compare(a.Name, b.Name) })
 	policies.NumberTypes(sorted)
 	for range droppedFirst {
 		r.Int()
@@ -73,14 +74,14 @@ func namedNodes(t *Trace, r *rand.Rand) []*policies.Node {
 		nodes[i] = t.Nodes[i].Copy()
 	}
 	byName := func(a, b *policies.Node) int { return strings.Compare(a.Name, b.Name) }
-	slices.SortStableFunc(nodes, byName)
+	sorting.Stable(nodes, byName)
 	for range droppedSecond {
 		r.Int()
 	}
 	for i, position := range r.Perm(len(nodes)) {
 		nodes[i].Name = fmt.Sprintf("%04d-%s", position, nodes[i].Name)
 	}
-	slices.SortFunc(nodes, byName)
+	sorting.Sort(nodes, byName)
 	return nodes
 }
 

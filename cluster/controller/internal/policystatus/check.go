@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/cel/library"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // maxKindsOfRule ends the search for kinds (admission/plugin/policy/validating/typechecking.go: maxTypesToCheck).
@@ -67,12 +68,12 @@ func kindsOf(m *admissionregistrationv1.MatchResources, table *api.Table) (kinds
 				named = append(named, r)
 			}
 		}
-		slices.SortFunc(named, byName)
+		sorting.Sort(named, byName)
 		if kinds = append(kinds, named[:min(len(named), maxKindsOfRule)]...); len(named) >= maxKindsOfRule {
 			break
 		}
 	}
-	slices.SortFunc(kinds, byName)
+	sorting.Sort(kinds, byName)
 	return slices.Compact(kinds)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // fluxNamespace is where Flux is installed by default.
@@ -146,7 +147,7 @@ func inKindOrder(objects []kubectl.Manifest) []kubectl.Manifest {
 		}
 		return 1
 	}
-	return slices.SortedStableFunc(slices.Values(objects), func(a, b kubectl.Manifest) int { return rank(a) - rank(b) })
+	return sorting.Sorted(slices.Values(objects), func(a, b kubectl.Manifest) int { return rank(a) - rank(b) })
 }
 
 // around returns the objects between the namespaces that the tools create and the hooks. The plan may be nil.

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Reason says why requests were lost.
@@ -141,7 +142,7 @@ func (m *Meter) Losses() (all []Loss) {
 	compare := func(a, b reports.Ref) int {
 		return cmp.Or(cmp.Compare(a.String(), b.String()), cmp.Compare(a.Group, b.Group))
 	}
-	slices.SortFunc(all, func(a, b Loss) int {
+	sorting.Sort(all, func(a, b Loss) int {
 		return cmp.Or(compare(a.Entry, b.Entry), compare(a.Workload, b.Workload), cmp.Compare(a.Reason, b.Reason))
 	})
 	return all
