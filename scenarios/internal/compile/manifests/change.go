@@ -58,7 +58,8 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)
 	c.Back = func(rest time.Duration) (*Change, error) {
-		if len(old.in.replacedStubs(forward.last.in)) > 0 { // What the old version needs is now assumed to be the new one's.
+		if len(old.in.replacedStubs(forward.last.in)) > 0 || slices.ContainsFunc(c.Removed, v.known.hasVolumeFor) {
+			// The change has used up something that was assumed for the old version.
 			return nil, nil
 		}
 		back, err := forward.then("new version", rest, past)

@@ -116,9 +116,16 @@ func (k *known) addVolumes(findings []reports.Finding, old, present *inputs) boo
 	var volumes reports.Finding
 	for _, c := range unbound {
 		n := needs.VolumeOf(c)
-		volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), Stubs: reports.Stubs(n.Stubs())})
+		volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
 	}
 	return k.addMissing([]reports.Finding{volumes})
+}
+
+// hasVolumeFor reports whether the volume of a claim is only assumed. It cannot be bound a second time.
+func (k known) hasVolumeFor(claim reports.Ref) bool {
+	return slices.ContainsFunc(k.existing, func(m reports.Missing) bool {
+		return m.Object.Kind == api.PersistentVolumes.Kind && slices.Contains(m.NeededBy, claim)
+	})
 }
 
 // provisionedClaims returns those that name no volume.
