@@ -132,3 +132,18 @@ func TestAClaimThatComesAfterItsPodIsNotCalledMissing(t *testing.T) {
 		t.Errorf("want only the access mode as the cause:\n%s", text)
 	}
 }
+
+func TestTheTemplateOfARolloutThatDoesNotWorkHereIsNotJudged(t *testing.T) {
+	app := with(shop, "replicas: 3", "replicas: 0")
+	app, _, _ = strings.Cut(app, "\n---")
+	app += `
+---
+apiVersion: argoproj.io/v1alpha1
+kind: Rollout
+metadata: {name: web, namespace: default}
+spec:
+  selector: {matchLabels: {app: web}}
+  workloadRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  strategy: {canary: {steps: [{analysis: {templates: [{templateName: outside, clusterScope: true}]}}]}}`
+	checkChanges(t, []changeCase{{name: "image", old: plain(app), present: plain(with(app, "web:1", "web:2")), says: "cannot be judged"}})
+}

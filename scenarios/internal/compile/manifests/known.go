@@ -116,7 +116,8 @@ func (k *known) addVolumes(findings []reports.Finding, old, present *inputs) boo
 	var volumes reports.Finding
 	for _, c := range unbound {
 		n := needs.VolumeOf(c)
-		volumes.Missing = append(volumes.Missing, reports.Missing{Object: refOf(n.Object), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
+		volume := reports.Missing{Object: refOf(n.Object), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())}
+		volumes.Missing = append(volumes.Missing, volume)
 	}
 	return k.addMissing([]reports.Finding{volumes})
 }

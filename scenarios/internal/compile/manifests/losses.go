@@ -78,6 +78,9 @@ func needsOf(o api.Object) (all []reports.Ref) {
 	for _, n := range list.All {
 		all = append(all, refOf(n.Object))
 	}
+	if template, _ := needs.ScaleTarget(o); api.IsRollout(api.ResourceOf(o)) && template.Name != "" {
+		all = append(all, template)
+	}
 	return all
 }
 
