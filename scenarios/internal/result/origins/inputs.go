@@ -31,7 +31,7 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 		return nil
 	}
 	return t.ask(question{"decision " + d.Reason, d.About, d.At}, func() *trail {
-		if late := t.lateClaim(d); late != nil {
+		if late := lateClaim(t, d); late != nil {
 			return late
 		}
 		best, w := t.weighAtOnset(d)

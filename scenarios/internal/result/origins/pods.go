@@ -109,7 +109,7 @@ func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
 
 // lateClaim follows a claim that the scheduler has missed, and that has come since but is still not bound. It is nil if there is none.
 // The scheduler records no further decision while it waits for the claim's volume.
-func (t *Tracer) lateClaim(d *decision.Recorded) *trail {
+func lateClaim(t *Tracer, d *decision.Recorded) *trail {
 	for _, in := range d.Inputs {
 		if d.Class != decision.Scheduling || in.Object.Resource != api.PersistentVolumeClaims || t.get(in.Object, d.At) != nil {
 			continue
