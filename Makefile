@@ -207,6 +207,18 @@ lint-controllers:
 	$(GO) vet -C cmd/fauxkube-controllers -tags long,fauxkube_mutexes,$(TAGS) ./...
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
+# bin/kube-controller-manager and bin/kube-scheduler, for --control-plane. The first build takes about ten minutes of processor time.
+# KUBERNETES_MOD=v1.37.mod chooses that version, and KUBERNETES_BIN another folder.
+KUBERNETES_MOD ?= go.mod
+KUBERNETES_BIN ?= $(CURDIR)/bin
+.PHONY: kubernetes
+kubernetes: build
+	cd cmd/kubernetes && version=$$($(GO) list -modfile $(KUBERNETES_MOD) -m -f '{{.Version}}' k8s.io/kubernetes) && \
+	for program in kube-controller-manager kube-scheduler; do \
+	  $(CURDIR)/bin/fauxkube build ./$$program -o $(KUBERNETES_BIN)/$$program -- \
+	    -modfile $(KUBERNETES_MOD) -ldflags "-X k8s.io/component-base/version.gitVersion=$$version" || exit 1; \
+	done
+
 # Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/accuracy.md.
 # It fails if an error exceeds the documented one, or if the fitted table does worse than the median real run.
 ACCURACY_TEST = $(VERBOSE_TEST) ./cmd/fauxkube/internal/realplane/accuracy

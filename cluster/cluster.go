@@ -80,8 +80,11 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	if err := t.Check(); err != nil {
 		return nil, err
 	}
-	t, err := t.withVersion()
+	programs, err := t.programs()
 	if err != nil {
+		return nil, err
+	}
+	if t, err = t.withVersion(); err != nil {
 		return nil, err
 	}
 	api.TableOf(s).SetMinor(t.Minor)
@@ -89,6 +92,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 		simulation: s, topology: t, network: network.New(s, t.Network), store: newStore(s), metrics: metrics.NewRegistry(),
 		nodes: map[string]*Node{}, podHosts: map[string]*podnetwork.Host{}, loads: load.New(s), existingIPs: t.Existing.existingIPs(),
 	}
+	c.controllers.programs = programs
 	c.pods, c.webhooks.cluster = podnetwork.New(c.network), c
 	c.startCloud()
 	c.catalogue = runtime.NewCatalogue(c.withOwnImages(t.Images))

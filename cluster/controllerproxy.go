@@ -53,14 +53,27 @@ func (k *realController) connect() *proxy.Connection {
 	})
 }
 
-// DisturbControllers has a fault act on registered controllers, also on those that start later, until lift is called.
+// DisturbControllers has a fault act on registered controllers, also on those that start later, until lift is called. Its Image may
+// also name a real program of the control plane. Without an Image, it acts on those only if no controller is registered.
 func (c *Cluster) DisturbControllers(f *ControllerFault) (lift func()) {
 	f.Revision = c.store.Revision()
-	return c.controllers.proxy.Inject(f, func(d time.Duration, then func()) { c.simulation.World().After(d, then) })
+	f.OfControlPlane = f.OfControlPlane || len(c.controllers.images) == 0
+	sees := blind(c, f)
+	release := c.controllers.proxy.Inject(f, func(d time.Duration, then func()) { c.simulation.World().After(d, then) })
+	return func() {
+		release()
+		sees()
+	}
 }
 
 // OnControllerEvent calls f for the requests of registered controllers, and for what faults do to them. f must not keep the event.
-func (c *Cluster) OnControllerEvent(f func(*ControllerEvent)) { c.controllers.proxy.Observe(f) }
+func (c *Cluster) OnControllerEvent(f func(*ControllerEvent)) {
+	c.controllers.proxy.Observe(func(e *ControllerEvent) {
+		if !e.OfControlPlane {
+			f(e)
+		}
+	})
+}
 
 // IsRoutine reports whether objects are written regardless of what a program is doing: Leases and Events.
 func IsRoutine(r *api.Resource) bool { return proxy.IsRoutine(r) }

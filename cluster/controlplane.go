@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -31,6 +32,7 @@ func (c *Cluster) startControlPlane() {
 			h.startScheduler()
 			h.startControllerManager()
 		}
+		startBesideManager(c)
 	}
 	if !plane.Headless {
 		for _, h := range c.hosts {
@@ -99,7 +101,7 @@ func (c *Cluster) SchedulerLease() string {
 	if s.Identity == "" {
 		return ""
 	}
-	return api.Key(cmp.Or(s.LeaseNamespace, metav1.NamespaceSystem), cmp.Or(s.LeaseName, "kube-scheduler"))
+	return leaseOf(c, foreign.Scheduler, api.Key(cmp.Or(s.LeaseNamespace, metav1.NamespaceSystem), cmp.Or(s.LeaseName, "kube-scheduler")))
 }
 
 // SchedulerNames are the names of the profiles that the schedulers have.

@@ -97,6 +97,10 @@ func (h *controlPlaneHost) etcdEndpoints() []network.Address {
 
 func (h *controlPlaneHost) startScheduler() {
 	c, name := h.cluster, h.machine.Name()
+	if program := ProgramOf(c, "kube-scheduler"); program != nil {
+		h.scheduler = h.spawnProgram(program)
+		return
+	}
 	h.scheduler = h.machine.Spawn("kube-scheduler", func(p *host.Process) {
 		c.startBackground(p)
 		config := scheduler.Config{
@@ -112,6 +116,10 @@ func (h *controlPlaneHost) startScheduler() {
 
 func (h *controlPlaneHost) startControllerManager() {
 	c := h.cluster
+	if program := ProgramOf(c, "kube-controller-manager"); program != nil {
+		h.controllerManager = h.spawnProgram(program)
+		return
+	}
 	h.controllerManager = h.machine.Spawn("kube-controller-manager", func(p *host.Process) {
 		c.startBackground(p)
 		manager.Start(p, manager.Config{

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
@@ -38,7 +37,7 @@ func (c *Cluster) hasLeaders() bool {
 	if c.topology.ControlPlane.WithoutControllers {
 		return true
 	}
-	manager := c.holds(api.Key(metav1.NamespaceSystem, "kube-controller-manager"))
+	manager := ManagerLease(c) == "" || c.holds(ManagerLease(c))
 	return manager && (c.SchedulerLease() == "" || c.holds(c.SchedulerLease()))
 }
 

@@ -162,20 +162,25 @@ func (k *realController) observe() observer {
 // Sent implements gate.Observer.
 func (o observer) Sent() { o.Requests++ }
 
+// count adds a request that was answered.
+func (a *ControllerActivity) count(r *api.Request, status int) {
+	if r.Verb.Writes() {
+		a.Writes++
+	}
+	if status >= http.StatusBadRequest {
+		if a.Refused++; !slices.Contains(a.RefusedWith, status) {
+			a.RefusedWith = append(a.RefusedWith, status)
+		}
+	}
+	if r.User != nil && !slices.Contains(a.Users, r.User.Name) {
+		a.Users = append(a.Users, r.User.Name)
+	}
+}
+
 // Answered implements gate.Observer.
 func (o observer) Answered(r *api.Request, status int) (ended func()) {
 	now, refused := o.start.cluster.simulation.Now(), status >= http.StatusBadRequest
-	if r.Verb.Writes() {
-		o.Writes++
-	}
-	if refused {
-		if o.Refused++; !slices.Contains(o.RefusedWith, status) {
-			o.RefusedWith = append(o.RefusedWith, status)
-		}
-	}
-	if r.User != nil && !slices.Contains(o.Users, r.User.Name) {
-		o.Users = append(o.Users, r.User.Name)
-	}
+	o.count(r, status)
 	if status == http.StatusForbidden && !o.deny(r) || status == http.StatusBadRequest || status == http.StatusUnprocessableEntity {
 		o.reject(r, status)
 	}
@@ -306,11 +311,16 @@ func (o observer) BrokeDown(b turns.Breakdown) {
 			return
 		}
 	}
-	if slices.ContainsFunc(o.Breakdowns, func(known ControllerBreakdown) bool { return known.Failure == b.Failure && known.Reason == b.Reason }) {
+	o.noteBreakdown(c, b, o.start.Pod)
+}
+
+// noteBreakdown keeps a breakdown in a pod, if it is the first of its kind and place.
+func (a *ControllerActivity) noteBreakdown(c *Cluster, b turns.Breakdown, pod string) {
+	if slices.ContainsFunc(a.Breakdowns, func(known ControllerBreakdown) bool { return known.Failure == b.Failure && known.Reason == b.Reason }) {
 		return
 	}
-	found := ControllerBreakdown{b.Failure, b.Reason, b.Message, b.Stack, o.Controller, o.start.Pod, c.simulation.Now(), c.store.Revision()}
-	o.Breakdowns = append(o.Breakdowns, found)
+	found := ControllerBreakdown{b.Failure, b.Reason, b.Message, b.Stack, a.Controller, pod, c.simulation.Now(), c.store.Revision()}
+	a.Breakdowns = append(a.Breakdowns, found)
 	if c.controllers.activity.brokeDown != nil {
 		c.controllers.activity.brokeDown(found)
 	}

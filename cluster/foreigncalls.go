@@ -60,13 +60,17 @@ func (k *realController) outgoing(front *rest.Front) gate.Network {
 
 // Identify implements gate.Network.
 func (o outgoing) Identify(authorization string) (*api.User, error) {
+	return userOfToken(o.cluster, authorization)
+}
+
+func userOfToken(c *Cluster, authorization string) (*api.User, error) {
 	scheme, token, _ := strings.Cut(authorization, " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		u := api.NewUser("system:anonymous", "system:unauthenticated")
 		u.Restricted = true
 		return u, nil
 	}
-	u, _, err := tokens.Parse(token).Authenticate(nil, o.cluster.simulation.World().Wall().Time(), storedPermissions{o.cluster})
+	u, _, err := tokens.Parse(token).Authenticate(nil, c.simulation.World().Wall().Time(), storedPermissions{c})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", http.StatusText(http.StatusUnauthorized), err)
 	}

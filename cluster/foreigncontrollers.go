@@ -51,6 +51,9 @@ type controllers struct {
 	outcomes   map[string]callOutcomes
 
 	activity activity
+	// programs are those of the control plane. jobs says which images have done the work of a component.
+	programs []*Program
+	jobs     map[jobOfImage]bool
 }
 
 // ControllerStarts lists the starts of real controllers in their order.
@@ -111,7 +114,7 @@ func (k *realController) Begin() {
 		if container == nil { // The pod was deleted by force, and the kubelet is about to stop its containers.
 			return
 		}
-		g, err := c.startGuest(k.start(pod), k.output())
+		g, err := c.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.output())
 		if err != nil {
 			c.simulation.Stop(err)
 			return
@@ -124,7 +127,7 @@ func (k *realController) Begin() {
 		defer via.Close()
 		k.gate = gate.Start(k.process, gate.Config{
 			Guest: g, Front: via.Front, Proxy: via, Authenticate: k.authenticator(), Exited: k.exited, Failed: c.simulation.Stop, Observer: k.observe(),
-			Network: k.outgoing(via.Front),
+			Network: k.outgoing(via.Front), Jobs: newJobs(c, k.Controller),
 		})
 		defer func() { k.last = k.gate.State() }()
 		k.followNetwork()
@@ -156,8 +159,7 @@ func (k *realController) start(pod *corev1.Pod) *turns.Start {
 	return s
 }
 
-func (c *Cluster) startGuest(s *turns.Start, log io.Writer) (turns.Guest, error) {
-	file := foreign.ProgramFile(s.Controller)
+func (c *Cluster) startGuest(s *turns.Start, file string, log io.Writer) (turns.Guest, error) {
 	return c.recordedGuest(s, func(second bool) (turns.Guest, error) {
 		if second {
 			return child.Start(s, child.Options{Executable: file})

@@ -84,12 +84,14 @@ func (c *Cluster) StrictControllers() bool {
 		return r.Strict
 	}
 	starts := c.controllers.starts
-	return strict.Built() || len(starts) > 0 && !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
+	return strict.Built() || len(starts)+len(c.controllers.programs) > 0 && !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
 }
 
-// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs and Strict.
+// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs, ControlPlane
+// and Strict.
 func (c *Cluster) WriteRecording(w io.Writer, h RecordingHeader) error {
 	h.Images, h.Strict = c.controllers.images, c.StrictControllers()
 	h.Programs = slices.DeleteFunc(slices.Clone(h.Images), func(image string) bool { return !isProgram(c.topology.Replay, image) })
+	h.ControlPlane = recordedPrograms(c.controllers.programs)
 	return c.controllers.recorder.Save(w, h)
 }

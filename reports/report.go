@@ -84,6 +84,8 @@ type Report struct {
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// Autoscaling is nil without a node autoscaler.
 	Autoscaling *Autoscaling `json:"autoscaling,omitempty"`
+	// ControlPlane has the real programs that have taken the place of models.
+	ControlPlane []Program `json:"controlPlane,omitempty"`
 	// Controllers are the real controllers that have started.
 	Controllers []Controller `json:"controllers,omitempty"`
 	// History is nil where only a store ran.

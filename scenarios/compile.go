@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -31,6 +32,7 @@ type plan struct {
 	// imported is nil unless the cluster begins with a dump.
 	imported *imported
 	cluster  cluster.Topology
+	programs foreign.ControlPlane
 	steps    []*plannedStep
 	// byID finds steps by ID, and the last step of a repetition by the repetition's name.
 	byID map[string]*plannedStep
@@ -93,13 +95,17 @@ func Check(s *Scenario) error {
 	return err
 }
 
-func compile(s *Scenario) (*plan, error) {
+func compile(s *Scenario) (*plan, error) { return compileFor(s, foreign.RegisteredControlPlane()) }
+
+// compileFor compiles a scenario for a control plane with some real programs.
+func compileFor(s *Scenario, programs foreign.ControlPlane) (*plan, error) {
 	s, from, err := withCluster(s.Complete())
 	if err != nil {
 		return nil, err
 	}
 	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
 	p.builder = topology.NewBuilder(s, p.read, p.resources)
+	p.programs, p.builder.Programs = programs, programs
 	chosen := p.beginWith(from)
 	var problems []error
 	if p.cluster, err = p.builder.Topology(sendsRequests(s.Spec.Steps)); err != nil {
@@ -125,7 +131,7 @@ func compile(s *Scenario) (*plan, error) {
 	}
 	problems = append(problems, p.acceptInactive())
 	if s := p.withKarpenter(); s != nil {
-		return compile(s)
+		return compileFor(s, programs)
 	}
 	problems = append(problems, p.installAddOns(), p.describeWebhooks(), p.requireWorkload())
 	problems = append(problems, p.checkBugsAndRareEvents(&s.Spec)...)

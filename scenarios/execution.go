@@ -44,8 +44,11 @@ func Start(s *Scenario, o Options) (*Execution, error) {
 		skipping.SkipUnknownKinds = true
 		s = &skipping
 	}
-	p, err := compile(s)
+	p, err := compileFor(s, o.controlPlane())
 	if err != nil {
+		return nil, err
+	}
+	if err := p.refuseModelOnly(&o); err != nil {
 		return nil, err
 	}
 	o.Mode = o.ModeOf(s)

@@ -49,6 +49,9 @@ type Options struct {
 	// call that has reached a pod of the webhook's Service, or any call of a URL. It runs on the simulation's thread, and takes no simulated
 	// time. The run repeats only if the handler gives the same answers.
 	Webhooks map[string]http.Handler
+	// ControlPlane, if not nil, says which real programs take the place of the controller manager and the scheduler. By default they are
+	// those of foreign.RegisterControlPlane.
+	ControlPlane *foreign.ControlPlane
 	// SecondRun gives each real controller (package cluster/foreign) a second process, and reports whether both do the same. That doubles
 	// the controllers' share of the time.
 	SecondRun bool
@@ -109,7 +112,7 @@ func (o *Options) repeat(s *Scenario) string {
 }
 
 // isInTestWithControllers reports whether this is a Go test that has registered controllers. No command repeats its runs.
-func isInTestWithControllers() bool { return testing.Testing() && len(foreign.Images()) > 0 }
+func isInTestWithControllers() bool { return testing.Testing() && foreign.AnyRegistered() }
 
 // getFlags returns GetFlags or their default.
 func (o *Options) getFlags(s *Scenario) []string {

@@ -73,6 +73,7 @@ func (p *panel) addFigures(r *run, report *reports.Report) {
 	p.sent.AddFigures(report)
 	report.Schedules = newSchedulesJudge(r).Figures()
 	report.Controllers = p.controllers.Figures()
+	report.SetPrograms(p.controllers.Programs(report.Cluster.Kubernetes))
 }
 
 // ask adds the findings and notes of all judges to the report of a run.

@@ -36,7 +36,7 @@ type repeating struct {
 
 // prepare opens the recording that is to be replayed, and checks what can be known before the run.
 func (r *repeating) prepare(p *plan, o *Options, t *cluster.Topology) error {
-	if o.Replay != "" || len(foreign.Images()) > 0 {
+	if o.Replay != "" || len(foreign.Images()) > 0 || p.programs.Any() {
 		r.inputs = hex(p.inputsHash(o, 0)) // get and log end a run wherever they like.
 	}
 	if t.SecondRun = o.SecondRun; o.Replay == "" {
@@ -77,6 +77,9 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 		if !slices.Contains(names, s.Controller) {
 			names = append(names, s.Controller)
 		}
+	}
+	for _, program := range cluster.ProgramsOf(of.Cluster) {
+		names = append(names, program.Component.Program())
 	}
 	if len(names) == 0 {
 		return

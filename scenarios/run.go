@@ -145,7 +145,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	var err error
 	if r.cluster, err = cluster.New(r.simulation, topology); err != nil {
 		r.simulation.Close()
-		return nil, &format.Error{File: p.scenario.File, Field: "spec.cluster", What: err.Error()}
+		return nil, &format.Error{File: p.scenario.File, Field: "spec.cluster", What: err.Error(), Cause: err}
 	}
 	r.namedSecrets = secretWriter{r.simulation, r.cluster, p.addOns.secrets}
 	if err := p.requireControllers(r.cluster); err != nil {
@@ -193,7 +193,8 @@ func configOf(p *plan, o *Options, topology *cluster.Topology) sim.Config {
 	if config.Start.IsZero() && p.imported != nil {
 		config.Start = p.imported.Time
 	}
-	config.NoWatchdog = len(foreign.Images()) > 0 // A controller's process has its own, which tells a hang from a loaded host.
+	// A controller's process has its own watchdog, which tells a hang from a loaded host.
+	config.NoWatchdog = len(foreign.Images()) > 0 || p.programs.Any()
 	if o.Configure != nil {
 		o.Configure(&config)
 	}

@@ -22,7 +22,25 @@ type faults struct {
 	// reflectors are those that the incarnation has started and not stopped.
 	reflectors  []*reflector
 	incarnation uint32
+	// outside is nil unless the process is a real program.
+	outside Watches
 }
+
+// Watches stands for the watches of a process that does not use this package.
+type Watches interface {
+	// Hold is HoldWatches. held is called for each change that it holds back.
+	Hold(f *WatchFault, held func()) (lift func())
+	// Drop, Expire and Unseen are DropWatches, ExpireWatches and Unseen.
+	Drop(resources []*api.Resource, broke func())
+	Expire(resources []*api.Resource, broke func())
+	Unseen(least time.Duration) []*api.Resource
+}
+
+// Delegate makes the faults of a process's watches act on w.
+func Delegate(p *host.Process, w Watches) { faultsOf(p).outside = w }
+
+// Wrote tells OnWrite of a write of a real program. It reports whether that has ended the process.
+func Wrote(p *host.Process, r *api.Request) bool { return faultsOf(p).wrote(r) }
 
 func faultsOf(p *host.Process) *faults {
 	all := p.Attach("cluster/client.faults", func() any { return map[*host.Process]*faults{} }).(map[*host.Process]*faults)
@@ -75,6 +93,9 @@ func (f *WatchFault) Changes() int64 { return f.changes }
 // HoldWatches puts a fault in place. After lift, what was held back arrives at once.
 func HoldWatches(p *host.Process, f *WatchFault) (lift func()) {
 	on := faultsOf(p)
+	if on.outside != nil {
+		return disturbing(p, on.outside.Hold(f, func() { f.changes++ }))
+	}
 	on.watches = append(on.watches, f)
 	return disturbing(p, func() {
 		on.watches = slices.DeleteFunc(slices.Clone(on.watches), func(other *WatchFault) bool { return other == f })
@@ -89,6 +110,9 @@ func HoldWatches(p *host.Process, f *WatchFault) (lift func()) {
 // Unseen lists the resources about whose changes a running process has not been told, because a fault holds them back for at least the given
 // time, or until the fault ends.
 func Unseen(p *host.Process, least time.Duration) (all []*api.Resource) {
+	if outside := faultsOf(p).outside; outside != nil {
+		return outside.Unseen(least)
+	}
 	for _, r := range faultsOf(p).reflectors {
 		if r.stream == nil || r.stream.held == nil {
 			continue
@@ -122,12 +146,20 @@ func KnownTo(p *host.Process) (all []Known) {
 
 // DropWatches breaks the connections of the process's watches of some resources; none means all. broke is called for each.
 func DropWatches(p *host.Process, resources []*api.Resource, broke func()) {
+	if outside := faultsOf(p).outside; outside != nil {
+		outside.Drop(resources, broke)
+		return
+	}
 	faultsOf(p).each(resources, func(r *reflector) { r.breakOff(network.ErrReset, broke) })
 }
 
 // ExpireWatches ends the process's watches of some resources as the API server does when it no longer has the history: 410 Gone.
 // broke is called for each.
 func ExpireWatches(p *host.Process, resources []*api.Resource, broke func()) {
+	if outside := faultsOf(p).outside; outside != nil {
+		outside.Expire(resources, broke)
+		return
+	}
 	err := apierrors.NewResourceExpired("too old resource version")
 	faultsOf(p).each(resources, func(r *reflector) { r.breakOff(err, broke) })
 }

@@ -3,6 +3,9 @@
 // [Build] makes a program of an unchanged main package in any module, and [RegisterProgram] names it for an image. The manual describes
 // such programs: see "fauxkube help controllers".
 //
+// [RegisterControlPlane] runs Kubernetes' own controller manager or scheduler, or a fork, in place of its model: see
+// "fauxkube help kubernetes".
+//
 // # Registered controllers
 //
 // A controller can also be a function of the simulating program. That works outside Linux too, but it must use Kubernetes' modules v0.36.
@@ -62,7 +65,8 @@ var registry struct {
 	sync.Mutex
 	controllers []Controller
 	// programs are the files of the built ones, by image.
-	programs map[string]string
+	programs     map[string]string
+	controlPlane ControlPlane
 }
 
 // Register adds controllers. In the process of one of them, it runs that controller and does not return. It panics if a controller has

@@ -1,6 +1,7 @@
 package invariants
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -41,6 +42,8 @@ type Config struct {
 	// ControllerManager and Scheduler are the settings of those components, on which some promises depend.
 	ControllerManager *manager.Settings
 	Scheduler         *scheduler.Settings
+	// ManagerLease and SchedulerLease are the keys of their Leases, if those are not the usual ones.
+	ManagerLease, SchedulerLease string
 }
 
 // Follower is an API server whose cache follows etcd.
@@ -100,11 +103,14 @@ type Checker struct {
 	lostNodeStatus sim.Time
 	deadlines      deadlines
 	looks          int64
+	// unseenJobs has the jobs that have had work, while nobody was seen to do them. seenJobs has those that somebody was seen to do.
+	unseenJobs []unseenJob
+	seenJobs   map[string]bool
 }
 
 // New returns a checker for an empty cluster.
 func New(c Config) *Checker {
-	k := &Checker{config: c, checks: make([]guarded, len(table))}
+	k := &Checker{config: c, checks: make([]guarded, len(table)), seenJobs: map[string]bool{}}
 	k.reset()
 	return k
 }
@@ -116,6 +122,7 @@ func (c *Checker) reset() {
 	c.schedulers = leadership{late: lateAfter(&c.config.Scheduler.LeaderElection), held: c.schedulers.held, deposed: map[string]sim.Time{}}
 	c.rollouts, c.deadlines, c.refusals, c.starts = nil, nil, nil, nil
 	c.followLeaders()
+	c.followJobs()
 	for i := range table {
 		check := &table[i]
 		c.starting = &c.checks[i]
@@ -149,6 +156,7 @@ func (c *Checker) Commit(revision int64, now sim.Time, author any) {
 	c.now = now
 	c.author, _ = author.(*api.Author)
 	c.writes.note(revision, now)
+	c.noteAuthor()
 	c.advance()
 }
 
@@ -188,8 +196,9 @@ func (c *Checker) Lost(r *api.Request) {
 	if r.User == nil {
 		return
 	}
-	c.lost[r.User.Name] = c.now
-	if r.User.Name == nodeController && r.Resource == api.Nodes && r.Subresource == "status" {
+	job := cmp.Or(r.User.Job, r.User.Name)
+	c.lost[job] = c.now
+	if job == nodeController && r.Resource == api.Nodes && r.Subresource == "status" {
 		c.lostNodeStatus = c.now
 	}
 }
@@ -268,9 +277,9 @@ const (
 	kubeletPrefix  = "system:node:"
 )
 
-// by reports whether the commit was made by a user.
+// by reports whether the commit was made by the user of a component, or by a real program that does its job.
 func (c *Checker) by(user string) bool {
-	return c.author != nil && c.author.User != nil && c.author.User.Name == user
+	return c.author != nil && c.author.User != nil && (c.author.User.Name == user || c.author.User.Job == user)
 }
 
 // lostFor is how long a client may act on incomplete information after a lost response. It retries after a back-off,

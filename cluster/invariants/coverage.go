@@ -22,6 +22,7 @@ const (
 	AdmissionInterfered Reason = "AdmissionInterfered" // a webhook or a policy has refused, delayed or changed a write of a component
 	Restored            Reason = "Restored"            // etcd was restored from a backup
 	Disabled            Reason = "Disabled"            // the controller or scheduler plugin that gives the guarantee is switched off
+	NeverSeen           Reason = "NeverSeen"           // the component had work, but nobody was recognized as doing it
 )
 
 // Coverage says for how long a check was paused. A check counts as paused even if it skips only some objects or cases.
@@ -55,6 +56,12 @@ func (c *Checker) pausedBy(guards ...guard) (paused func() bool) {
 
 // disable declares that the check that is being started never judges.
 func (c *Checker) disable() { c.pausedBy(when(Disabled, func() bool { return true })) }
+
+// switchedOff pauses a check of a controller that the settings switch off, until a real program is seen to do its job.
+func (c *Checker) switchedOff(controller, user string) guard {
+	off := !c.config.ControllerManager.Runs(controller)
+	return when(Disabled, func() bool { return off && !c.seenJobs[user] })
+}
 
 func firstReason(guards []guard) Reason {
 	for _, g := range guards {
@@ -151,6 +158,9 @@ func (c *Checker) Coverage(now sim.Time) []Coverage {
 	for i := range c.checks {
 		g := &c.checks[i]
 		all[i] = Coverage{table[i].ID, addPause(slices.Clone(g.pauses), c.reason(g), now.Sub(c.sampled))}
+		if c.neverSaw(table[i].ID) && c.reason(g) != Disabled {
+			all[i].Pauses = []Pause{{NeverSeen, now.Duration()}}
+		}
 	}
 	c.now = committed
 	return all

@@ -29,12 +29,8 @@ type dependents struct {
 const collectionFollows = 5 * time.Minute
 
 func checkDependents(c *Checker, broken report) {
-	if !c.config.ControllerManager.Runs("garbage-collector-controller") {
-		c.disable()
-		return
-	}
 	d := &dependents{Checker: c, broken: broken, of: map[types.UID]int32{}}
-	d.paused = c.pausedBy(c.unsteady(&c.managers, collectionFollows))
+	d.paused = c.pausedBy(c.switchedOff("garbage-collector-controller", garbageCollector), c.unsteady(&c.managers, collectionFollows))
 	onAny(c, d.changed)
 }
 

@@ -23,7 +23,7 @@
 //   - A client that gets no response to a write may repeat the write (Lost).
 //   - A webhook or a policy may refuse, delay or change what a component writes (AdmissionInterfered).
 //   - Users can do anything manually. Checks only consider writes by Kubernetes components, which they identify by user
-//     name.
+//     name, or by the job that a real program names in its User-Agent (JobOf).
 //   - After etcd has been restored from a backup, nothing is checked for ten minutes.
 //
 // A check declares the conditions under which it pauses with pausedBy. [Checker.Coverage] returns for how long each was

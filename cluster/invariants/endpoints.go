@@ -40,12 +40,8 @@ var endpointInputs = []*api.Resource{api.EndpointSlices, api.Pods, api.Services,
 
 func checkEndpoints(c *Checker, broken report) {
 	s := c.config.ControllerManager
-	if !s.Runs("endpointslice-controller") {
-		c.disable()
-		return
-	}
 	e := &endpoints{Checker: c, broken: broken, shown: map[types.UID]int32{}, outdated: map[types.UID]sim.Time{}, patience: time.Minute + s.EndpointSlice.BatchPeriod}
-	e.paused = c.pausedBy(c.unsteady(&c.managers, e.patience))
+	e.paused = c.pausedBy(c.switchedOff("endpointslice-controller", endpointController), c.unsteady(&c.managers, e.patience))
 	e.backsOff = c.pausedBy(
 		when(WatchHeld, func() bool {
 			held, machine, d := c.managers.held, c.managers.machine, longestBackOff+e.patience

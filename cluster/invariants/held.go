@@ -28,8 +28,16 @@ const keepHeld = time.Hour
 // means all. Only checks that depend on what this process knows are paused: for a controller manager or scheduler while it
 // leads, and for a kubelet on its node.
 func (c *Checker) BlindProcess(p *host.Process, resources []*api.Resource) (end func()) {
-	machine := p.Machine().Name()
-	switch p.Program() {
+	return c.blind(p.Program(), p.Machine().Name(), resources)
+}
+
+// BlindComponent is like BlindProcess for whoever does the job of a program, such as kube-scheduler, on any machine.
+func (c *Checker) BlindComponent(program string, resources []*api.Resource) (end func()) {
+	return c.blind(program, "", resources)
+}
+
+func (c *Checker) blind(program, machine string, resources []*api.Resource) (end func()) {
+	switch program {
 	case "kube-controller-manager":
 		return c.hold(&c.managers.held, machine, resources)
 	case "kube-scheduler":

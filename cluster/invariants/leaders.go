@@ -1,6 +1,7 @@
 package invariants
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -120,14 +121,14 @@ const steadyAfter = time.Minute
 
 // followLeaders tracks the leaders of all components, for the exceptions of other checks.
 func (c *Checker) followLeaders() {
+	managerNamespace, managerName, _ := strings.Cut(cmp.Or(c.config.ManagerLease, "kube-system/kube-controller-manager"), "/")
+	schedulerNamespace, schedulerName, _ := strings.Cut(cmp.Or(c.config.SchedulerLease, "kube-system/kube-scheduler"), "/")
 	on(c, api.Leases, func(_, l *coordinationv1.Lease) {
-		if l == nil || l.Namespace != "kube-system" {
-			return
-		}
-		switch l.Name {
-		case "kube-controller-manager":
+		switch {
+		case l == nil:
+		case l.Name == managerName && l.Namespace == managerNamespace:
 			c.managers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
-		case "kube-scheduler":
+		case l.Name == schedulerName && l.Namespace == schedulerNamespace:
 			c.schedulers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
 		}
 	})
@@ -136,7 +137,7 @@ func (c *Checker) followLeaders() {
 // followFormerLeaders notices a write by a process that does not hold its Lease. The process may have been paused or
 // partitioned, or its request may have been delayed until after its death. A former leader that writes nothing pauses no check.
 func (c *Checker) followFormerLeaders(r *api.Resource) {
-	if c.author == nil || c.author.User == nil || c.author.User.Candidate == "" || r == api.Leases || r == api.Events {
+	if c.author == nil || c.author.User == nil || c.author.User.Candidate == "" || r == api.Leases || r == api.Events || r == api.EventsV1 {
 		return
 	}
 	l := &c.managers

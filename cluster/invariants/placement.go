@@ -88,13 +88,9 @@ func (c *Checker) patience() time.Duration {
 // Exceptions: the leader must not be partitioned itself. Its rate limit slows it down if many nodes and pods are
 // affected, so the time is counted from its last write. Nodes simulated by KWOK are excluded.
 func checkNoticed(c *Checker, broken report) {
-	if !c.config.ControllerManager.Runs("node-lifecycle-controller") {
-		c.disable()
-		return
-	}
 	const every = time.Minute
 	patience := c.patience()
-	paused := c.pausedBy(c.unsteady(&c.managers, patience))
+	paused := c.pausedBy(c.switchedOff("node-lifecycle-controller", nodeController), c.unsteady(&c.managers, patience))
 	var wrote sim.Time
 	var look func(node *corev1.Node)
 	look = func(node *corev1.Node) {

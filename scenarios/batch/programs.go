@@ -17,6 +17,11 @@ func Programs() (all []Input) {
 			all = append(all, Input{Name: "--program " + image, Hash: programHash(path)})
 		}
 	}
+	for _, c := range foreign.Components() {
+		if path := foreign.RegisteredControlPlane().File(c); path != "" {
+			all = append(all, Input{Name: "--control-plane " + string(c), Hash: programHash(path)})
+		}
+	}
 	return all
 }
 

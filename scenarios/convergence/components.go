@@ -7,6 +7,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
@@ -40,7 +41,8 @@ func (t *Tracker) components() []component {
 	return []component{
 		{"etcd", members, len(members)/2 + 1, "", "nothing can be written"},
 		{"kube-apiserver", c.APIServerProcesses(), 1, "", "nothing can be read or written"},
-		{"kube-controller-manager", c.ControllerManagerProcesses(), 1, "kube-system/kube-controller-manager", "workloads, endpoints and nodes keep the status that they had"},
+		{"kube-controller-manager", c.ControllerManagerProcesses(), 1, cluster.ManagerLease(c),
+			"workloads, endpoints and nodes keep the status that they had"},
 		{"kube-scheduler", c.SchedulerProcesses(), 1, c.SchedulerLease(), "no new pod would get a node"},
 	}
 }
@@ -59,7 +61,7 @@ func (t *Tracker) Stopped(tolerated *Tolerated) (findings []reports.Finding) {
 					why.Text, c.effect, c.program),
 			})
 		}
-		if c.lease == "" {
+		if c.lease == "" && c.program != "kube-controller-manager" {
 			break // The others could do nothing.
 		}
 	}

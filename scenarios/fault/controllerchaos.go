@@ -34,7 +34,8 @@ spec: {action: kill-after-write, resources: [configmaps], afterWrites: 2}
 //	stale-restart     the containers are killed after the delay, and then read from a cache that stopped when the fault began
 type ControllerChaos struct {
 	Action string `json:"action"`
-	// Image is that under which the controller is registered; none means all.
+	// Image is that under which the controller is registered, or kube-controller-manager or kube-scheduler for a real program of the
+	// control plane. None means all controllers in pods; if there are none, it means the control plane's programs.
 	Image string `json:"image,omitempty"`
 	// Resources are names such as pods or widgets.example.com. None means all, except for writes of Leases and Events.
 	Resources []string `json:"resources,omitempty"`
@@ -89,7 +90,11 @@ func parseControllerChaos(d *document) (Spec, error) {
 }
 
 func (c *ControllerChaos) inject(i *injection) error {
-	switch images := i.Cluster.RegisteredControllers(); {
+	images := i.Cluster.RegisteredControllers()
+	for _, p := range cluster.ProgramsOf(i.Cluster) {
+		images = append(images, p.Component.Program())
+	}
+	switch {
 	case len(images) == 0:
 		return errors.New("no real controller runs without --program; see fauxkube help controllers")
 	case c.Image != "" && !slices.Contains(images, c.Image):

@@ -83,6 +83,14 @@ type Fault struct {
 	notes *notes // including those of the faults that it contains
 }
 
+// Failpoint is the site that the fault arms, if it is a FailpointChaos.
+func (f *Fault) Failpoint() string {
+	if c, ok := f.spec.(*FailpointChaos); ok {
+		return c.Failpoint
+	}
+	return ""
+}
+
 // Resources are those whose watches the fault hits, if it names any.
 func (f *Fault) Resources() []string {
 	if w, ok := f.spec.(*WatchChaos); ok {

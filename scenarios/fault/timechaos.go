@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -89,6 +90,8 @@ func (c *TimeChaos) process(i *injection, pod *corev1.Pod) (*host.Process, error
 		return nil, fmt.Errorf("pod %s runs a real controller, whose clock cannot jump: select pods of the control plane, or other nodes", api.KeyOf(pod))
 	case p == nil:
 		return nil, fmt.Errorf("the programs of pod %s read no clock in the simulation: select pods of the control plane, or nodes", api.KeyOf(pod))
+	case cluster.ProgramOf(i.Cluster, p.Program()) != nil:
+		return nil, cluster.OnlyModel("a jump of the clock", cluster.ProgramOf(i.Cluster, p.Program()).Component)
 	case p.Program() == "etcd":
 		return nil, fmt.Errorf("etcd in pod %s does not depend on the time of day: use EtcdChaos with clock-skew", api.KeyOf(pod))
 	case !p.IsUp():

@@ -62,7 +62,7 @@ func needsDisks(s *failpoints.Site) bool       { return strings.HasPrefix(s.Name
 func (g *Ground) failpointSites(named bool) (sites []*failpoints.Site) {
 	for _, s := range failpoints.Sites() {
 		switch k := kindAt(s); {
-		case s.Rare, !g.has(&k), needsDisks(s) && !g.disks, installsSnapshot(s) && g.members < 3:
+		case s.Rare, g.lacks(s.Name), !g.has(&k), needsDisks(s) && !g.disks, installsSnapshot(s) && g.members < 3:
 		case g.application && !named && k.hits != onApplication:
 		case k.hits == onStore: // It has half of all sites.
 			sites = append(sites, s)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -338,6 +339,9 @@ func clockJump(f *drawnFault) fault.Spec {
 
 func managerClockJump(f *drawnFault) fault.Spec {
 	if f.ground.scenario.Spec.Cluster.ControlPlane.External || f.ground.externalHosts { // The fault selects pods, and there are none.
+		return nil
+	}
+	if slices.Contains(f.ground.replaced, foreign.ControllerManager) { // Its clock cannot jump.
 		return nil
 	}
 	managers := fault.Selector{Namespaces: []string{"kube-system"}, LabelSelectors: map[string]string{"component": "kube-controller-manager"}}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -86,6 +87,8 @@ type Ground struct {
 	// paused is the ground of the same scenario with a pause for faults, or nil. faultsInPause is set in that ground. See outside.go.
 	paused        *Ground
 	faultsInPause bool
+	// replaced are the components of the control plane that are real programs.
+	replaced []foreign.Component
 	// controllers is nil unless a registered controller runs. commands is then EndStateCheck.Commands.
 	controllers *controllers
 	commands    []command
@@ -93,6 +96,11 @@ type Ground struct {
 
 // serves reports whether workloads answer requests.
 func (g *Ground) serves() bool { return g.traffic && len(g.workloads) > 0 }
+
+// lacks reports whether a rare event or a failpoint is in a model that a real program replaces.
+func (g *Ground) lacks(name string) bool {
+	return slices.ContainsFunc(g.replaced, func(c foreign.Component) bool { return cluster.IsInModel(name, c) })
+}
 
 // sparesHosts reports whether no fault may hit the control plane, because it is not the user's.
 func (g *Ground) sparesHosts() bool {
@@ -172,6 +180,9 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	}
 	if err := g.readTwin(len(run.Cluster().Topology().ControlPlane.Hosts) == 0); err != nil {
 		return nil, nil, err
+	}
+	for _, p := range cluster.ProgramsOf(run.Cluster()) {
+		g.replaced = append(g.replaced, p.Component)
 	}
 	g.members = len(run.Cluster().EtcdProcesses())
 	g.readSteps(report)

@@ -140,7 +140,7 @@ func (g *Ground) drawPlan(seed uint64, budget Budget) *plan {
 	l := newLedger(g, used)
 	if !g.storeAlone {
 		for _, e := range rare.Events() {
-			if d.chance("rare "+e.Name, rarePercent) {
+			if d.chance("rare "+e.Name, rarePercent) && !g.lacks(e.Name) {
 				p.rare = append(p.rare, e.Name)
 			}
 		}

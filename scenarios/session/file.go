@@ -55,6 +55,8 @@ type Header struct {
 	Webhooks *Webhooks `json:"webhooks,omitempty"`
 	// Controllers are the images of the real controllers that the program had registered. A replay needs them all.
 	Controllers []string `json:"controllers,omitempty"`
+	// ControlPlane are the components whose models real programs had replaced. A replay needs the same.
+	ControlPlane []foreign.Component `json:"controlPlane,omitempty"`
 }
 
 // IsOfThisBuild reports whether this program, or one built from the same source, wrote the recording. Only then does it repeat exactly.
@@ -80,6 +82,7 @@ func NewHeader(s *scenarios.Scenario, files map[string][]byte, o scenarios.Optio
 		Recording: recordingVersion, Scenario: string(format.Encode(s)), Seed: o.Seed, Mode: o.Mode, ToItsEnd: toItsEnd,
 		SkipUnknownKinds: s.SkipUnknownKinds || o.SkipUnknownKinds, FromCluster: s.FromCluster, Notes: s.AllNotes(), Bugs: o.Bugs,
 		Controllers: foreign.Images(), Build: batch.Build(), Warning: "This file can contain the values of Secrets.",
+		ControlPlane: replacedComponents(),
 	}
 	for _, path := range slices.Sorted(maps.Keys(files)) {
 		if h.Files == nil {
@@ -173,6 +176,10 @@ func (r *Recording) checkNext(o *Operation) error {
 	return nil
 }
 
+func replacedComponents() []foreign.Component {
+	return slices.DeleteFunc(foreign.Components(), func(c foreign.Component) bool { return foreign.RegisteredControlPlane().File(c) == "" })
+}
+
 // ScenarioOf returns the scenario of a recording, ready to be started with the options.
 func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error) {
 	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
@@ -180,6 +187,9 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 		if !slices.Contains(foreign.Images(), image) {
 			return nil, options, fmt.Errorf("the session was recorded with the controller %q: give its program with --program IMAGE=FILE", image)
 		}
+	}
+	if !slices.Equal(r.ControlPlane, replacedComponents()) {
+		return nil, options, fmt.Errorf("the session was recorded with real programs for %v: give the same --control-plane", r.ControlPlane)
 	}
 	all, err := scenarios.Decode("recording", []byte(r.Header.Scenario))
 	if err != nil || len(all) != 1 {

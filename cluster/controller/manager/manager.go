@@ -39,6 +39,9 @@ type Config struct {
 	Gates map[string]bool
 	// NoLeaderElection starts the controllers at once, for clusters and tests with one replica.
 	NoLeaderElection bool
+	// BesideProgram runs only the controllers that need a cloud or the cluster's keys, which a real controller manager lacks. There is no
+	// election.
+	BesideProgram bool
 }
 
 // Manager is one running kube-controller-manager.
@@ -53,7 +56,7 @@ type Manager struct {
 // so that it runs again after a restart.
 func Start(p *host.Process, c Config) *Manager {
 	m := &Manager{process: p, config: c.withDefaults(p)}
-	if c.NoLeaderElection {
+	if c.NoLeaderElection || c.BesideProgram {
 		m.startControllers()
 		return m
 	}
@@ -71,7 +74,7 @@ func Start(p *host.Process, c Config) *Manager {
 }
 
 func (c Config) withDefaults(p *host.Process) Config {
-	if c.Identity == "" {
+	if c.Identity == "" && !c.BesideProgram {
 		// Upstream appends a random UUID, so that a restarted process does not take its predecessor's Lease for its own.
 		draws := p.Stream(p.Name() + "/identity")
 		c.Identity = fmt.Sprintf("%s_%016x-%d", p.Machine().Name(), draws.Uint64(purposeIdentity), p.Incarnation())
@@ -99,6 +102,9 @@ func (m *Manager) startControllers() {
 		env.Cloud = &cloud.Client{Cloud: m.config.Cloud, Process: m.process}
 	}
 	for _, row := range Table() {
+		if m.config.BesideProgram && !IsOfCloud(row.Name) && !needsKeys(row.Name) {
+			continue
+		}
 		if m.config.Settings.Runs(row.Name) && !slices.Contains(m.config.Settings.Replaced, row.Name) {
 			row.New(&m.config.Settings).Start(env)
 		}

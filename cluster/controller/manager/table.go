@@ -100,3 +100,14 @@ func Table() []Row {
 		{"node-route-controller", func(s *Settings) controller.Controller { return noderoute.New(s.ClusterCIDR, s.Cloud.RoutePeriod) }},
 	}
 }
+
+// IsOfCloud reports whether a controller belongs to cloud-controller-manager.
+func IsOfCloud(name string) bool {
+	return name == "cloud-node-controller" || name == "cloud-node-lifecycle-controller" || name == "service-lb-controller" ||
+		name == "node-route-controller"
+}
+
+// needsKeys reports whether a controller signs certificates or tokens.
+func needsKeys(name string) bool {
+	return name == "certificatesigningrequest-signing-controller" || name == "serviceaccount-token-controller"
+}

@@ -6,6 +6,7 @@
 //	child      starts and watches the controller's process
 //	proxy      injects faults between a controller and the API server
 //	built      fauxkube build
+//	launch     the arguments and files of the control plane's programs
 //	strict     the changes to Go's standard library that make a program repeat
 //	recording  writes and reads recordings of controllers
 //	secondrun  runs a controller twice, and explains the first difference

@@ -69,6 +69,8 @@ type Options struct {
 	Ties string
 	// Settings are the process's arguments. Those that are not at their default go before the file; nil leaves all to it.
 	Settings *scheduler.Settings
+	// ForProgram says that a real scheduler gets the configuration. Its plugins and feature gates are then left to that program.
+	ForProgram bool
 }
 
 // Factory creates a plugin. args is nil if the file contains no arguments for it.
@@ -122,7 +124,7 @@ func load(data []byte, o Options) (*Configuration, error) {
 // finish applies defaults and validates the configuration. It also creates all plugins once, so that errors are
 // reported now instead of when the scheduler starts.
 func finish(file *configv1.KubeSchedulerConfiguration, o Options) (*Configuration, error) {
-	if err := checkGates(o.Gates); err != nil {
+	if err := checkGates(o.Gates); err != nil && !o.ForProgram {
 		return nil, err
 	}
 	given := source{file.DeepCopy(), o}
@@ -143,6 +145,10 @@ func finish(file *configv1.KubeSchedulerConfiguration, o Options) (*Configuratio
 		tie: tie, groups: o.enabled("GenericWorkload"), gangs: o.enabled("GangScheduling"), settings: arguments, source: given,
 	}
 	for i := range file.Profiles {
+		if o.ForProgram {
+			c.profiles = append(c.profiles, scheduler.Profile{SchedulerName: *file.Profiles[i].SchedulerName})
+			continue
+		}
 		profile, err := buildProfile(&file.Profiles[i], o)
 		if err != nil {
 			return nil, err

@@ -68,6 +68,8 @@ type app struct {
 	folders []string
 	// programs are those that each run must start.
 	programs builtPrograms
+	// controlPlane has the files of --control-plane, as they were given.
+	controlPlane foreign.ControlPlane
 	// cluster is what --cluster names, once it has been read.
 	cluster *scenarios.Scenario
 	// helmWarnings are those that were printed. A drill renders a chart several times.

@@ -194,7 +194,7 @@ func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *
 		return nil, err
 	}
 	defer remove()
-	workers := newHuntWorkers(append(workerArgs, a.programs.words()...))
+	workers := newHuntWorkers(append(workerArgs, a.programWords()...))
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
 	for _, s := range sources {

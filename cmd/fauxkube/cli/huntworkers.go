@@ -22,7 +22,7 @@ const controllerTrialTimeout = 30 * time.Minute
 
 func newHuntWorkers(args []string) *huntWorkers {
 	workers := &huntWorkers{Args: append([]string{huntWorkerVerb}, args...)}
-	if len(foreign.Images()) > 0 {
+	if foreign.AnyRegistered() {
 		workers.Timeout = controllerTrialTimeout
 	}
 	return workers

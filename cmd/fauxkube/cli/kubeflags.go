@@ -61,6 +61,8 @@ func (f *kubeFlags) check(c *cobra.Command) error {
 	switch {
 	case given("program"):
 		return errors.New("--program does not work with --on, because the pods do not have the program: use --shard and --part")
+	case given(controlPlaneFlag):
+		return errors.New("--control-plane does not work with --on, because the pods do not have the program: use --shard and --part")
 	case given("shard") || given("part") || given("journal"):
 		return errors.New("--shard, --part and --journal do not go with --on: it runs all shards, and the same command resumes it")
 	case given("attach") && (f.attach == "" || f.dryRun):

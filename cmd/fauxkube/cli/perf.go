@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/perf"
 )
 
@@ -95,6 +97,9 @@ func perfScheduler(ctx context.Context, a *app, f *perfFlags, configs []string, 
 	}
 	if refusal == nil && len(a.programs) > 0 {
 		refusal = errors.New("--program: scheduler_perf runs no containers")
+	}
+	if refusal == nil && a.controlPlane.Scheduler != "" {
+		refusal = cluster.OnlyModel("scheduler_perf, which measures the scheduler's simulated computation,", foreign.Scheduler)
 	}
 	if f.list && refusal == nil {
 		rows, err := f.scheduler.List()

@@ -31,7 +31,7 @@ func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
 // builtPrograms are the programs of a command. In a replay without --program, they have no files.
 type builtPrograms []builtProgram
 
-// registerPrograms registers the values of --program, and adds them to the commands that are printed.
+// registerPrograms registers the values of --program.
 func registerPrograms(c *cobra.Command) (all builtPrograms, _ error) {
 	if !rowOf(c).runsClusters() {
 		return nil, nil
@@ -61,11 +61,6 @@ func registerPrograms(c *cobra.Command) (all builtPrograms, _ error) {
 		}
 		if err := foreign.RegisterProgram(p.image, p.file); err != nil {
 			return nil, fmt.Errorf("--program %s: %w", p.image, err)
-		}
-	}
-	for _, row := range commandTable() {
-		if row.runsClusters() {
-			layout.SetFlags(row.path, all.words()...)
 		}
 	}
 	return all, nil

@@ -50,12 +50,14 @@ func (a *app) planRepeating(jobs []job) {
 	if a.command == nil || a.command.Flags().Lookup("second-runs") == nil {
 		return
 	}
+	// The control plane has six processes, and Kubernetes' own programs are known to repeat.
+	checks := len(foreign.Images()) > 0 || !a.controlPlane.Any() || a.command.Flags().Changed("second-runs")
 	var earlier uint // seeds of the same scenario
 	for i := range jobs {
 		if i > 0 && jobs[i].scenario != jobs[i-1].scenario {
 			earlier = 0
 		}
-		jobs[i].options.SecondRun = earlier < a.secondRuns
+		jobs[i].options.SecondRun = checks && earlier < a.secondRuns
 		earlier++
 		if record := a.command.Flags().Lookup("record"); record == nil || record.Value.String() == "" {
 			jobs[i].options.RecordFailuresIn = scenarios.RecordingsFolder
@@ -86,7 +88,7 @@ func (a *app) simulateInBatch(ctx context.Context, j job) (*reports.Report, erro
 
 // createRecording opens the file of run --record.
 func (a *app) createRecording(f *runFlags) (*output, error) {
-	if f.record != "" && len(foreign.Images()) == 0 {
+	if f.record != "" && !foreign.AnyRegistered() {
 		return nil, errors.New("--record records real controllers, and this program has none without --program: the seed alone repeats a run; see `fauxkube help repeating`")
 	}
 	return a.createPrivate("--record", f.record)

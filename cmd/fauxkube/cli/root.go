@@ -35,6 +35,10 @@ func (a *app) rootCommand() *cobra.Command {
 			if a.programs, err = registerPrograms(c); err != nil {
 				return err
 			}
+			if err := a.registerControlPlane(c); err != nil {
+				return err
+			}
+			a.printPrograms()
 			return a.profile.start(a)
 		},
 	}

@@ -16,6 +16,8 @@ func addSharedFlags(c *cobra.Command) {
 	}
 	if row.runsClusters() {
 		flags.StringArray("program", nil, "`IMAGE=FILE`: run a program from fauxkube build in the containers of an image; can be repeated")
+		flags.StringArray(controlPlaneFlag, nil,
+			"`COMPONENT=FILE`: run a program from fauxkube build as the controller-manager or the scheduler; see help control-plane")
 	}
 	if row.spread&byJobs != 0 {
 		setShorthand(flags, "jobs", "j")

@@ -114,7 +114,7 @@ func verifySeed(ctx context.Context, a *app, j job, r *verify.Result) (err error
 	words := slices.Concat(j.words, []string{"--seed", uintText(j.options.Seed), "--mode", j.options.Mode.String()})
 	processors := []string{"--gomaxprocs", fmt.Sprintf("%d,%d", r.GOMAXPROCS[0], r.GOMAXPROCS[1])}
 	seed := verify.Seed{Seed: j.options.Seed, Repeat: layout.Command(slices.Concat([]string{"fauxkube", "verify"}, words, processors)...)}
-	if len(foreign.Images()) > 0 {
+	if foreign.AnyRegistered() {
 		folder, err := os.MkdirTemp("", "fauxkube-verify-")
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func verifySeed(ctx context.Context, a *app, j job, r *verify.Result) (err error
 			words = append(words, "--replay", path)
 		}
 	}
-	seed.Equal, err = verify.Compare(ctx, slices.Concat([]string{childVerb}, words, a.programs.words()), r.GOMAXPROCS, j.label())
+	seed.Equal, err = verify.Compare(ctx, slices.Concat([]string{childVerb}, words, a.programWords()), r.GOMAXPROCS, j.label())
 	if err != nil && (ctx.Err() != nil || !errors.As(err, &seed.Difference)) {
 		return err
 	}

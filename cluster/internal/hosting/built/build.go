@@ -3,7 +3,8 @@
 // The overlay has the edits of package strict, the guest's packages, and one more file for the main package, which imports them. So the
 // program's module needs nothing of Fauxkube, and may use any version of client-go.
 //
-// Files: toolchain.go (the go command), flags.go (its flags), overlay.go, and marker.go (how a built program is recognised).
+// Files: toolchain.go (the go command), flags.go (its flags), overlay.go, marker.go (how a built program is recognised),
+// and version.go.
 package built
 
 import (

@@ -29,6 +29,9 @@ func (g *Program) read(o *turns.Output) (*rest.Call, *rest.Reply) {
 	if call != nil {
 		g.state.Watches = g.state.Watches || call.Watches()
 		g.eventNames.separate(call.Request())
+		if g.Jobs != nil {
+			g.Jobs.Mark(call.Request())
+		}
 	}
 	return call, reply
 }

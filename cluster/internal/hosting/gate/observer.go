@@ -192,7 +192,11 @@ func (o *observed) Write(data []byte) {
 	o.Answer.Write(data)
 }
 
+// close is called when the answer has ended, or was cancelled.
 func (o *observed) close() {
+	if jobs := o.program.Jobs; jobs != nil && (o.status == 0 || o.status >= http.StatusInternalServerError) {
+		jobs.Lost(o.request)
+	}
 	if o.ended != nil {
 		o.ended()
 		o.ended = nil

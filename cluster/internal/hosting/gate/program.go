@@ -29,8 +29,17 @@ type Config struct {
 	// Exited is called when the guest has ended by itself, and Failed when the run cannot go on. No turn follows either.
 	Exited func(*turns.Exit)
 	Failed func(error)
-	// Observer may be nil.
+	// Observer and Jobs may be nil.
 	Observer Observer
+	Jobs     Jobs
+}
+
+// Jobs lets the cluster's checks judge a guest that does the work of a component of Kubernetes.
+type Jobs interface {
+	// Mark is called for each request that has been read. It may replace the user by a copy with more information for observers.
+	Mark(*api.Request)
+	// Lost is called if the guest cannot know whether a request has had an effect.
+	Lost(*api.Request)
 }
 
 // Program is one start of a controller. It ends with the incarnation of its process; the owner then closes the guest.

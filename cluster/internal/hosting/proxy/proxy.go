@@ -7,6 +7,8 @@
 //	stale state         FreezeWatch, DelayWatch (watches.go), StaleRestart (stale.go)
 //	unobserved state    MissChanges (watches.go)
 //
+// The faults of package client reach a real program of the control plane through WatchesOf (process.go).
+//
 // None does what an API server must not do. The events of a watch keep their order, and none is left out unless the watch ends with
 // 410 Gone. Reads that must be consistent stay so.
 package proxy
@@ -32,6 +34,8 @@ type Event struct {
 	What Happening
 	// Image is that under which the controller is registered, and Pod is namespace/name.
 	Image, Pod string
+	// OfControlPlane says that the program takes the place of a model.
+	OfControlPlane bool
 	// Request is nil for a container that is killed at once.
 	Request *api.Request
 	// Object is what a write has returned, or what a watch was to report. It may be nil.
@@ -62,6 +66,10 @@ func (p *Proxy) Observe(f func(*Event)) { p.observers = append(p.observers, f) }
 type Container struct {
 	// Image is that under which the controller is registered, and Pod is namespace/name.
 	Image, Pod string
+	// OfControlPlane says that the program takes the place of a model.
+	OfControlPlane bool
+	// Wrote, if not nil, is called when a write has succeeded, before the program learns of it. It reports whether that has ended the program.
+	Wrote func(*api.Request) bool
 	// Process is that of Front.
 	Process *host.Process
 	Front   *rest.Front
@@ -119,7 +127,7 @@ func (c *Connection) Start(call *rest.Call, to rest.Answer) (cancel func()) {
 }
 
 func (c *Connection) tell(e Event) {
-	e.Image, e.Pod = c.Image, c.Pod
+	e.Image, e.Pod, e.OfControlPlane = c.Image, c.Pod, c.OfControlPlane
 	for _, observe := range c.proxy.observers {
 		observe(&e)
 	}
@@ -152,13 +160,16 @@ const (
 	StaleRestart
 	// RefuseWrite answers a write that would succeed with an error. The write has no effect.
 	RefuseWrite
+	// coalesceWatch holds changes back, and ends a watch with 410 Gone when Delay has passed since the first, or when the fault ends.
+	coalesceWatch
 )
 
 // Fault disturbs registered controllers.
 type Fault struct {
 	Action Action
-	// Image selects a controller. Empty means all.
-	Image string
+	// Image selects a program. Empty means all in pods, or all of the control plane if OfControlPlane is set.
+	Image          string
+	OfControlPlane bool
 	// Resources are names such as pods or widgets.example.com. None means all, except for writes of Leases and Events.
 	Resources []string
 	// AfterWrites is the number of the successful write that is hit, counted from 1.
@@ -175,6 +186,19 @@ type Fault struct {
 	// restarted says that the Delay of a StaleRestart is over. behind are the resources that it has listed since.
 	restarted bool
 	behind    []*api.Resource
+	// process, if not nil, selects in place of Image. held, if not nil, is called for each of Changes.
+	process *host.Process
+	held    func()
+}
+
+// HoldsBack reports whether the fault keeps a program from seeing changes in time.
+func (f *Fault) HoldsBack() bool {
+	return slices.Contains([]Action{FreezeWatch, DelayWatch, MissChanges, StaleRestart, coalesceWatch}, f.Action)
+}
+
+// Selects reports whether the fault is about the program of an image.
+func (f *Fault) Selects(image string, ofControlPlane bool) bool {
+	return f.Image == image || f.Image == "" && f.OfControlPlane == ofControlPlane
 }
 
 // Inject puts a fault in place. after schedules a function in the simulation.
@@ -217,7 +241,12 @@ func (f *Fault) strike(c *Connection, e Event) {
 	}
 }
 
-func (f *Fault) selects(c *Connection) bool { return f.Image == "" || f.Image == c.Image }
+func (f *Fault) selects(c *Connection) bool {
+	if f.process != nil {
+		return f.process == c.Process
+	}
+	return f.Selects(c.Image, c.OfControlPlane)
+}
 
 // affects reports whether a fault is about a resource of a container.
 func (f *Fault) affects(c *Connection, r *api.Resource) bool {

@@ -33,6 +33,9 @@ type piece struct {
 	err    error
 }
 
+// isChange is false for a bookmark, which has no name.
+func (p *piece) isChange() bool { return p.object != nil && p.object.GetName() != "" }
+
 func (c *Connection) startWatch(call *rest.Call, to rest.Answer) (cancel func()) {
 	w := &watch{connection: c, call: call, to: to, initial: call.Request().SendInitialEvents && call.Request().AllowBookmarks}
 	call.Present(func(o api.Object) api.Object {
@@ -73,16 +76,19 @@ func (w *watch) End(err error) { w.arrive(piece{end: true, err: err}, nil) }
 func (w *watch) arrive(p piece, o api.Object) {
 	c := w.connection
 	p.at, p.object = c.Process.Monotonic(), o
-	isChange, isHeld := o != nil && o.GetName() != "", len(w.held) > 0 // Bookmarks have no name.
+	isChange, isHeld := p.isChange(), len(w.held) > 0
 	for _, f := range c.proxy.faults {
 		if !w.isHeldBy(f, &p) {
 			continue
 		}
 		if isHeld = true; isChange {
-			f.Changes++
+			f.countChange()
 		}
-		if f.Action == DelayWatch {
+		switch {
+		case f.Action == DelayWatch:
 			c.Process.After(f.Delay, w.flush)
+		case f.Action == coalesceWatch && len(w.held) == 0:
+			c.Process.After(f.Delay, w.endGap)
 		}
 	}
 	if !isHeld {
@@ -93,6 +99,28 @@ func (w *watch) arrive(p piece, o api.Object) {
 	if isChange {
 		c.tell(Event{What: Withheld, Request: w.call.Request(), Object: o})
 	}
+}
+
+func (f *Fault) countChange() {
+	if f.Changes++; f.held != nil {
+		f.held()
+	}
+}
+
+// endGap makes the program list again, if changes are still held back.
+func (w *watch) endGap() {
+	if len(w.held) > 0 {
+		w.expire()
+	}
+}
+
+// expire ends the watch with 410 Gone.
+func (w *watch) expire() {
+	if len(w.held) > 0 {
+		w.connection.tell(Event{What: Expired, Request: w.call.Request()})
+	}
+	w.cancel()
+	w.call.Expire(w.to)
 }
 
 func (w *watch) isSubjectTo(f *Fault) bool {
@@ -106,6 +134,8 @@ func (w *watch) isHeldBy(f *Fault, p *piece) bool {
 	switch f.Action {
 	case FreezeWatch, MissChanges:
 		return true
+	case coalesceWatch:
+		return len(w.held) > 0 || p.isChange()
 	case DelayWatch:
 		return w.connection.Process.Monotonic().Sub(p.at) < f.Delay-time.Microsecond // A clock that drifts is rounded.
 	case StaleRestart:
@@ -140,14 +170,13 @@ func (w *watch) deliver(p piece) {
 // release lets the watches go on after a fault has ended.
 func (c *Connection) release(f *Fault) {
 	for _, w := range c.watches {
-		if f.Action != MissChanges || !w.isSubjectTo(f) {
+		switch {
+		case f.Action == MissChanges && w.isSubjectTo(f):
+			w.expire()
+		case f.Action == coalesceWatch && w.isSubjectTo(f):
+			w.endGap()
+		default:
 			w.flush()
-			continue
 		}
-		if len(w.held) > 0 {
-			c.tell(Event{What: Expired, Request: w.call.Request()})
-		}
-		w.cancel()
-		w.call.Expire(w.to)
 	}
 }

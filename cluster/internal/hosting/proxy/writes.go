@@ -66,6 +66,10 @@ func (w *write) Begin(status int, header http.Header) {
 	c := w.connection
 	e := Event{What: Answered, Request: w.request, Object: w.result, Status: status}
 	c.tell(e)
+	if status < http.StatusMultipleChoices && c.Wrote != nil && !c.closed && c.Wrote(w.request) {
+		w.lost = true
+		return
+	}
 	var kills, loses bool
 	var delay time.Duration
 	for _, f := range c.proxy.faults {

@@ -28,11 +28,19 @@ type Header struct {
 	Strict bool     `json:"strict"`
 	// Programs are those of the images whose controllers were built programs.
 	Programs []string `json:"programs,omitempty"`
+	// ControlPlane has the real programs that took the place of models.
+	ControlPlane []Program `json:"controlPlane,omitempty"`
 	// Digest and Outcome are those of the report.
 	Digest  string `json:"digest"`
 	Outcome string `json:"outcome"`
 	// Bytes is the length of the entries.
 	Bytes int64 `json:"bytes"`
+}
+
+// Program is a real program of the control plane. Version is that of its module of Kubernetes, if it has one.
+type Program struct {
+	Component string `json:"component"`
+	Version   string `json:"version,omitempty"`
 }
 
 // An entry is the start of a guest, or one of its turns. It begins with three numbers of four bytes: the guest, counted from 0 in the

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -32,6 +33,7 @@ func (b *Builder) components(t *cluster.Topology) error {
 	servers, managers := apiserver.DefaultSettings(), manager.DefaultSettings()
 	b.schedulerSettings = scheduler.DefaultSettings()
 	t.APIServer, t.ControllerManager, t.Etcd = &servers, &managers, cluster.DefaultEtcdSettings()
+	t.Programs = cluster.Programs{Files: &b.Programs, Arguments: map[foreign.Component][]string{}}
 	var problems []error
 	for _, component := range []struct {
 		program  string
@@ -44,7 +46,8 @@ func (b *Builder) components(t *cluster.Topology) error {
 		{"kube-scheduler", &b.schedulerSettings, file.Scheduler, c.Scheduler.ExtraArgs},
 		{"etcd", &t.Etcd, file.Etcd, c.Etcd.Local.ExtraArgs},
 	} {
-		all, own, err := b.configs.Arguments(component.program, component.settings, slices.Concat(b.clientRate(component.program), component.file, component.own))
+		written := slices.Concat(b.clientRate(component.program), component.file, component.own)
+		all, own, err := b.arguments(t, component.program, component.settings, written)
 		b.given[component.program], gates[component.program] = all, own
 		problems = append(problems, err, settings.Apply(component.program, component.settings, all))
 	}
@@ -59,6 +62,20 @@ func (b *Builder) components(t *cluster.Topology) error {
 		}
 	}
 	return errors.Join(problems...)
+}
+
+// arguments screens the arguments of a program. A real one also gets those that its model lacks.
+func (b *Builder) arguments(
+	t *cluster.Topology, program string, c componentsettings.Component, written []format.Setting,
+) ([]format.Setting, configs.Gates, error) {
+	for _, component := range foreign.Components() {
+		if component.Program() == program && b.Programs.File(component) != "" {
+			kept, gates, passed, err := b.configs.ProgramArguments(program, c, written)
+			t.Programs.Arguments[component] = passed
+			return kept, gates, err
+		}
+	}
+	return b.configs.Arguments(program, c, written)
 }
 
 // featureGates returns the gates of the API and those of the scheduler, given those in the arguments of each program and those in

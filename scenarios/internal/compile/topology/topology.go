@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/stages"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
@@ -36,6 +37,9 @@ import (
 
 // Builder builds the cluster of one scenario.
 type Builder struct {
+	// Programs are the real programs of the control plane.
+	Programs foreign.ControlPlane
+
 	scenario  *format.Scenario
 	read      func(path string) ([]byte, error)
 	resources *api.Table
@@ -301,6 +305,7 @@ func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 // scheduler reads the scheduler's configuration; nil is the default.
 func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, error) {
 	options := config.Options{Gates: b.schedulerGates, Policy: given.Policy, Ties: given.Ties, Settings: &b.schedulerSettings}
+	options.ForProgram = b.Programs.Scheduler != ""
 	arguments := b.given["kube-scheduler"]
 	for i := range arguments {
 		if given.Config != "" && strings.HasPrefix(arguments[i].Name, "kube-api-") {

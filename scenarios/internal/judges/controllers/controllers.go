@@ -114,7 +114,7 @@ const longestElection = 5 * time.Minute
 
 // Breakdowns returns a finding for each fault that has shown in the code of a real controller.
 func (j *Judge) Breakdowns() (all []reports.Finding) {
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.activities() {
 		for _, b := range a.Breakdowns {
 			if code := breakdownCodes[b.Failure]; code != "" {
 				all = append(all, wording.Finding(reports.Finding{

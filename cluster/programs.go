@@ -1,0 +1,213 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/manager"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/built"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/gate"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/launch"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/recording"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
+	"github.com/fauxkube/fauxkube/cluster/scheduler"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// Programs says which models of the control plane real programs replace.
+type Programs struct {
+	// Files, if nil, are those of foreign.RegisterControlPlane.
+	Files *foreign.ControlPlane
+	// Arguments follow those that the settings of a component lead to. Each has the form --name=value.
+	Arguments map[foreign.Component][]string
+}
+
+// Program is a real program that runs on each host of the control plane.
+type Program struct {
+	Component foreign.Component
+	// File is empty in a replay.
+	File string
+	// Version is the release of Kubernetes that it was built from, or that its requests name. It is empty if neither says so.
+	Version string
+	// Emulates says that it is newer than the cluster, and was told to behave like the cluster's version.
+	Emulates bool
+	// Activity sums up its starts.
+	Activity ControllerActivity
+	// Starts have the static pod of their host as their Pod.
+	Starts []*ControllerStart
+
+	command launch.Command
+	// gates has an entry for each start.
+	gates []*gate.Program
+	// release is the version that is known before it starts.
+	release string
+}
+
+// MissedStep reports whether the clock of a host has jumped. That of a program cannot.
+func (p *Program) MissedStep() bool {
+	return slices.ContainsFunc(p.gates, func(g *gate.Program) bool { return g.State().MissedStep })
+}
+
+// Outside lists addresses other than the API's that the program has tried to reach.
+func (p *Program) Outside() (all []string) {
+	for _, g := range p.gates {
+		all = append(all, g.State().Outside...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+// ProgramsOf returns the real programs of a cluster's control plane. Do not change them.
+func ProgramsOf(c *Cluster) []*Program { return c.controllers.programs }
+
+// ProgramOf returns the real program with the name of a process, such as kube-scheduler, or nil.
+func ProgramOf(c *Cluster, name string) *Program {
+	for _, p := range c.controllers.programs {
+		if p.Component.Program() == name {
+			return p
+		}
+	}
+	return nil
+}
+
+// ErrOnlyModel is in each error about something that a real program of the control plane lacks.
+var ErrOnlyModel = errors.New("needs the model")
+
+// OnlyModel returns the error for something that only the model of a component has.
+func OnlyModel(what string, c foreign.Component) error {
+	return fmt.Errorf("%s %w of %s, which a real program replaces: leave it out, or run without --control-plane %s",
+		what, ErrOnlyModel, c.Program(), c)
+}
+
+// programs returns the real programs of the control plane. The topology has its defaults, but not yet the gates of its version.
+func (t *Topology) programs() ([]*Program, error) {
+	if t.ControlPlane.StoreOnly || t.ControlPlane.WithoutControllers {
+		return nil, nil
+	}
+	all, err := t.findPrograms()
+	for _, p := range all {
+		emulation := launch.Emulation(p.release, cmp.Or(t.Minor, api.DefaultMinor))
+		p.Version, p.Emulates, p.Activity.Controller = p.release, emulation != nil, p.Component.Program()
+		given := slices.Concat(emulation, t.Programs.Arguments[p.Component])
+		if p.Component == foreign.ControllerManager {
+			p.command = t.managerCommand(given)
+		} else if p.command, err = t.schedulerCommand(given); err != nil {
+			break
+		}
+	}
+	return all, err
+}
+
+func (t *Topology) findPrograms() (all []*Program, _ error) {
+	if t.Replay != nil {
+		for _, p := range t.Replay.ControlPlane {
+			all = append(all, &Program{Component: foreign.Component(p.Component), release: p.Version})
+		}
+		return all, nil
+	}
+	files, err := api.Deref(t.Programs.Files, foreign.RegisteredControlPlane()).Checked()
+	for _, c := range foreign.Components() {
+		if file := files.File(c); file != "" {
+			all = append(all, &Program{Component: c, File: file, release: built.KubernetesVersion(file)})
+		}
+	}
+	return all, err
+}
+
+// RecordedControlPlane returns the components whose programs a recording stands in for. Their files are only names.
+func RecordedControlPlane(r *Recording) (files foreign.ControlPlane) {
+	for _, p := range r.ControlPlane {
+		files = files.With(foreign.Component(p.Component), p.Component)
+	}
+	return files
+}
+
+func recordedPrograms(all []*Program) (recorded []recording.Program) {
+	for _, p := range all {
+		recorded = append(recorded, recording.Program{Component: string(p.Component), Version: p.release})
+	}
+	return recorded
+}
+
+func (t *Topology) managerCommand(given []string) launch.Command {
+	s, defaults := *t.ControllerManager, manager.DefaultSettings()
+	s.Controllers = slices.DeleteFunc(slices.Clone(s.Controllers), func(name string) bool {
+		return manager.IsOfCloud(strings.TrimPrefix(name, "-"))
+	})
+	for _, name := range s.Replaced {
+		s.Controllers = append(s.Controllers, "-"+name)
+	}
+	kubeadm := []string{
+		"--use-service-account-credentials=true", "--allocate-node-cidrs=true", "--cluster-cidr=" + defaults.ClusterCIDR.String(),
+	}
+	changed := launch.Changed(&s, &defaults, "concurrent-service-syncs", "configure-cloud-routes", "route-reconciliation-period")
+	return launch.New(foreign.ControllerManager.Program(), kubeadm, changed, launch.Gates(t.Gates), given)
+}
+
+func (t *Topology) schedulerCommand(given []string) (_ launch.Command, err error) {
+	c := t.Scheduler
+	if c == nil {
+		if c, err = config.Default(config.Options{}); err != nil {
+			return launch.Command{}, err
+		}
+	}
+	switch what := c.OnlyModel(); {
+	case what != "":
+		return launch.Command{}, OnlyModel(what, foreign.Scheduler)
+	case len(t.Extenders) > 0:
+		return launch.Command{}, OnlyModel("an extender", foreign.Scheduler)
+	}
+	file, err := c.File(launch.Kubeconfig)
+	changed := launch.Changed(c.Settings(), new(scheduler.DefaultSettings()), "kube-api-qps", "kube-api-burst")
+	command := launch.New(foreign.Scheduler.Program(), changed, launch.Gates(c.Gates()), given, []string{"--config=" + launch.SchedulerConfig})
+	command.Files = append(command.Files, turns.File{Path: launch.SchedulerConfig, Data: file})
+	return command, err
+}
+
+// ManagerLease is the key of the Lease for which the controller managers compete, or "" if each of them works.
+func ManagerLease(c *Cluster) string {
+	return leaseOf(c, foreign.ControllerManager, "kube-system/kube-controller-manager")
+}
+
+// leaseOf returns the Lease of a component, given that of its model. The arguments of a real program may change it.
+func leaseOf(c *Cluster, component foreign.Component, key string) string {
+	p := ProgramOf(c, component.Program())
+	if p == nil || key == "" {
+		return key
+	}
+	namespace, name, _ := strings.Cut(key, "/")
+	elects := true
+	for _, argument := range p.command.Args {
+		switch flag, value, _ := strings.Cut(argument, "="); flag {
+		case "--leader-elect":
+			elects = !slices.Contains([]string{"false", "f", "0"}, strings.ToLower(value))
+		case "--leader-elect-resource-name":
+			name = value
+		case "--leader-elect-resource-namespace":
+			namespace = value
+		}
+	}
+	if !elects {
+		return ""
+	}
+	return api.Key(namespace, name)
+}
+
+// startBesideManager runs the models of the controllers that a real controller manager cannot run here. Faults do not reach them.
+func startBesideManager(c *Cluster) {
+	const program = "cloud-controller-manager"
+	if ProgramOf(c, foreign.ControllerManager.Program()) == nil {
+		return
+	}
+	c.besideControlPlane(program, c.topology.ControlPlane.Cores).Spawn(program, func(p *host.Process) {
+		manager.Start(p, manager.Config{
+			Network: c.network, Server: apiAddress, Metrics: c.metrics.With("instance", program), Gates: c.topology.Gates,
+			Settings: *c.topology.ControllerManager, Cloud: c.cloud, BesideProgram: true,
+		})
+	})
+}

@@ -1,0 +1,162 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/gate"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/launch"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/proxy"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// programRestart is how long a program of the control plane stays down after it has exited, as its model does.
+const programRestart = time.Second
+
+// ErrProgramStart is in the error of a run whose real program of the control plane has exited before its first request.
+var ErrProgramStart = errors.New("does not start")
+
+// programStart is one start of a Program on a host.
+type programStart struct {
+	ControllerStart
+	program *Program
+	host    *controlPlaneHost
+	process *host.Process
+	// users has the users of its Authorization headers.
+	users map[string]checkedUser
+	asked bool
+}
+
+// checkedUser is the user of a token, with the time at which the token was valid.
+type checkedUser struct {
+	user *api.User
+	at   sim.Time
+}
+
+// spawnProgram starts a real program in the place of a model.
+func (h *controlPlaneHost) spawnProgram(program *Program) *host.Process {
+	name := program.Component.Program()
+	process := h.machine.Spawn(name, func(p *host.Process) {
+		k := &programStart{program: program, host: h, process: p, users: map[string]checkedUser{}}
+		k.Controller, k.Container, k.Pod = name, name, "kube-system/"+name+"-"+h.machine.Name()
+		p.Go("program", k.run)
+	})
+	client.Delegate(process, h.cluster.controllers.proxy.WatchesOf(process))
+	return process
+}
+
+// run waits for the end of the process, which ends the guest.
+func (k *programStart) run(t *sim.Task) {
+	c, p := k.host.cluster, k.process
+	s := k.program.command.On(k.host.machine.Name(), k.host.ip())
+	s.Time, s.Seed = p.Wall().Time(), sim.HashString(fmt.Sprint(c.simulation.Seed(), k.Pod, p.Incarnation()))
+	guest, err := c.startGuest(s, k.program.File, k.output())
+	if err != nil {
+		c.simulation.Stop(err)
+		return
+	}
+	defer guest.Close()
+	k.Began, k.Running = c.simulation.Now(), true
+	k.program.Starts = append(k.program.Starts, &k.ControllerStart)
+	via := c.controllers.proxy.Connect(proxy.Container{
+		Image: k.Controller, Pod: k.Pod, OfControlPlane: true, Process: p, Front: c.front(p), Kill: k.restart,
+		Wrote: func(r *api.Request) bool { return client.Wrote(p, r) },
+	})
+	defer via.Close()
+	g := gate.Start(p, gate.Config{
+		Guest: guest, Front: via.Front, Proxy: via, Network: k, Observer: k, Exited: k.exited, Failed: c.simulation.Stop,
+		Authenticate: func() (*api.User, error) { return k.Identify("") }, Jobs: newJobs(c, k.Controller),
+	})
+	k.program.gates = append(k.program.gates, g)
+	defer func() { k.Ended, k.Running = c.simulation.Now(), false }()
+	t.Wait(sim.Forever, &sim.Signal{})
+}
+
+func (k *programStart) output() io.Writer {
+	if !k.host.cluster.controllers.logsOutput {
+		return nil
+	}
+	return outputLog{k.process, k.Pod}
+}
+
+func (k *programStart) restart() { k.process.Restart(programRestart) }
+
+// exited ends the run if the program has refused its arguments. It would do so at every start.
+func (k *programStart) exited(e *turns.Exit) {
+	k.Exit = e
+	if !k.asked && e.Failure == "" {
+		k.host.cluster.simulation.Stop(fmt.Errorf("the program for %s %w: it exited with code %d before its first request: %s",
+			k.Controller, ErrProgramStart, e.Code, cmp.Or(e.Message, "it printed nothing")))
+	}
+	k.restart()
+}
+
+// Identify implements gate.Network. The program and the service accounts of its controllers count as components.
+func (k *programStart) Identify(authorization string) (*api.User, error) {
+	c := k.host.cluster
+	known, now := k.users[authorization], c.simulation.Now()
+	if known.user != nil && now.Sub(known.at) < tokenCacheTime {
+		return known.user, nil
+	}
+	user := api.NewComponent("system:"+k.Controller, "system:authenticated")
+	if authorization != launch.Authorization {
+		var err error
+		if user, err = userOfToken(c, authorization); err != nil {
+			return nil, err
+		}
+		user.Component = true
+	}
+	k.users[authorization] = checkedUser{cmp.Or(known.user, user), now} // API servers remember by its address what a user may do.
+	return k.users[authorization].user, nil
+}
+
+// Send implements gate.Network.
+func (k *programStart) Send(c *gate.PodCall) {
+	c.NoteOutside()
+	c.Fail(fmt.Errorf("no connection to %s: a program of the control plane reaches only the API", c.URL.Host))
+}
+
+// Connect implements gate.Network.
+func (k *programStart) Connect(c *gate.PodCall, _ gate.Connection) { k.Send(c) }
+
+// Sent implements gate.Observer.
+func (k *programStart) Sent() {
+	k.asked = true
+	k.program.Activity.Requests++
+}
+
+// agentVersion matches the release in client-go's default User-Agent.
+var agentVersion = regexp.MustCompile(`^[^/ ]+/(v1\.\d+\.\S+) `)
+
+// Answered implements gate.Observer.
+func (k *programStart) Answered(r *api.Request, status int) (ended func()) {
+	k.program.Activity.count(r, status)
+	if k.program.Version == "" && strings.Contains(r.UserAgent, "/v1.") {
+		if release := agentVersion.FindStringSubmatch(r.UserAgent); release != nil {
+			k.program.Version = release[1]
+		}
+	}
+	return nil
+}
+
+// Explained implements gate.Observer.
+func (*programStart) Explained(*api.Request, int, []byte) {}
+
+// BrokeDown implements gate.Observer. These programs leave their goroutines to the end of the process, so they are not searched for leaks.
+func (k *programStart) BrokeDown(b turns.Breakdown) {
+	if b.Failure != turns.Leaked && b.Failure != turns.Multiplied {
+		k.program.Activity.noteBreakdown(k.host.cluster, b, k.Pod)
+	}
+}
+
+// Uninspected implements gate.Observer.
+func (*programStart) Uninspected(string) {}
