@@ -1,0 +1,32 @@
+//go:build long
+
+package bothways
+
+import (
+	"regexp"
+	"slices"
+)
+
+// reason says why some differences are no bugs of the model. Both expressions must match a whole text.
+type reason struct {
+	// test matches the end of a test's name, and fact its resource, object and field, with spaces between them.
+	test, fact string
+	why        string
+}
+
+var reasons = []reason{
+	{
+		".*", `(apiservices|flowschemas|prioritylevelconfigurations|ipaddresses|servicecidrs) \S+ exists`,
+		"the API server makes these objects only once a client asks for their kind, as the real garbage collector does",
+	},
+	{".*", `serviceaccounts kube-system/\S+ exists`, "the model's controllers act as their service accounts without creating them"},
+	{".*", `configmaps \S+/kube-root-ca.crt .data.ca.crt`, "the model publishes a placeholder, and a program needs a certificate that it can parse"},
+	{".*", `nodes \S+ .metadata.annotations.node.alpha.kubernetes.io/ttl`, "ttl-controller has no model, since no simulated kubelet reads this"},
+}
+
+func hasReason(test string, d Difference) bool {
+	return slices.ContainsFunc(reasons, func(r reason) bool {
+		return regexp.MustCompile("/("+r.test+")$").MatchString(test) &&
+			regexp.MustCompile("^("+r.fact+")$").MatchString(d.Resource+" "+d.Object+" "+d.Field)
+	})
+}
