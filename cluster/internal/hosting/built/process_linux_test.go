@@ -24,6 +24,7 @@ func TestABuiltProgram(t *testing.T) {
 	must(t, Build(t.Context(), Request{Folder: "testdata/program", Package: ".", Output: string(p), Flags: []string{"-ldflags", "-X main.version=v7"}}))
 	t.Run("shows the behaviour of each edit", p.testEdits)
 	t.Run("ends as a process does", p.testEnds)
+	t.Run("is blamed for a hang in the goroutine that has the turn", p.testHangs)
 	t.Run("is told from other files", p.testMarker)
 	t.Run("removes its folder if the simulation dies", p.testCleanup)
 	t.Run("has the user's linker flags", func(t *testing.T) {
@@ -114,6 +115,27 @@ func (p program) testEnds(t *testing.T) {
 		if got, printed := p.run(t, c.actions, c.final); got != c.want {
 			t.Errorf("%s: got %q, want %q\n%s", c.actions, got, c.want, printed)
 		}
+	}
+}
+
+func (p program) testHangs(t *testing.T) {
+	t.Parallel()
+	for action, reason := range map[string]string{"spin": turns.HangLoop, "stall": turns.HangSystemCall} {
+		t.Run(action, func(t *testing.T) {
+			t.Parallel()
+			start := &turns.Start{Controller: "operator", Seed: 1, Time: startTime, Args: []string{"operator", action}}
+			process, err := child.Start(start, child.Options{Executable: string(p), Patience: 500 * time.Millisecond})
+			must(t, err)
+			defer process.Close()
+			_, err = process.Step(&turns.Turn{})
+			must(t, err)
+			reply, err := process.Step(&turns.Turn{At: 2 * time.Second})
+			must(t, err)
+			found := reply.Breakdowns
+			if len(found) != 1 || found[0].Reason != reason || !strings.Contains(fmt.Sprint(found[0].Stack), "main."+action+" ") {
+				t.Errorf("got %+v, want %s in main.%s", found, reason, action)
+			}
+		})
 	}
 }
 

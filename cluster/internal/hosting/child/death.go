@@ -2,6 +2,7 @@ package child
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -26,7 +27,7 @@ func (p *Process) lastReply() *turns.Reply {
 	case failure != nil && *failure == turns.Swelled:
 		return brokeDown(exitKilled, swelled(all, p.watchdog.memoryBytes))
 	case failure != nil:
-		return brokeDown(exitKilled, hung(all, p.watchdog.limits, p.built))
+		return brokeDown(exitKilled, p.hung(all))
 	case !state.Exited() && state.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL:
 		return brokeDown(exitKilled, turns.Breakdown{Failure: turns.Killed, Message: fmt.Sprintf("was killed on the host, or sent itself a signal, which is not simulated (%v)", state)})
 	case !state.Exited() || crashed && p.log.opening == quitOpening:
@@ -58,7 +59,7 @@ func swelled(all []traceback.Goroutine, limitBytes int64) turns.Breakdown {
 		Failure: turns.Swelled,
 		Message: fmt.Sprintf("took more than %v of the host's memory; %s sets that limit", resource.NewQuantity(limitBytes>>20<<20, resource.BinarySI), memoryVariable),
 	}
-	if g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && g.Runs() }); g != nil {
+	if g := traceback.Computing(all); g != nil {
 		b.Stack = g.Lines()
 	}
 	return b
@@ -88,26 +89,44 @@ var blocksOfPrograms = map[string]string{
 	turns.HangOutside:    "waits for something that Go's runtime or standard library made before main, which stops the simulated clock",
 }
 
-// hung finds the goroutine that keeps a turn from ending.
-func hung(all []traceback.Goroutine, l limits, built bool) turns.Breakdown {
-	loop := turns.Breakdown{
-		Failure: turns.Hung, Reason: turns.HangLoop,
-		Message: fmt.Sprintf("computes without end: it did not wait for anything in %v of CPU time; %s sets that limit", l.patience, patienceVariable),
-	}
-	if g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && g.Runs() }); g != nil {
-		loop.Stack = g.Lines()
-		return loop
-	}
-	for _, block := range blocks {
-		if g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && !g.Durable && block.is(g) }); g != nil {
-			if message, differs := blocksOfPrograms[block.reason]; built && differs {
-				block.message = message
-			}
-			return turns.Breakdown{Failure: turns.Hung, Reason: block.reason, Message: block.message, Stack: g.Lines()}
-		}
-	}
+// hung finds the goroutine that keeps a turn from ending. It names none if the stacks do not show which one that is.
+func (p *Process) hung(all []traceback.Goroutine) turns.Breakdown {
+	const (
+		computes = "computes without end: it did not wait for anything in %v of CPU time; %s sets that limit"
+		unknown  = "; its stacks do not show in which goroutine"
+	)
+	b := turns.Breakdown{Failure: turns.Hung, Reason: turns.HangLoop, Message: fmt.Sprintf(computes, p.watchdog.patience, patienceVariable)}
 	if len(all) == 0 {
-		loop.Message = fmt.Sprintf("does not come to rest, and printed no stacks; %s sets how long that may take", patienceVariable)
+		b.Message = fmt.Sprintf("does not come to rest, and printed no stacks; %s sets how long that may take", patienceVariable)
+		return b
 	}
-	return loop
+	if p.watchdog.slept.Load() {
+		b.Reason, b.Message = turns.HangOutside, "waits for something outside the simulation, which stops the simulated clock"
+	} else if g := traceback.Computing(all); g != nil {
+		b.Stack = g.Lines()
+		return b
+	} else if slices.ContainsFunc(all, func(g traceback.Goroutine) bool { return g.InBubble && g.Runs() }) {
+		b.Message += unknown
+		return b
+	}
+	if found, ok := blocked(all, p.built); ok {
+		return found
+	}
+	b.Message += unknown
+	return b
+}
+
+// blocked finds a goroutine whose wait stops the clock. In a built program, the others stay runnable during that wait.
+func blocked(all []traceback.Goroutine, built bool) (turns.Breakdown, bool) {
+	for _, block := range blocks {
+		g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && !g.Durable && !g.Runs() && block.is(g) })
+		if g == nil {
+			continue
+		}
+		if message, differs := blocksOfPrograms[block.reason]; built && differs {
+			block.message = message
+		}
+		return turns.Breakdown{Failure: turns.Hung, Reason: block.reason, Message: block.message, Stack: g.Lines()}, true
+	}
+	return turns.Breakdown{}, false
 }

@@ -68,6 +68,8 @@ type watchdog struct {
 	moved atomic.Uint64
 	// failure is set before the process is ended.
 	failure atomic.Pointer[turns.Failure]
+	// slept says that a process that hung was asleep, and did not compute.
+	slept atomic.Bool
 }
 
 // progress is what the watchdog has seen of one turn.
@@ -122,6 +124,7 @@ func (w *watchdog) look(pid int, seen *progress) turns.Failure {
 	}
 	spins, blocks := cpu-seen.firstCPU > patience, time.Duration(seen.asleep)*lookEvery >= patience*3/10
 	if spins || blocks || !known && time.Duration(seen.looks)*lookEvery > 6*patience {
+		w.slept.Store(blocks && !spins)
 		return turns.Hung
 	}
 	return ""

@@ -35,6 +35,8 @@ type Goroutine struct {
 	Creator Frame
 
 	number string
+	// begun is false if it has not run yet, or is at the first instruction of its function.
+	begun bool
 }
 
 // Is reports whether two stacks that one process has printed are those of the same goroutine.
@@ -107,6 +109,7 @@ func (g *Goroutine) add(call, where string) {
 		g.Frames = nil // So far these were deferred functions.
 		return
 	}
+	g.begun = g.begun || f.Function != "runtime.goexit" && strings.Contains(where, " +0x")
 	g.Frames = append(g.Frames, f)
 }
 

@@ -42,6 +42,8 @@ var actions = map[string]func(){
 			}
 		}()
 	},
+	"spin":     func() { besideRunnable(spin) },
+	"stall":    func() { besideRunnable(stall) },
 	"deadlock": func() { mutex.Lock(); go func() { mutex.Lock() }() },
 	"contend": func() {
 		go func() {
@@ -68,6 +70,25 @@ func label() {
 	os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",tracebacklabels=1")
 	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("queue", "a[0]")))
 }
+
+// besideRunnable calls a function while other goroutines wait for their turn: one that was woken, and one that has not begun.
+func besideRunnable(f func()) {
+	wake := make(chan struct{})
+	go bystander(wake)
+	time.Sleep(time.Second)
+	close(wake)
+	go bystander(wake)
+	f()
+}
+
+func bystander(wake <-chan struct{}) { <-wake }
+
+func spin() {
+	for {
+	}
+}
+
+func stall() { syscall.Nanosleep(&syscall.Timespec{Sec: 3600}, nil) }
 
 func block() { select {} }
 
