@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/tokens"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/internal/hosting/child"
 	"github.com/fauxkube/fauxkube/cluster/internal/hosting/gate"
 	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 	"github.com/fauxkube/fauxkube/sim"
@@ -23,6 +24,8 @@ type surroundings struct {
 	container *corev1.Container
 	// volumes are those that a built program has now.
 	volumes []mountedVolume
+	// writable are the volumes in which a built program's files outlast it.
+	writable map[volumeKey]*child.Volume
 	// mounted are the ConfigMaps and Secrets in its files, and stale those of them that have changed since.
 	mounted, stale []string
 	// unset names the variables whose source is not simulated.

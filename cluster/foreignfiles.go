@@ -39,12 +39,21 @@ func (k builtContainer) complete(l *kubelet.Launch, pod *corev1.Pod, c *corev1.C
 			l.Files[f.Path] = f.Data
 		}
 	}
+	image, _ := k.cluster.catalogue.Lookup(c.Image)
+	for _, file := range api.SortedKeys(image.Writes) {
+		if kubelet.MountOf(c, file) == nil { // The kubelet knows only the writes to volumes.
+			l.Files[file] = append(l.Files[file], strings.ReplaceAll(image.Writes[file], "$HOSTNAME", pod.Name)+"\n"...)
+		}
+	}
 	l.Mounted = nil
 	return volumes
 }
 
 // Remount passes the files of a volume on if they have changed.
 func (k builtContainer) Remount(pod *corev1.Pod, volume string) {
+	if k.gate != nil && !kubeletWrites(pod, volume) {
+		k.passWrites(pod, volume)
+	}
 	if k.gate == nil || !slices.ContainsFunc(k.volumes, func(v mountedVolume) bool { return v.name == volume }) {
 		return
 	}

@@ -2,11 +2,16 @@ package scenarios
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 )
 
 // requireControllers returns an error unless the program has registered the controllers that the scenario names. Their containers would
@@ -38,9 +43,25 @@ func (r *run) controllerBrokeDown(b cluster.ControllerBreakdown) {
 	}
 }
 
+// breakdowns returns the findings about the code of real controllers, with advice if a panic names a missing file.
+func (r *run) breakdowns() []reports.Finding {
+	all := r.controllers.Breakdowns()
+	for _, s := range r.cluster.ControllerStarts() {
+		o, exists := r.cluster.Store().Get(api.Pods, s.Pod)
+		if !exists || s.Exit == nil {
+			continue
+		}
+		i := slices.IndexFunc(all, func(f reports.Finding) bool { return f.Subject == s.Controller && f.Message == s.Exit.Message })
+		if advice := reasons.MissingFile(o.(*corev1.Pod), s.Container, s.Exit.Message); i >= 0 && advice != "" {
+			all[i].Message += "; " + advice
+		}
+	}
+	return all
+}
+
 // Breakdowns returns the findings about the code of real controllers so far, for callers that ask for no report.
 func (e *Execution) Breakdowns() []reports.Finding {
-	all := e.controllers.Breakdowns()
+	all := e.breakdowns()
 	for i := range all {
 		all[i].Message = e.Redactor()(all[i].Message)
 	}

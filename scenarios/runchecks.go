@@ -28,7 +28,7 @@ func noteInput(r *run, found *judges.Found) {
 	}
 }
 
-func findBreakdowns(r *run, found *judges.Found) { found.Findings = r.controllers.Breakdowns() }
+func findBreakdowns(r *run, found *judges.Found) { found.Findings = r.breakdowns() }
 
 func findViolations(r *run, found *judges.Found) {
 	for _, v := range r.violations {

@@ -216,27 +216,6 @@ func (d *disks) expanded(w *worker, claim *corev1.PersistentVolumeClaim) {
 	})
 }
 
-// write has a container that has just started write what its image says, as far as it goes to a disk. Other files are gone with the
-// container or the pod, and nobody can read them.
-func (d *disks) write(w *worker, c *corev1.Container) {
-	if len(d.users) == 0 && !slices.ContainsFunc(d.kubelet.config.Disks, func(d *volume.Disks) bool { return d.WithoutAttach }) {
-		return
-	}
-	image, _ := d.kubelet.config.Runtime.Catalogue.Lookup(c.Image)
-	for _, file := range api.SortedKeys(image.Writes) {
-		m := MountOf(c, file)
-		if m == nil || m.ReadOnly {
-			continue
-		}
-		if a := w.volumes.attempts[m.Name]; a != nil && a.csiVolume() != "" {
-			inside := InVolume(m, file)
-			for _, disks := range d.kubelet.config.Disks {
-				disks.Append(disks.IDOf(a.csiVolume()), inside, strings.ReplaceAll(image.Writes[file], "$HOSTNAME", w.pod.Name))
-			}
-		}
-	}
-}
-
 // MountOf returns the innermost mount that a file lies in, nil if it lies in the container's own file system.
 func MountOf(c *corev1.Container, file string) *corev1.VolumeMount {
 	var innermost *corev1.VolumeMount

@@ -18,6 +18,8 @@ type podFiles struct {
 	volumes map[string]*written
 	// frozen contains the volumes that containers have mounted with a subPath, by container: these files never change.
 	frozen map[string]map[string]*written
+	// lines has what containers have written to volumes other than disks, by the volume's name and the path in it.
+	lines map[string]map[string]string
 }
 
 // written is the content of a volume. The files are computed when somebody reads them.
@@ -104,13 +106,18 @@ func (w *worker) writeFiles(v *corev1.Volume) {
 		}
 		next.tokens[path.Clean(source.Path)] = w.volumes.tokens[v.Name+"/"+source.Path].content
 	}
+	w.onDisk().volumes[v.Name] = next
+	w.kubelet.runtime.Remount(w.pod, v.Name)
+}
+
+// onDisk returns the pod's files, and creates the record of them if there is none.
+func (w *worker) onDisk() *podFiles {
 	files := w.kubelet.machine.files[w.uid]
 	if files == nil {
 		files = &podFiles{volumes: map[string]*written{}, frozen: map[string]map[string]*written{}}
 		w.kubelet.machine.files[w.uid] = files
 	}
-	files.volumes[v.Name] = next
-	w.kubelet.runtime.Remount(w.pod, v.Name)
+	return files
 }
 
 // freeze keeps the files that a container has mounted with a subPath.

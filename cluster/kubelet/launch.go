@@ -124,7 +124,7 @@ func (l *launcher) object(ref reference) api.Object {
 	return o
 }
 
-// mount adds the files of a volume, except for those that another mount hides. Volumes of other types are empty folders.
+// mount adds the files of a volume, except for those that another mount hides. Volumes of other types have what images write.
 func (l *launcher) mount(m *corev1.VolumeMount, subPath string) {
 	at, volume := path.Join("/", m.MountPath), l.volume(m.Name)
 	if subPath = path.Join("/", subPath); volume != nil {
@@ -134,6 +134,14 @@ func (l *launcher) mount(m *corev1.VolumeMount, subPath string) {
 			if file := path.Join(at, rest); inside && exists && cmp.Or(MountOf(l.container, file), m) == m {
 				l.Files[file] = []byte(content)
 			}
+		}
+	}
+	lines := l.node.linesIn(l.pod.UID, m.Name)
+	for _, name := range api.SortedKeys(lines) {
+		// Like InVolume, this ignores a subPathExpr.
+		rest, inside := strings.CutPrefix(path.Join("/", name)+"/", strings.TrimSuffix(path.Join("/", m.SubPath), "/")+"/")
+		if file := path.Join(at, rest); inside && cmp.Or(MountOf(l.container, file), m) == m {
+			l.Files[file] = []byte(lines[name])
 		}
 	}
 	if volume != nil && subPath == "/" && changes(volume.volume) {

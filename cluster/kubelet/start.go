@@ -113,7 +113,7 @@ func (r *round) create(c *corev1.Container, finish func(podstatus.Reason, error)
 				return
 			}
 			k.containerEvent(w.pod, c, corev1.EventTypeNormal, "Started", "Container started")
-			k.disks.write(w, c)
+			w.write(c)
 			w.freeze(c)
 			if k.launched.Armed() && k.launched.Interrupts(k.process, func() { r.afterStart(c, id, finish) }) {
 				return

@@ -184,6 +184,14 @@ func (d *Disks) Read(id, path string) (string, bool) {
 	return content, ok
 }
 
+// FilesOf returns the contents of a disk's files by their paths, or nil if there is no such disk. The caller must not change them.
+func (d *Disks) FilesOf(id string) map[string]string {
+	if disk := d.byID[id]; disk != nil {
+		return disk.Files
+	}
+	return nil
+}
+
 // wait lets the time of a call pass.
 func wait(t *sim.Task, p *host.Process, purpose sim.Purpose, d sim.Distribution) {
 	t.Sleep(p.Stream("csi/"+p.Name()).Duration(purpose, d))

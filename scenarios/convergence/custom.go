@@ -57,8 +57,8 @@ func lastExit(c *cluster.Cluster, pod *corev1.Pod, container string) string {
 		if strings.Contains(s.Exit.Message, "socket: operation not permitted") { //wording:allow It only adds advice.
 			text += "; Fauxkube lets a controller open no socket, so switch its listeners off"
 		}
-		if strings.Contains(s.Exit.Message, "no such file or directory") { //wording:allow It only adds advice.
-			text += "; in Fauxkube the container has only mounted files, and none of its image"
+		if advice := reasons.MissingFile(pod, container, s.Exit.Message); advice != "" {
+			text += "; " + advice
 		}
 		return text
 	}

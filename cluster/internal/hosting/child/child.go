@@ -8,7 +8,8 @@
 // Each start of a container is a new process, so it has fresh global variables, and a fatal error ends only that container.
 //
 // Files: watchdog.go (hangs and memory), folder.go (its files), host_*.go (what the system says about a process), tail.go and drain_linux.go (its
-// output), quiet.go (turns that it need not take) and death.go (why it has ended).
+// output), quiet.go (turns that it need not take), death.go (why it has ended), and volume.go, mounts.go and keep.go (files that
+// outlast it).
 package child
 
 import (
@@ -36,6 +37,9 @@ type Options struct {
 	Patience time.Duration
 	// CPU, if not nil, is increased by the CPU time of the process when that has ended.
 	CPU *time.Duration
+	// Mounts are those of the container. The process finds the files of their volumes, and leaves its own there unless DiscardFiles is set.
+	Mounts       []Mount
+	DiscardFiles bool
 }
 
 // Process is a running controller.
@@ -45,6 +49,7 @@ type Process struct {
 	pipe     *turns.Pipe
 	log      tail
 	folder   *folder
+	mounts   *mounts
 	watchdog watchdog
 	quiet    quiet
 	cpu      *time.Duration
@@ -70,7 +75,8 @@ func Start(s *turns.Start, o Options) (*Process, error) {
 	if p.watchdog.limits, err = readLimits(o.Patience); err != nil {
 		return nil, err
 	}
-	if p.folder, err = newFolder(s); err != nil {
+	p.mounts, s = newMounts(s, &o)
+	if p.folder, err = newFolder(s, p.mounts); err != nil {
 		return nil, fmt.Errorf("the files of controller %s cannot be written: %w", s.Controller, err)
 	}
 	if err := p.start(s, o.Executable); err != nil {
@@ -171,6 +177,10 @@ func (p *Process) Step(t *turns.Turn) (reply *turns.Reply, err error) {
 	if reply := p.quiet.reply(t); reply != nil {
 		return reply, nil
 	}
+	if t.Last { // What it writes in that turn is no part of the run.
+		p.mounts.keep()
+	}
+	t = p.mounts.take(t)
 	p.watchdog.last.Store(t.Last)
 	p.watchdog.turn.Add(1)
 	if err = turns.Send(p.pipe, t); err == nil {
@@ -203,6 +213,7 @@ func (p *Process) wait() {
 	}
 	_, _ = p.in.Close(), p.out.Close() // They are pipes.
 	p.folder.copyOutput(&p.log)
+	p.mounts.keep()
 	p.folder.remove()
 	if p.cpu != nil {
 		*p.cpu += p.command.ProcessState.UserTime() + p.command.ProcessState.SystemTime()

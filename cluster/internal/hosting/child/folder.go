@@ -22,13 +22,16 @@ type folder struct {
 }
 
 // newFolder writes a container's files and its kubeconfig.
-func newFolder(s *turns.Start) (*folder, error) {
+func newFolder(s *turns.Start, m *mounts) (*folder, error) {
 	name, err := os.MkdirTemp("", turns.FolderPrefix)
 	if err != nil {
 		return nil, err
 	}
 	f := &folder{path: name}
-	if err := f.fill(s); err != nil {
+	if err = f.fill(s); err == nil {
+		err = m.restore(f.root())
+	}
+	if err != nil {
 		f.remove()
 		return nil, err
 	}

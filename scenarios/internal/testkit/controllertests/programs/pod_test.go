@@ -135,23 +135,31 @@ func TestPodSurroundsAProgram(t *testing.T) {
 	}
 	for _, c := range podCases {
 		t.Run(c.name, func(t *testing.T) {
-			got := c.play(t, image)
-			for i, text := range append(c.want, c.never...) {
-				if want := i < len(c.want); strings.Contains(got, text) != want {
-					t.Fatalf("%q appears: %t, want %t, in:\n%s", text, !want, want, got)
-				}
-			}
+			text := fmt.Appendf(nil, podScenario, cmp.Or(c.targetPort, 9443), image, c.container, cmp.Or(c.commands, "create configmap other"))
+			requireTexts(t, playPod(t, text, scenarios.Options{Seed: 1}), c.want, c.never)
 		})
+	}
+	t.Run("volumes", func(t *testing.T) { testVolumes(t, image) })
+}
+
+func requireTexts(t *testing.T, got string, wanted, never []string) {
+	t.Helper()
+	for i, text := range append(wanted, never...) {
+		if want := i < len(wanted); strings.Contains(got, text) != want {
+			t.Fatalf("%q appears: %t, want %t, in:\n%s", text, !want, want, got)
+		}
 	}
 }
 
-func (c podCase) play(t *testing.T, image string) string {
-	all, err := scenarios.Decode("pod.yaml", fmt.Appendf(nil, podScenario, cmp.Or(c.targetPort, 9443), image, c.container, cmp.Or(c.commands, "create configmap other")))
+// playPod returns what the program prints, the Events and the report.
+func playPod(t *testing.T, scenario []byte, o scenarios.Options) string {
+	all, err := scenarios.Decode("pod.yaml", scenario)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var log runlog.Recorder
-	run, err := scenarios.Start(all[0], scenarios.Options{Seed: 1, Configure: log.Configure})
+	o.Configure = log.Configure
+	run, err := scenarios.Start(all[0], o)
 	if err != nil {
 		t.Fatal(err)
 	}

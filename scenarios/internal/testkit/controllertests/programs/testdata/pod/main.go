@@ -22,7 +22,10 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	map[string]func(context.Context){"look": look, "watch": watch, "serve": serve, "write": write, "signal": signalItself, "miss": miss}[os.Args[1]](ctx)
+	map[string]func(context.Context){
+		"look": look, "watch": watch, "serve": serve, "write": write, "signal": signalItself, "miss": miss,
+		"need": need, "demand": demand, "prepare": prepare, "remember": remember,
+	}[os.Args[1]](ctx)
 	<-ctx.Done()
 	fmt.Println("got SIGTERM")
 }
