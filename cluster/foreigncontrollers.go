@@ -114,7 +114,7 @@ func (k *realController) Begin() {
 		if container == nil { // The pod was deleted by force, and the kubelet is about to stop its containers.
 			return
 		}
-		g, err := c.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.output())
+		g, err := c.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.mounts(), k.output())
 		if err != nil {
 			c.simulation.Stop(err)
 			return
@@ -159,12 +159,12 @@ func (k *realController) start(pod *corev1.Pod) *turns.Start {
 	return s
 }
 
-func (c *Cluster) startGuest(s *turns.Start, file string, log io.Writer) (turns.Guest, error) {
+func (c *Cluster) startGuest(s *turns.Start, file string, mounts []child.Mount, log io.Writer) (turns.Guest, error) {
 	return c.recordedGuest(s, func(second bool) (turns.Guest, error) {
 		if second {
-			return child.Start(s, child.Options{Executable: file})
+			return child.Start(s, child.Options{Executable: file, Mounts: mounts, DiscardFiles: true})
 		}
-		return child.Start(s, child.Options{Executable: file, Log: log, CPU: &c.controllers.activity.cpu})
+		return child.Start(s, child.Options{Executable: file, Mounts: mounts, Log: log, CPU: &c.controllers.activity.cpu})
 	})
 }
 

@@ -59,7 +59,7 @@ func (k *programStart) run(t *sim.Task) {
 	c, p := k.host.cluster, k.process
 	s := k.program.command.On(k.host.machine.Name(), k.host.ip())
 	s.Time, s.Seed = p.Wall().Time(), sim.HashString(fmt.Sprint(c.simulation.Seed(), k.Pod, p.Incarnation()))
-	guest, err := c.startGuest(s, k.program.File, k.output())
+	guest, err := c.startGuest(s, k.program.File, nil, k.output())
 	if err != nil {
 		c.simulation.Stop(err)
 		return
