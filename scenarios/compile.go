@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -68,6 +69,8 @@ type plan struct {
 	// tolerated name the objects that may be unready when the run ends.
 	tolerated []convergence.Pattern
 	builder   *topology.Builder
+	// readiness has the rules of spec.readyWhen.
+	readiness reasons.Readiness
 	// managedFields says that some command depends on managedFields, so that all commands must name their field manager.
 	managedFields bool
 	// fileHashes has a hash of each file that was read.

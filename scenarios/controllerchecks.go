@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/serving"
 )
 
@@ -24,6 +26,9 @@ func (p *plan) checkControllerFields() error {
 	check("spec.acceptWrites", spec.AcceptWrites, controllercheck.CheckExemption)
 	check("spec.hunt.acceptDifferences", spec.Hunt.AcceptDifferences, controllercheck.CheckExemption)
 	check("spec.keepServing", spec.KeepServing, serving.CheckPattern)
+	for i := range spec.ReadyWhen {
+		problems = append(problems, p.compileReadyRule(i))
+	}
 	for i, want := range spec.EndState {
 		refuse := func(field, why string) {
 			problems = append(problems, p.problem(want.Line, fmt.Sprintf("spec.endState[%d].%s", i, field), errors.New(why)))
@@ -42,6 +47,30 @@ func (p *plan) checkControllerFields() error {
 		}
 	}
 	return errors.Join(problems...)
+}
+
+// compileReadyRule adds an entry of spec.readyWhen to the plan. One without a line comes from a flag or from Go.
+func (p *plan) compileReadyRule(i int) error {
+	written := p.scenario.Spec.ReadyWhen[i]
+	refuse := func(field string, err error) error {
+		if written.Line == 0 {
+			return &format.Error{Field: "--ready-when " + written.Kind, What: err.Error(), Cause: err}
+		}
+		return p.problem(written.Line, fmt.Sprintf("spec.readyWhen[%d].%s", i, field), err)
+	}
+	r, err := expressions.CustomKind(p.resources, written.Kind)
+	if err != nil {
+		return refuse("kind", err)
+	}
+	if p.readiness.RuleFor(r) != nil {
+		return refuse("kind", fmt.Errorf("%s has a rule already: join the two with &&", r.Kind))
+	}
+	rule, err := expressions.CompileRule(written.Expression, r)
+	if err != nil {
+		return refuse("expression", err)
+	}
+	p.readiness = append(p.readiness, reasons.ReadyRule{Resource: r, WhyFalse: rule.WhyFalse})
+	return nil
 }
 
 // FollowEndState makes EndState work. It must be called before the run advances. The run must end like a reference, unless

@@ -72,6 +72,7 @@ func newKEDAJudge(r *run) judges.Reporter {
 
 func newReview(r *run) *review.Inactive {
 	i := review.NewInactive(r.cluster, r.clusterTime, r.plan.accepted, r.plan.customKinds)
+	i.SetReadiness(r.plan.readiness)
 	i.SetObsolete(r.plan.obsoleteTest())
 	if r.plan.scenario.Spec.AssumeAddOns {
 		i.AssumeAddOns()

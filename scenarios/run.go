@@ -217,6 +217,7 @@ func (r *run) observe() error {
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.history.Follow(r.cluster)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
+	r.settling.SetReadiness(r.plan.readiness)
 	if from := r.plan.imported; from != nil {
 		r.settling.BeginWith(from.baseline)
 	}

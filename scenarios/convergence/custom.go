@@ -12,6 +12,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 )
 
+// SetReadiness gives the tracker the rules of spec.readyWhen. It must be called before the run advances.
+func (t *Tracker) SetReadiness(rules reasons.Readiness) { t.readiness = rules }
+
 // customReason says why an object that a real controller handles is not ready. It finds nothing for other objects.
 func (t *Tracker) customReason(o api.Object) cause {
 	custom, ok := o.(*api.Custom)
@@ -20,7 +23,7 @@ func (t *Tracker) customReason(o api.Object) cause {
 	}
 	if t.baseline != nil {
 		if original, ok := t.baseline.Original(o.GetUID()).(*api.Custom); ok {
-			if why, _ := reasons.CustomState(original); why.Found() || original.DeletionTimestamp != nil {
+			if why, _ := t.readiness.State(original); why.Found() || original.DeletionTimestamp != nil {
 				return cause{} // It was no better in the real cluster.
 			}
 		}
@@ -28,7 +31,7 @@ func (t *Tracker) customReason(o api.Object) cause {
 	if o.GetDeletionTimestamp() != nil {
 		return reasons.New(reasonTerminating, "is being deleted and does not go"+waitingFor(o))
 	}
-	why, _ := reasons.CustomState(custom)
+	why, _ := t.readiness.State(custom)
 	return why
 }
 

@@ -58,6 +58,8 @@ type Tracker struct {
 	departed []departure
 	// baseline is nil unless the cluster is imported.
 	baseline *baseline.Baseline
+	// readiness judges custom objects.
+	readiness reasons.Readiness
 }
 
 type objectKey struct {

@@ -81,15 +81,19 @@ func outgrows(env *cel.Env, checked *cel.Ast) bool {
 }
 
 func (e *evaluator) eval(v View, found *Lookups) (ref.Val, error) {
+	return e.evalWith(activation{view: v, found: found})
+}
+
+func (e *evaluator) evalWith(a activation) (ref.Val, error) {
 	if !e.costly {
-		value, _, err := e.program.Eval(activation{v, found})
+		value, _, err := e.program.Eval(a)
 		return value, err
 	}
 	e.evaluations++
 	if e.spent > totalLimit {
 		return nil, &CostError{Cost: totalLimit, Evaluations: e.evaluations}
 	}
-	value, details, err := e.program.ContextEval(e.ctx, activation{v, found})
+	value, details, err := e.program.ContextEval(e.ctx, a)
 	if details != nil {
 		if cost := details.ActualCost(); cost != nil {
 			e.spent += *cost

@@ -39,7 +39,7 @@ func withCustomKinds(env *cel.Env, text string, kinds *api.Table) (*cel.Env, []*
 	if len(named) == 0 {
 		return env, nil, nil
 	}
-	p := &customProvider{Provider: env.CELTypeProvider(), fields: map[string]map[string]*types.Type{}}
+	p := newCustomProvider(env)
 	options := []cel.EnvOption{cel.CustomTypeProvider(p), kindMacros(func(name string) *api.Resource {
 		if r := customKind(kinds, name); slices.Contains(named, r) {
 			return r
@@ -47,22 +47,22 @@ func withCustomKinds(env *cel.Env, text string, kinds *api.Table) (*cel.Env, []*
 		return kindOf(name)
 	})}
 	for _, r := range named {
-		root := rootSchema(r)
-		t := p.declare(kindID(r), root)
-		if fields := p.fields[kindID(r)]; fields != nil {
-			fields["metadata"] = celType(reflect.TypeFor[metav1.ObjectMeta]())
-			options = append(options, cel.Function("ready", readyOverload(r, t)))
-		}
-		options = append(options, kindFunctions(r, t, func(o api.Object, found *Lookups) ref.Val {
-			if err := registry.CheckShowable(o, r); err != nil {
-				return types.WrapErr(err)
-			}
-			c := o.(*api.Custom).As(r)
-			return &customObject{root: c, fields: c.Fields, place: place{resource: r, schema: root, found: found}}
-		})...)
+		t, functions := p.declareKind(r)
+		options = slices.Concat(options, functions, kindFunctions(r, t, customConverter(r)))
 	}
 	env, err := env.Extend(options...)
 	return env, named, err
+}
+
+func customConverter(r *api.Resource) converter {
+	root := rootSchema(r)
+	return func(o api.Object, found *Lookups) ref.Val {
+		if err := registry.CheckShowable(o, r); err != nil {
+			return types.WrapErr(err)
+		}
+		c := o.(*api.Custom).As(r)
+		return &customObject{root: c, fields: c.Fields, place: place{resource: r, schema: root, found: found}}
+	}
 }
 
 // customKind finds a custom kind by any of its names. Built-in kinds come first.
@@ -119,6 +119,21 @@ type customProvider struct {
 	types.Provider
 	// fields are those of each object type, by the names of the type and the field.
 	fields map[string]map[string]*types.Type
+}
+
+func newCustomProvider(env *cel.Env) *customProvider {
+	return &customProvider{Provider: env.CELTypeProvider(), fields: map[string]map[string]*types.Type{}}
+}
+
+// declareKind returns the type of a kind's objects, and the functions that take it.
+func (p *customProvider) declareKind(r *api.Resource) (*types.Type, []cel.EnvOption) {
+	t := p.declare(kindID(r), rootSchema(r))
+	fields := p.fields[kindID(r)]
+	if fields == nil {
+		return t, nil
+	}
+	fields["metadata"] = celType(reflect.TypeFor[metav1.ObjectMeta]())
+	return t, []cel.EnvOption{cel.Function("ready", readyOverload(r, t))}
 }
 
 // declare returns the type of a schema. An object gets the given name.

@@ -26,6 +26,8 @@
 // CompileWithKinds does the same for custom kinds, with the schemas of their definitions. A field below
 // x-kubernetes-preserve-unknown-fields has no type, and is absent if it is not set.
 //
+// CompileRule compiles an expression about one custom object, for spec.readyWhen.
+//
 // Compile rejects arguments that can never match anything, such as a key without a namespace for a namespaced kind.
 // Expressions whose cost may grow faster than the cluster are evaluated with a CEL cost limit.
 //

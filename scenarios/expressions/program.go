@@ -468,6 +468,8 @@ type activation struct {
 	view View
 	// found records the results of get and list.
 	found *Lookups
+	// self is the object of a Rule.
+	self ref.Val
 }
 
 var _ interpreter.Activation = activation{}
@@ -476,6 +478,8 @@ func (a activation) ResolveName(name string) (any, bool) {
 	switch name {
 	case "now":
 		return types.Timestamp{Time: a.view.Now()}, true
+	case selfName:
+		return a.self, a.self != nil
 	case "view@":
 		return viewValue{Val: types.NullValue, view: a.view, found: a.found}, true
 	}

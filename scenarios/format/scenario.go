@@ -87,10 +87,21 @@ type Spec struct {
 	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"Limits on metrics, which are checked when the run ends."`
 	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
 
+	// ReadyWhen is the same as the flag --ready-when.
+	ReadyWhen []ReadyRule `json:"readyWhen,omitempty" jsonschema_description:"When the custom objects of a real controller are ready."`
+
 	AcceptWrites []string      `json:"acceptWrites,omitempty" jsonschema_description:"Kinds and fields that a real controller may keep writing when it is at rest, such as Widget or Widget.status.probes."`
 	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a real controller may lack permissions or send invalid writes, such as secrets or pods/exec."`
 	EndState     []ObjectState `json:"endState,omitempty" jsonschema_description:"How objects must be when the run ends. A hunt writes this from runs without faults. The run waits up to 20 minutes for it."`
 	KeepServing  []string      `json:"keepServing,omitempty" jsonschema_description:"Workloads, as KIND/NAMESPACE/NAME with * for any part, that must not lose all replicas or a needed majority because roll-outs and drains take more than they must. hunt -f writes this."`
+}
+
+// ReadyRule says when the objects of a custom kind are ready.
+type ReadyRule struct {
+	Kind       string `json:"kind" jsonschema_description:"A custom kind, such as Widget or widgets.example.com."`
+	Expression string `json:"expression" jsonschema_description:"CEL that is true if the object self is ready."`
+
+	Line int `json:"-"`
 }
 
 // ObjectState is the number of some objects at the end of a run, or the values of one of their fields.

@@ -49,5 +49,6 @@ func (d *draft) conversion() {
 	d.add(format.Step{Name: "dials", Do: kubectl("apply -f -"), Manifest: definition})
 	d.add(format.Step{Name: "dial", After: format.After{Step: "dials", Pause: seconds(3)}, Do: kubectl("apply -f -"), Manifest: "{apiVersion: example.com/v2, kind: Dial, metadata: {name: a}, width: 1}"})
 	d.spec.AcceptInactive = append(d.spec.AcceptInactive, "Dial")
+	d.spec.ReadyWhen = []format.ReadyRule{{Kind: "Dial", Expression: "self.size > 0"}}
 	d.spec.Cluster.Webhooks = append(d.spec.Cluster.Webhooks, format.Webhook{Name: name, Convert: &format.Conversion{From: "v1", To: "v2", Rename: map[string]string{"size": "width"}}})
 }

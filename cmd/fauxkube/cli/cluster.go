@@ -119,6 +119,9 @@ func (a *app) clusterSource(f *runFlags, alone time.Duration) ([]source, error) 
 		if err := f.changes.apply(s); err != nil {
 			return nil, err
 		}
+		if f.hasManifests() { // Only the manifests may define its kinds.
+			s.Spec.ReadyWhen = nil
+		}
 		return []source{{s, slices.Concat(f.changes.words(), folderFlags(a))}}, scenarios.Check(s)
 	})
 }

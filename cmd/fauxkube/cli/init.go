@@ -31,7 +31,7 @@ type initFlags struct {
 // starterFlags are the flags of run for what a scenario can say in its file.
 var starterFlags = []string{
 	"file", "recursive", "kustomize", "namespace", "create-namespaces", "retry", "nodes", "external-control-plane", "csi-drivers",
-	"accept-inactive", "accept-unready", "chart", "values", "release", "kubernetes-version",
+	"accept-inactive", "accept-unready", "chart", "values", "release", "kubernetes-version", "ready-when",
 }
 
 func initCommand(a *app) *cobra.Command {

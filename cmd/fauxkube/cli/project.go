@@ -25,6 +25,7 @@ var notWithTargets = []refusedFlags{
 	{names: []string{"shard", "journal"}, advice: "it is for the trials of one target, which -f, -k or --chart names"},
 	{names: []string{"patches", "stubs"}, advice: "it is for one target, so add it to the command that repeats a finding"},
 	{names: []string{"accept", "accept-inactive", "accept-unready", "skip-unknown-kinds"}, advice: "add an entry to accept in that file"},
+	{names: []string{"ready-when"}, advice: "it is for one target, or write spec.readyWhen in a scenario"},
 	{names: []string{"surge", "instance-types", "cost-table"}, advice: "it is for one target, which -f, -k, --chart or --cluster names"},
 	{advice: "set it for each target in that file", names: []string{
 		"recursive", "values", "release", "namespace", "create-namespaces", "retry", "source", "skip-source", "prune", "nodes",

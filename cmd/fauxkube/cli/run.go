@@ -133,10 +133,11 @@ func (f *runFlags) addSource(c *cobra.Command) {
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 }
 
-// addAccepted adds the flags that excuse objects.
+// addAccepted adds the flags that excuse objects, or say when they are ready.
 func (l *changes) addAccepted(flags *pflag.FlagSet) {
 	flags.StringSliceVar(&l.acceptInactive, "accept-inactive", nil, "allow objects of these `KINDS` without simulating or checking them, such as NetworkPolicy,Ingress")
 	flags.StringSliceVar(&l.acceptUnready, "accept-unready", nil, "`OBJECTS` that may be unready when the run ends, such as deployment/default/web,pod/default/job-*")
+	flags.StringArrayVar(&l.readyWhen, "ready-when", nil, readyWhenUsage)
 }
 
 // addNamespace is apart from addManifests because get and describe have kubectl's --namespace.

@@ -120,7 +120,7 @@ var sharedFlags = strings.Fields(`accept accept-inactive accept-unready all-hear
 	create-namespaces csi-drivers duration explain external-control-plane faults file for ignore instance-types kustomize skip-source source load metric mode namespace
 	no-fixes no-repair nodes only operators place plant pods policy process prune recursive release restore retry run scheduler second-runs seed seeds set
 	skip-unknown-kinds strict surge ties today trace values vary whole-cluster columns window scheduler-manifests scheduler-program
-	from node-mtbf node-repair`)
+	from node-mtbf node-repair ready-when`)
 
 func TestEachFlagOfASplitCommandHasASide(t *testing.T) {
 	a := newApp(nil, os.Stdout, os.Stderr)

@@ -33,6 +33,7 @@ type changes struct {
 	skipUnknownKinds bool
 	acceptInactive   []string
 	acceptUnready    []string
+	readyWhen        []string
 	// externalControlPlane is applied before settings, some of which are for the control plane's kubelets.
 	externalControlPlane bool
 	csiDrivers           []string
@@ -62,6 +63,9 @@ func (l changes) words() []string {
 	}
 	if len(l.acceptUnready) > 0 {
 		words = append(words, "--accept-unready", strings.Join(l.acceptUnready, ","))
+	}
+	for _, rule := range l.readyWhen {
+		words = append(words, "--ready-when", rule)
 	}
 	if l.externalControlPlane {
 		words = append(words, "--external-control-plane")
@@ -97,7 +101,7 @@ func (l changes) apply(s *scenarios.Scenario) error {
 	}
 	s.Spec.Cluster.CSIDrivers = append(s.Spec.Cluster.CSIDrivers, l.csiDrivers...)
 	s.Spec.AllHeartbeats = s.Spec.AllHeartbeats || l.allHeartbeats
-	var problems []error
+	problems := []error{addReadyRules(s, l.readyWhen)}
 	if l.instanceTypes != "" {
 		problems = append(problems, s.UseInstanceTypes(l.instanceTypes))
 	}

@@ -25,7 +25,8 @@ func flagPurposes() []flagPurpose {
 		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program prune recursive release report restore retry skip-source source
 			testoverrides user-data values drill:from import:from import:kubeconfig import:context`},
 		{"Simulated cluster", "all-heartbeats cluster cost-table csi-drivers external-control-plane instance-types kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages"},
-		{"What passes", "accept accept-inactive accept-unchecked accept-unready baseline ignore only skip-refused skip-unknown-kinds strict threshold"},
+		{"What passes", `accept accept-inactive accept-unchecked accept-unready baseline ignore only ready-when skip-refused
+			skip-unknown-kinds strict threshold`},
 		{"Seeds and repeating", "gomaxprocs mode record replay second-runs seed seeds"},
 		{"Server", "port speed webhook-host serve:kubeconfig clock:kubeconfig"},
 		{"What to show", `all all-namespaces bodies component controller-output explain field-selector from ignore-not-found label-columns no-headers

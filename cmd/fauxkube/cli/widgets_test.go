@@ -129,6 +129,10 @@ func reconcileWidget(ctx context.Context, client dynamic.Interface, widget *unst
 		ready = "False"
 	case "silent":
 		return nil
+	case "own status": // It reports what the Widget asks for.
+		status, _, _ := unstructured.NestedString(widget.Object, "spec", "status")
+		object := fmt.Sprintf(`{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":%q},"status":%s}`, name, status)
+		return applyJSON(ctx, client.Resource(widgetResource).Namespace(widget.GetNamespace()), name, object, "status")
 	case "restless":
 		return applyJSON(ctx, client.Resource(widgetResource).Namespace(widget.GetNamespace()), name, fmt.Sprintf(
 			`{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":%q},"status":{"seen":%q}}`, name, widget.GetResourceVersion()), "status")

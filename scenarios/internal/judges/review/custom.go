@@ -1,6 +1,8 @@
 package review
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -23,28 +25,52 @@ func (i *Inactive) isHandledKind(r *api.Resource) bool {
 // codeOnlyExpectations is the code of the note about objects whose state the run cannot judge.
 const codeOnlyExpectations reports.Code = "state-not-judged"
 
-// unjudged returns a note about the kinds with objects that a real controller handles, and whose status does not say whether they are ready.
+// SetReadiness gives the review the rules of spec.readyWhen.
+func (i *Inactive) SetReadiness(rules reasons.Readiness) { i.readiness = rules }
+
+// unjudged returns notes about the kinds that a real controller handles and whose status does not say whether they are ready, and about
+// rules that have judged nothing.
 func (i *Inactive) unjudged() (notes []reports.Note) {
-	var names []string
+	unused := slices.Clone(i.readiness)
 	for _, r := range i.store.Resources() {
-		if r.Custom && i.isHandledKind(r) {
-			notes = append(notes, degraded(r, i.store.List(r, "", nil))...)
+		if !r.Custom || !i.isHandledKind(r) {
+			continue
 		}
-		if r.Custom && i.isHandledKind(r) && slices.ContainsFunc(i.store.List(r, "", nil), func(o api.Object) bool {
-			_, judged := reasons.CustomState(o.(*api.Custom))
-			return !judged && i.cluster.IsHandled(o)
-		}) {
-			names = append(names, r.Kind)
+		unused = slices.DeleteFunc(unused, func(rule reasons.ReadyRule) bool { return rule.IsFor(r) })
+		objects := i.store.List(r, "", nil)
+		notes = append(notes, degraded(r, objects)...)
+		if n := slices.IndexFunc(objects, i.isUnjudged); n >= 0 {
+			notes = append(notes, notJudged(r, objects[n].(*api.Custom)))
 		}
 	}
-	if len(names) == 0 {
-		return notes
+	for _, rule := range unused {
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: "ready-rule-unused", Subject: rule.Resource.Kind,
+			Message: "the rule for the readiness of " + rule.Resource.Kind + " has judged nothing: no real controller handles that kind",
+		})
 	}
-	slices.Sort(names)
-	return append(notes, reports.Note{
-		Kind: reports.Skipped, Code: codeOnlyExpectations,
-		Message: "only expectations judge objects that ended without a condition Ready or status.observedGeneration: " + strings.Join(names, ", "),
-	})
+	return notes
+}
+
+func (i *Inactive) isUnjudged(o api.Object) bool {
+	_, judged := i.readiness.State(o.(*api.Custom))
+	return !judged && i.cluster.IsHandled(o)
+}
+
+// notJudged shows how to state the readiness of a kind, with a field that one of its objects has.
+func notJudged(r *api.Resource, o *api.Custom) reports.Note {
+	text := "the readiness of " + r.Kind + " was not judged: " + api.KeyOf(o) + " has no condition Ready"
+	field, value := reasons.Phase(o)
+	if field != "" {
+		text += fmt.Sprintf(", and its status.%s is %.80q", field, value)
+	}
+	const remedy = `; state it in spec.readyWhen, or with --ready-when '%s=self.status.%s == "VALUE"'`
+	text += fmt.Sprintf(remedy, r.Kind, cmp.Or(field, "FIELD"))
+	n := reports.Note{Kind: reports.Skipped, Code: codeOnlyExpectations, Subject: r.Kind, Message: text}
+	if !r.HasStatus && o.Fields["status"] == nil { // Such a kind only configures its controller.
+		n.Class = reports.ClassAssumption
+	}
+	return n
 }
 
 // degraded warns of the first object whose condition Degraded is true. That is no finding: the operator of kubebuilder's tutorial

@@ -29,6 +29,7 @@ type Inactive struct {
 	earlierExcused excused
 	assumesAddOns  bool
 	touches        touches
+	readiness      reasons.Readiness
 }
 
 // SetObsolete says which workloads are deleted because a new version of the manifests lacks them. What selects only their pods has no
