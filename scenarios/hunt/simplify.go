@@ -42,7 +42,7 @@ var needed = []string{
 }
 
 // setUp are the fields that say what an application has to cope with, and what it need not.
-var setUp = []string{"cluster", "controllers", "steps", "acceptUnready", "acceptWrites", "acceptDenied", "endState"}
+var setUp = []string{"cluster", "controllers", "steps", "readyWhen", "acceptUnready", "acceptWrites", "acceptDenied", "endState"}
 
 // without returns a text without its n-th entry and those that follow, size in all. It returns "" if there are fewer than n. With
 // intact, the cluster and the steps stay as they are.
