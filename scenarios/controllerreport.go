@@ -51,7 +51,9 @@ func (r *run) breakdowns() []reports.Finding {
 		if !exists || s.Exit == nil {
 			continue
 		}
-		i := slices.IndexFunc(all, func(f reports.Finding) bool { return f.Subject == s.Controller && f.Message == s.Exit.Message })
+		i := slices.IndexFunc(all, func(f reports.Finding) bool {
+			return f.Subject == s.Controller && f.Message == s.Exit.Message //wording:allow It only adds advice.
+		})
 		if advice := reasons.MissingFile(o.(*corev1.Pod), s.Container, s.Exit.Message); i >= 0 && advice != "" {
 			all[i].Message += "; " + advice
 		}

@@ -45,6 +45,9 @@ func MissingFile(pod *corev1.Pod, container, message string) string {
 			return fmt.Sprintf(text, other.Name, m.Name, addWrites(other.Image, own))
 		}
 	}
+	if !m.ReadOnly {
+		return "the volume " + m.Name + " begins empty: " + addWrites(all[i].Image, file)
+	}
 	return "the volume " + m.Name + " begins empty: add an init container that mounts it, and give its image writes in spec.cluster.images"
 }
 

@@ -135,7 +135,8 @@ func TestPodSurroundsAProgram(t *testing.T) {
 	}
 	for _, c := range podCases {
 		t.Run(c.name, func(t *testing.T) {
-			text := fmt.Appendf(nil, podScenario, cmp.Or(c.targetPort, 9443), image, c.container, cmp.Or(c.commands, "create configmap other"))
+			commands := cmp.Or(c.commands, "create configmap other")
+			text := fmt.Appendf(nil, podScenario, cmp.Or(c.targetPort, 9443), image, c.container, commands)
 			requireTexts(t, playPod(t, text, scenarios.Options{Seed: 1}), c.want, c.never)
 		})
 	}

@@ -55,17 +55,18 @@ func testVolumes(t *testing.T, image string) {
 	const (
 		seed     = "/to/part/conf/seed: sown"
 		emptyDir = "emptyDir: {}"
+		claim    = "persistentVolumeClaim: {claimName: data}"
 		first    = "start 0 finds sown | by a program | of the image"
 		second   = "start 1 finds open /data/conf/seed: no such file or directory | by a program | of the image"
 		kept     = "kept runs -rwx------ | beside | open /tmp/lost: no such file"
-		remedy   = `container copy writes that file to the volume data, add to spec.cluster.images: {"copier": {writes: {"/to/part/conf/seed": TEXT}}}`
+		remedy   = `add to spec.cluster.images: {"copier": {writes: {"/to/part/conf/seed": TEXT}}}`
 	)
 	for _, c := range []struct {
 		name, writes, action, volume string
 		want, never                  []string
 	}{
-		{"an emptyDir outlasts the container", seed, "remember", emptyDir, []string{first, second, kept}, []string{"start 2", "controller-differs"}},
-		{"a claim outlasts the pod", seed, "remember", "persistentVolumeClaim: {claimName: data}", []string{first, kept, "start 2 finds sown |"}, nil},
+		{"emptyDir", seed, "remember", emptyDir, []string{first, second, kept}, []string{"start 2", "controller-differs"}},
+		{"claim", seed, "remember", claim, []string{first, kept, "start 2 finds sown |"}, nil},
 		{"a panic names the remedy", "", "need", emptyDir, []string{"panicked", remedy}, nil},
 		{"an exit names the remedy", "", "demand", emptyDir, []string{"exited with code 1", remedy}, nil},
 	} {
@@ -90,7 +91,8 @@ func testVolumes(t *testing.T, image string) {
 		}
 		recorded := run(scenarios.Options{Seed: 1, RecordFailuresIn: folder})
 		files, _ := filepath.Glob(filepath.Join(folder, "*")) // The pattern is valid.
-		if replayed := run(scenarios.Options{Seed: 1, Replay: strings.Join(files, "")}); len(files) != 1 || replayed.Digest != recorded.Digest {
+		replayed := run(scenarios.Options{Seed: 1, Replay: strings.Join(files, "")})
+		if len(files) != 1 || replayed.Digest != recorded.Digest {
 			t.Errorf("the recordings %v give the digest %v, want %v", files, replayed.Digest, recorded.Digest)
 		}
 	})
