@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -72,6 +73,8 @@ func (d prose) standingOf(scenario, candidate, baseline string) string {
 		return fmt.Sprintf("%s cannot win, because it %s. Against %s in %s: %s.", candidate, own, baseline, m.Title, amount)
 	case theirs != "":
 		return fmt.Sprintf("%s can win and %s cannot, because it %s. Against it in %s: %s.", candidate, baseline, theirs, m.Title, amount)
+	case v.Excluded == reports.CodeRealProgram:
+		return fmt.Sprintf("%s against %s in %s: %s, but the model's computation can explain that.", candidate, baseline, m.Title, amount)
 	case word == "better":
 		return fmt.Sprintf("%s is better than %s in %s: %s.", candidate, baseline, m.Title, amount)
 	case word == "worse":

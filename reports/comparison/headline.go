@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -125,6 +126,8 @@ func (d prose) contest(scenario string, eligible []string) string {
 		return fmt.Sprintf("%s is %s, but has no clear lead over %s", leader, lead, list(rivals))
 	case v.word() == "worse":
 		return fmt.Sprintf("no winner: %s has the best median in %s, but seed by seed it is behind %s", leader, title, other)
+	case v.Excluded == reports.CodeRealProgram && d.isReal(leader):
+		return fmt.Sprintf("no winner: %s may lead %s in %s only because %s", leader, other, title, freeComputation)
 	case v.Decision == Equal:
 		return fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)
 	}

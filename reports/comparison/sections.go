@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -102,6 +103,8 @@ func (d view) ranking(scenario, suffix string) sheet.Section {
 			verdict.Text = "baseline"
 		case v.Pairs == 0:
 			verdict.Text = "for reference"
+		case v.Excluded == reports.CodeRealProgram:
+			verdict.Text = notCounted
 		case v.Excluded != "": // It is behind a baseline that cannot win.
 			verdict.Text = "can win"
 		}
@@ -155,7 +158,8 @@ func (d view) remarks(scenario string) (lines []sheet.Line) {
 	if other == order[0] && len(order) > 1 {
 		other = order[1]
 	}
-	for _, text := range slices.Concat(d.undecidedIntervals(scenario), d.losses(scenario, order[0], other), d.againstReference(scenario), d.reach(scenario, order[0])) {
+	caveats := slices.Concat(d.undecidedIntervals(scenario), d.losses(scenario, order[0], other), d.freeLeads(scenario))
+	for _, text := range slices.Concat(caveats, d.againstReference(scenario), d.reach(scenario, order[0])) {
 		lines = append(lines, sheet.Line{Text: d.prefix(scenario) + text})
 	}
 	return lines
@@ -404,7 +408,7 @@ func (d view) host() section {
 
 func (d view) method() section {
 	s := section{title: "How to read this", lines: append([]string{d.heading() + ".", d.tieRule() + ".", d.pairing()}, d.rules()...)}
-	if slices.ContainsFunc(d.Verdicts, func(v Verdict) bool { return v.Excluded != "" }) {
+	if slices.ContainsFunc(d.Verdicts, func(v Verdict) bool { return v.Excluded != "" && v.Excluded != reports.CodeRealProgram }) {
 		s.lines = append(s.lines, notCounted+": the "+d.noun()+" that is ahead cannot win, because its runs fail or it leaves more pods without a node.")
 	}
 	for _, x := range d.Details {

@@ -112,7 +112,8 @@ func (d view) next() []sheet.Line {
 			continue
 		}
 		for _, rival := range d.rivals(x.Name) {
-			if d.samples[x.Name].exact || d.pair(x.Name, d.first(x.Name).Name, d.eligible(x.Name)[0], rival).Decision != Undecided {
+			v := d.pair(x.Name, d.first(x.Name).Name, d.eligible(x.Name)[0], rival)
+			if d.samples[x.Name].exact || v.Decision != Undecided || v.Excluded == reports.CodeRealProgram {
 				continue
 			}
 			text := fmt.Sprintf("--seeds 1-%d", max(2*len(d.Seeds), leastSeeds))

@@ -192,6 +192,8 @@ func (v *Verdict) sentence(m *Metric) string {
 		return fmt.Sprintf("%s against %s in %s does not count, because runs of %[1]s take longer: %[4]s.", v.A, v.B, m.Title, numbers)
 	case v.Excluded == CodePlacesLess:
 		return fmt.Sprintf("%s against %s in %s does not count, because %[1]s runs fewer pods: %[4]s.", v.A, v.B, m.Title, numbers)
+	case v.Excluded == reports.CodeRealProgram:
+		return fmt.Sprintf("The lead of %s over %s in %s does not count, because %s: %s.", v.A, v.B, m.Title, freeComputation, numbers)
 	case v.Decision == Better:
 		return fmt.Sprintf("%s is better than %s in %s: %s.", v.A, v.B, m.Title, numbers)
 	}

@@ -14,19 +14,19 @@ import (
 func Programs() (all []Input) {
 	for _, image := range slices.Sorted(slices.Values(foreign.Images())) {
 		if path := foreign.ProgramFile(image); path != "" {
-			all = append(all, Input{Name: "--program " + image, Hash: programHash(path)})
+			all = append(all, Input{Name: "--program " + image, Hash: ProgramHash(path)})
 		}
 	}
 	for _, c := range foreign.Components() {
 		if path := foreign.RegisteredControlPlane().File(c); path != "" {
-			all = append(all, Input{Name: "--control-plane " + string(c), Hash: programHash(path)})
+			all = append(all, Input{Name: "--control-plane " + string(c), Hash: ProgramHash(path)})
 		}
 	}
 	return all
 }
 
-// programHash returns "" for a file that cannot be read. No run can start it.
-func programHash(path string) string {
+// ProgramHash returns the SHA-256 of a program, or "" for a file that cannot be read. No run can start it.
+func ProgramHash(path string) string {
 	file, err := os.Open(path)
 	if err != nil {
 		return ""

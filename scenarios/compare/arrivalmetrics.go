@@ -62,7 +62,9 @@ var arrivalCurves = []arrivalCurve{
 }
 
 // Metrics implements Subject: what the user waits for comes first.
-func (a *Arrivals) Metrics() []comparison.Metric { return markAssumed(a.metrics(), a.assumed) }
+func (a *Arrivals) Metrics() []comparison.Metric {
+	return a.options.withComputation(markAssumed(a.metrics(), a.assumed))
+}
 
 // assumed is like Clusters.assumed.
 func (a *Arrivals) assumed(what string, labels ...string) string {

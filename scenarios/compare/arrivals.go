@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
@@ -40,6 +40,9 @@ const (
 func newArrivals(o Options, workloads ...*workload) (Subject, error) {
 	if err := o.check(); err != nil {
 		return nil, err
+	}
+	if foreign.RegisteredControlPlane().Any() && !o.WholeCluster {
+		return nil, errNoControlPlane
 	}
 	a := &Arrivals{options: o, candidates: map[Cell]*resolved{}}
 	for _, w := range workloads {
@@ -84,6 +87,9 @@ func (a *Arrivals) addCandidate(name string) error {
 	if err != nil {
 		return err
 	}
+	if err := a.checkReal(r); err != nil {
+		return err
+	}
 	for _, t := range a.timelines {
 		base := t.scheduler
 		if t.typical != nil { // FGD knows the trace's typical pods in advance, as in its paper.
@@ -96,6 +102,23 @@ func (a *Arrivals) addCandidate(name string) error {
 		}
 	}
 	return nil
+}
+
+// checkReal refuses a real scheduler that cannot run the first table.
+func (a *Arrivals) checkReal(r *resolved) error {
+	if err := r.checkRegistered(); err != nil || !r.isReal() {
+		return err
+	}
+	t := a.timelines[0]
+	table, err := t.draw(a.options.Seeds[0], &a.options)
+	if err != nil {
+		return err
+	}
+	s, err := a.scenario(t, table, r)
+	if err != nil {
+		return err
+	}
+	return r.checkStart(s)
 }
 
 func (a *Arrivals) timeline(name string) *timeline {
@@ -120,7 +143,9 @@ func (a *Arrivals) Header() comparison.Header {
 	}
 	for _, name := range o.Schedulers {
 		r := a.candidates[Cell{Scheduler: name, Scenario: first.name}]
-		h.Details = append(h.Details, comparison.Detail{Name: name, About: r.about, Hash: r.hash, AssumedCost: r.assumed && o.WholeCluster})
+		h.Details = append(h.Details, comparison.Detail{
+			Name: name, About: r.about, Hash: r.hash, AssumedCost: r.assumed && o.WholeCluster, Real: r.isReal(),
+		})
 	}
 	for _, t := range a.timelines {
 		if !t.exact {
@@ -150,14 +175,16 @@ func (a *Arrivals) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	if err != nil {
 		return comparison.Run{}, cmp.Or(ctx.Err(), fmt.Errorf("%s: %w", c, err))
 	}
-	if candidate.source.installed != nil && result.Placed == 0 && len(run.Findings) > 0 {
+	if (candidate.source.installed != nil || candidate.isReal()) && result.Placed == 0 && len(run.Findings) > 0 {
 		return run, nil // There is nothing to measure.
 	}
 	if t.openb != nil {
 		run.Measures = append(run.Measures, arrivalMeasures(result, t.warmUp())...)
 	}
 	addJobs(&run, &result.Outcome)
-	run.Decisions = result.Placed
+	if !candidate.isReal() { // The time of another process is not measured.
+		run.Decisions = result.Placed
+	}
 	run.Findings, run.Notes = append(run.Findings, unfinishedJobs(result)...), append(run.Notes, t.notes...)
 	if candidate.config.QueuesJobs() && (candidate.reads == nil || candidate.reads.Estimate) {
 		run.Notes = append(run.Notes, exactEstimates(t.table)...)
@@ -189,18 +216,21 @@ func (a *Arrivals) runAlone(ctx context.Context, c Cell, table *jobs.Table, cand
 	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed}, result, err
 }
 
-// runWhole returns the result in the form of a run of the scheduler alone, without gauges.
-func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, candidate *resolved) (comparison.Run, *alone.Result, error) {
+// scenario returns what a candidate runs for a table in a whole cluster.
+func (a *Arrivals) scenario(t *timeline, table *jobs.Table, candidate *resolved) (*scenarios.Scenario, error) {
 	if a.options.Cluster != nil { // The table has its nodes from that cluster, so they must not be added to it.
 		table = &jobs.Table{Name: table.Name, Format: table.Format, Jobs: table.Jobs}
 	}
-	s, err := a.options.scenarioFor(candidate, scenarioOfTable(table, a.timeline(c.Scenario).cluster, a.options.failures()))
+	return a.options.scenarioFor(candidate, scenarioOfTable(table, t.cluster, a.options.failures()))
+}
+
+// runWhole returns the result in the form of a run of the scheduler alone, without gauges.
+func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, candidate *resolved) (comparison.Run, *alone.Result, error) {
+	s, err := a.scenario(a.timeline(c.Scenario), table, candidate)
 	if err != nil {
 		return comparison.Run{}, nil, err
 	}
-	e, err := scenarios.Start(s, scenarios.Options{Seed: c.Seed, SecondRun: c.Seed == a.options.Seeds[0], Topology: func(t *cluster.Topology) {
-		t.Scheduler, t.Costs = candidate.config, candidate.withCosts(t.Costs)
-	}, Configure: candidate.configureKernel})
+	e, err := candidate.start(s, scenarios.Options{Seed: c.Seed, SecondRun: c.Seed == a.options.Seeds[0]}, nil)
 	if err != nil {
 		return comparison.Run{}, nil, err
 	}
@@ -221,7 +251,9 @@ func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, cand
 	}
 	slices.SortStableFunc(never, func(a, b *jobs.Job) int { return cmp.Compare(a.Name, b.Name) }) // All seeds name the same one.
 	notes := append(report.AllNotes(), neverFitNotes(table, "beside its own pods, the cluster", never)...)
-	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.Findings(), Notes: notes}, result, nil
+	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.Findings(), Notes: notes}
+	a.options.addComputation(&run, candidate, report)
+	return run, result, nil
 }
 
 // unfinishedJobs fails a run that leaves work undone, because the other jobs seem to do better without it.

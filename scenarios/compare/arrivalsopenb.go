@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
@@ -69,6 +70,9 @@ var recordedAndOffered = []string{Recorded, "95"}
 
 // newOpenbArrivals compares on traces of openb's kind, which have their own nodes and metrics.
 func newOpenbArrivals(o Options, all []*openb.Trace) (Subject, error) {
+	if o.hasRealScheduler() {
+		return nil, errSharedGPUs
+	}
 	o.Schedulers = slices.Clone(o.Schedulers)
 	for i, name := range o.Schedulers {
 		if name = strings.ToLower(strings.TrimSpace(name)); slices.Contains(policies.Names(), name) {
@@ -92,6 +96,9 @@ func newOpenbArrivals(o Options, all []*openb.Trace) (Subject, error) {
 func openbWorkload(trace *openb.Trace) (w *workload, err error) {
 	t := &jobs.Table{Name: scenarioName(trace.Name), Format: traces.OpenbFormat, Nodes: openbNodes(trace.Nodes), Assumptions: trace.Notes}
 	w = &workload{table: t, inputs: hash(trace), openb: trace, typical: openb.Typical(trace.Pods)}
+	if foreign.RegisteredControlPlane().Any() {
+		w.inputs += inputsHash(nil, nil)
+	}
 	if w.pods, err = trace.Jobs(); err != nil {
 		return nil, err
 	}

@@ -90,6 +90,9 @@ func (v variant) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 }
 
 func newAutoscalers(o Options) (Subject, error) {
+	if len(o.real) > 0 {
+		return nil, errNoSchedulers
+	}
 	if len(o.Scenarios) == 0 {
 		return nil, errors.New("name a scenario to compare the autoscalers on, such as costly-consolidation")
 	}

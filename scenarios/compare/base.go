@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/reports"
@@ -64,6 +65,9 @@ func (s *Clusters) measure(ctx context.Context, c Cell, candidate *resolved, wat
 			return comparison.Run{}, nil, err
 		}
 		run, used, err := s.simulate(ctx, c, merged, watch)
+		if errors.Is(err, errUnseenGPUs) && candidate.isReal() {
+			return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, cluster.OnlyModel("sharing GPUs", foreign.Scheduler))
+		}
 		if errors.Is(err, errUnseenGPUs) && !base.SharedGPUs {
 			continue
 		}

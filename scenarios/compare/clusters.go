@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,17 +81,32 @@ func newClusters(o Options) (Subject, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := r.checkRegistered(); err != nil {
+			return nil, err
+		}
 		for _, scenario := range s.scenarios {
-			if _, err = r.over(s.base(scenario)); err == nil {
-				_, err = o.scenarioFor(r, scenario)
-			}
-			if err != nil {
+			if err := s.checkCandidate(r, scenario); err != nil {
 				return nil, fmt.Errorf("scenario %s: %w", scenario.Metadata.Name, err)
 			}
 		}
 		s.schedulers = append(s.schedulers, r)
 	}
 	return s, nil
+}
+
+// checkCandidate finds what keeps a candidate from running a scenario, or from being ranked in it.
+func (s *Clusters) checkCandidate(r *resolved, scenario *scenarios.Scenario) error {
+	if err := s.options.checkDecides(cmp.Or(s.options.Decides, s.decides(scenario))); err != nil {
+		return err
+	}
+	r, err := r.over(s.base(scenario))
+	if err != nil {
+		return err
+	}
+	if scenario, err = s.options.scenarioFor(r, scenario); err != nil {
+		return err
+	}
+	return r.checkStart(scenario)
 }
 
 // load reads and checks the scenarios.
@@ -229,7 +245,7 @@ func (s *Clusters) header() comparison.Header {
 		if r.name == s.today() && (s.onTwins() || s.options.Today != "") {
 			about, h.Baseline = "today's scheduler; "+about, r.name
 		}
-		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: about, Hash: r.hash, AssumedCost: r.assumed})
+		h.Details = append(h.Details, comparison.Detail{Name: r.name, About: about, Hash: r.hash, AssumedCost: r.assumed, Real: r.isReal()})
 	}
 	for i, scenario := range s.scenarios {
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
@@ -285,7 +301,7 @@ func (s *Clusters) Metrics() []comparison.Metric {
 			metrics[i].Over = runLength
 		}
 	}
-	return guarded(markAssumed(withJobMetrics(metrics), s.assumed))
+	return s.options.withComputation(guarded(markAssumed(withJobMetrics(metrics), s.assumed)))
 }
 
 // markAssumed extends the titles of the metrics that depend on labels of nodes.
@@ -341,7 +357,7 @@ func (s *Clusters) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	if s.onTwins() {
 		run.Notes = append(s.twinNotes(s.twins[c.Scenario]), slices.DeleteFunc(run.Notes, s.twins[c.Scenario].repeatsStale)...)
 	}
-	if candidate.source.installed != nil { // The rest is about the simulated scheduler.
+	if candidate.source.installed != nil || candidate.source.file != "" { // The rest is about the simulated scheduler.
 		return run, nil
 	}
 	run.Notes = append(run.Notes, unusedProfiles(candidate, c.Seed, used)...)
@@ -364,17 +380,15 @@ func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, wa
 	if err != nil {
 		return comparison.Run{}, nil, err
 	}
-	execution, err := scenarios.Start(scenario, scenarios.Options{Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], EndWhenQuiet: s.onOwnPods(), Topology: func(t *cluster.Topology) {
-		t.Scheduler, t.Stopwatch = candidate.config, watch
-		t.Costs = candidate.withCosts(t.Costs)
-	}, Configure: candidate.configureKernel})
+	o := scenarios.Options{Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], EndWhenQuiet: s.onOwnPods()}
+	execution, err := candidate.start(scenario, o, watch)
 	if err != nil {
 		return comparison.Run{}, nil, fmt.Errorf("%s: %w", c, err)
 	}
 	defer execution.Close()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	if !execution.Cluster().Topology().Scheduler.AssignsGPUs() {
+	if !seesGPUs(execution.Cluster().Topology().Scheduler) {
 		onAnnotatedGPUs(execution.Cluster(), func() { stop(errUnseenGPUs) })
 	}
 	var lost *lostPods
@@ -404,6 +418,7 @@ func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, wa
 			run.Measures = twin.measures(run.Measures, execution.Cluster(), report, placed)
 		}
 		addJobs(&run, outcome())
+		s.options.addComputation(&run, candidate, report)
 	}
 	return run, placed.profiles, nil
 }

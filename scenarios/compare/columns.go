@@ -24,7 +24,7 @@ func (s *Scheduler) readsOf(c *config.Configuration) *jobqueue.Reads {
 	switch args := c.JobQueueArgs(); {
 	case s.reads != nil:
 		return s.reads
-	case len(s.Plugins) > 0 || s.installed != nil:
+	case len(s.Plugins) > 0 || s.installed != nil || s.file != "":
 		return nil
 	case c.QueuesJobs() && args != nil:
 		return new(args.Reads())

@@ -159,7 +159,7 @@ func contenders(s Subject, names []string, runs []comparison.Run) (all []contend
 	finder, ok := s.(candidateFinder)
 	for i := 0; ok && i < len(names); i++ {
 		r := finder.candidate(names[i])
-		if r == nil || r.source.installed != nil { // Nothing combines with an installed scheduler.
+		if r == nil || r.source.installed != nil || r.isReal() { // Nothing combines with a built scheduler.
 			continue
 		}
 		c := contender{name: names[i], parts: r.parts}

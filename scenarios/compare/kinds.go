@@ -65,6 +65,7 @@ type Options struct {
 	defaultSchedulers bool
 	defaultTies       bool
 	hasInstalled      bool
+	real              []realScheduler
 	// anySize is true if the cluster's own number of nodes is only where a search begins.
 	anySize bool
 }
@@ -136,6 +137,7 @@ func (k *Kind) Subject(o Options) (Subject, error) {
 	if len(o.Schedulers) == 0 {
 		o.Schedulers, o.defaultSchedulers = k.Default.Schedulers, true
 	}
+	o.Schedulers = o.withReal()
 	if len(o.Pods) == 0 {
 		o.Pods = k.Default.Pods
 	}

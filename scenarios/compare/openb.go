@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
@@ -52,6 +53,10 @@ func newOpenb(o Options) (Subject, error) {
 		return nil, fmt.Errorf("compare openb takes no scenarios, got %q: --pods names what it runs", strings.Join(o.Scenarios, " "))
 	case o.Trace == "":
 		return nil, errors.New("compare openb requires --trace FOLDER: where the openb traces are; see `fauxkube compare --help` for where they come from")
+	case o.hasRealScheduler():
+		return nil, errSharedGPUs
+	case foreign.RegisteredControlPlane().Any() && !o.Arrivals:
+		return nil, errors.New("--control-plane has no effect on the protocol, which has no controllers: add --arrivals --whole-cluster")
 	case o.hasInstalled && !o.Arrivals:
 		return nil, errors.New("an installed scheduler needs --arrivals: the protocol runs only in the simulated scheduler")
 	case len(o.Pods) == 0:

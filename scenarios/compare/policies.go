@@ -45,6 +45,9 @@ func PolicyName(path string) string {
 }
 
 func newPolicies(o Options) (Subject, error) {
+	if len(o.real) > 0 {
+		return nil, errNoSchedulers
+	}
 	if len(o.Scenarios) == 0 {
 		return nil, errors.New("name a scenario to compare the policies on: see `fauxkube help kueue`")
 	}

@@ -44,6 +44,8 @@ type Scheduler struct {
 	reads *jobqueue.Reads
 	// installed, if it is not nil, gets the jobs of tables in place of the simulated scheduler.
 	installed *scenarios.InstalledScheduler
+	// file, if it is not empty, is a program that replaces the scheduler's model.
+	file string
 }
 
 // registered are those of Register.
@@ -213,6 +215,9 @@ func FindScheduler(name string) (Scheduler, error) {
 
 // find understands what a command line calls a scheduler: a name, else a file, else an order and a placement.
 func (o *Options) find(name string) (*resolved, error) {
+	if r, err := o.findReal(name); r != nil || err != nil {
+		return r, err
+	}
 	if r, err := o.findPlacedProgram(name); r != nil || err != nil {
 		return r, err
 	}

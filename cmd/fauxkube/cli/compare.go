@@ -36,6 +36,7 @@ type compareFlags struct {
 	policies  []string
 	programs  schedulerPrograms
 	installed installedSchedulers
+	real      realSchedulers
 	twin      twinFlags
 }
 
@@ -147,6 +148,9 @@ With --cluster and no scenario, each scheduler places all pods of that cluster a
 are evicted in turn instead. The cluster as it was imported is shown next to the candidates. If you also give a
 scenario, it runs on that cluster.
 
+Each --control-plane scheduler=FILE adds a real program as one more candidate, named after its file. A real
+controller-manager runs with all candidates. See fauxkube help control-plane.
+
 With --autoscaler, node autoscalers and their settings are compared instead, by cost, churn, unavailability and lost
 requests. They are cluster-autoscaler, karpenter, none, and in fauxkube-controllers real-karpenter. The scenarios
 need node pools with autoscaling.
@@ -205,6 +209,9 @@ func runComparison(ctx context.Context, a *app, f *compareFlags, args []string) 
 	if err := f.installed.addCandidates(a, &f.options, f.twin.version()); err != nil {
 		return outputs.abort(a.newSummary(), err)
 	}
+	if err := f.addRealSchedulers(ctx, a); err != nil {
+		return outputs.abort(a.newSummary(), err)
+	}
 	if kind, _ := compare.KindOf(f.twin.arguments(args)); len(a.programs) > 0 && (kind.Name != "" || f.ofTable(args)) {
 		return outputs.abort(a.newSummary(), fmt.Errorf("--program %s: no --scheduler-manifests has this image", a.programs[0].image))
 	}
@@ -231,7 +238,11 @@ func comparisonInputs(h comparison.Header) (inputs []batch.Input) {
 		inputs = append(inputs, batch.Input{Name: "scenario " + s.Name + withItsFiles, Hash: s.Hash + " " + s.CostTable})
 	}
 	for _, d := range h.Details {
-		inputs = append(inputs, batch.Input{Name: "the configuration of " + d.Name, Hash: d.Hash})
+		name := "the configuration of " + d.Name
+		if d.Real {
+			name = "--control-plane scheduler " + d.Name
+		}
+		inputs = append(inputs, batch.Input{Name: name, Hash: d.Hash})
 	}
 	return append(inputs, batch.Input{Name: "the list of candidates", Hash: fmt.Sprintf("%q", h.Schedulers)})
 }
@@ -365,6 +376,8 @@ func (f *compareFlags) subject(args []string) (compare.Subject, error) {
 		kind, rest, f.options.Schedulers = &compare.Policies, args, f.policies
 	}
 	f.args = args
+	// A built scheduler implies --whole-cluster, but printed commands must not have it where it is refused.
+	f.options.WholeCluster = f.options.WholeCluster && slices.Contains(kind.Flags, "whole-cluster")
 	for _, name := range f.given {
 		if !slices.Contains(kind.Flags, name) {
 			return nil, fmt.Errorf("--%s says nothing about %s; see `fauxkube compare --help`", name, cmp.Or(strings.Join(args, " "), f.options.Trace, f.twin.cluster, kind.Name))

@@ -11,7 +11,7 @@ import (
 
 // repeat is the command that does one of the runs again.
 func (f *compareFlags) repeat(c compare.Cell) string {
-	words := slices.Concat([]string{"fauxkube", "compare"}, f.args, f.twin.words())
+	words := slices.Concat([]string{"fauxkube", "compare"}, f.args, f.twin.words(), f.real.words())
 	for _, path := range f.policies {
 		if compare.PolicyName(path) == c.Scheduler {
 			return layout.Command(append(words, "--policy", path, "--seed", fmt.Sprint(c.Seed))...)
@@ -37,7 +37,7 @@ func (f *compareFlags) repeat(c compare.Cell) string {
 
 // with is the command of the same comparison with other candidates.
 func (f *compareFlags) with(schedulers, programs []string) string {
-	words := slices.Concat([]string{"fauxkube", "compare"}, f.args, f.twin.words(), f.subjectWords())
+	words := slices.Concat([]string{"fauxkube", "compare"}, f.args, f.twin.words(), f.real.words(), f.subjectWords())
 	if f.options.Decides != "" {
 		words = append(words, "--metric", f.options.Decides)
 	}

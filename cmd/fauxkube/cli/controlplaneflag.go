@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -15,7 +16,7 @@ import (
 
 const controlPlaneFlag = "control-plane"
 
-// registerControlPlane registers the values of --control-plane.
+// registerControlPlane registers the values of --control-plane. Schedulers that are candidates of a comparison go to the command's context.
 func (a *app) registerControlPlane(c *cobra.Command) error {
 	if !rowOf(c).runsClusters() || !c.Flag(controlPlaneFlag).Changed {
 		return nil
@@ -28,10 +29,16 @@ func (a *app) registerControlPlane(c *cobra.Command) error {
 		values = []string{""}
 	}
 	var files foreign.ControlPlane
+	var candidates realSchedulers
+	compares := comparesSchedulers(c)
 	for _, value := range values {
 		component, file, err := parseControlPlane(value)
 		if err != nil {
 			return err
+		}
+		if component == foreign.Scheduler && compares {
+			candidates = append(candidates, file)
+			continue
 		}
 		if files.File(component) != "" {
 			return fmt.Errorf("--control-plane: %s is given twice", component)
@@ -42,6 +49,7 @@ func (a *app) registerControlPlane(c *cobra.Command) error {
 		return fmt.Errorf("--control-plane %w", err)
 	}
 	a.controlPlane = files
+	c.SetContext(context.WithValue(c.Context(), realSchedulersKey{}, candidates))
 	return nil
 }
 
