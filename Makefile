@@ -216,8 +216,20 @@ kubernetes: build
 	cd cmd/kubernetes && version=$$($(GO) list -modfile $(KUBERNETES_MOD) -m -f '{{.Version}}' k8s.io/kubernetes) && \
 	for program in kube-controller-manager kube-scheduler; do \
 	  $(CURDIR)/bin/fauxkube build ./$$program -o $(KUBERNETES_BIN)/$$program -- \
-	    -modfile $(KUBERNETES_MOD) -ldflags "-X k8s.io/component-base/version.gitVersion=$$version" || exit 1; \
+	    -modfile $(KUBERNETES_MOD) \
+	    -ldflags "-X k8s.io/component-base/version.gitVersion=$$version -X k8s.io/client-go/pkg/version.gitVersion=$$version" || exit 1; \
 	done
+
+# The library and generated scenarios with the models and with those programs, and what a small run costs with them.
+BOTH_WAYS = $(VERBOSE_TEST) ./scenarios/internal/bothways
+KUBERNETES_VERSION = $(patsubst %.mod,%,$(filter-out go.mod,$(KUBERNETES_MOD)))
+long-kubernetes: kubernetes
+	$(BOTH_WAYS) -programs $(KUBERNETES_BIN) -kubernetes '$(KUBERNETES_VERSION)'
+	$(BOTH_WAYS) -programs $(KUBERNETES_BIN) -program $(CURDIR)/bin/fauxkube -run '^$$' -bench . -benchtime 1x
+
+.PHONY: lint-kubernetes
+lint-kubernetes:
+	SUITES=kubernetes GO=$(GO) .ci/lint-new
 
 # Simulated throughput and latency beside measured ones, as in cmd/fauxkube/docs/accuracy.md.
 # It fails if an error exceeds the documented one, or if the fitted table does worse than the median real run.
@@ -272,8 +284,9 @@ fuzz:
 
 # What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
 LONG = long-cluster long-commands long-scenarios long-library long-seeds long-generated long-silence long-hunts long-operators long-growth \
-  long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages installed workflows real-plane \
-  conformance-kubernetes conformance-controller-runtime lint-conformance check-controllers race-controllers lint-controllers
+  long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages installed workflows real-plane \
+  conformance-kubernetes conformance-controller-runtime lint-conformance check-controllers race-controllers lint-controllers \
+  lint-kubernetes
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
 check-long:

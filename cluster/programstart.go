@@ -72,6 +72,7 @@ func (k *programStart) run(t *sim.Task) {
 		Wrote: func(r *api.Request) bool { return client.Wrote(p, r) },
 	})
 	defer via.Close()
+	via.Front.AdapterMetrics = true
 	g := gate.Start(p, gate.Config{
 		Guest: guest, Front: via.Front, Proxy: via, Network: k, Observer: k, Exited: k.exited, Failed: c.simulation.Stop,
 		Authenticate: func() (*api.User, error) { return k.Identify("") }, Jobs: newJobs(c, k.Controller),

@@ -24,17 +24,22 @@ const CodeRealProgram Code = "real-program"
 
 // String names the program and its version.
 func (p *Program) String() string {
-	text := fmt.Sprintf("%s is the real program %s (%s)", p.Component, cmp.Or(p.File, "of the recording"), cmp.Or(p.Version, "version unknown"))
+	text := fmt.Sprintf("%s is real: %s, %s", p.Component, cmp.Or(p.File, "a recording"), cmp.Or(p.Version, "version unknown"))
 	if p.Emulates != "" {
 		text += ", which emulates " + p.Emulates
 	}
 	return text + "; its computation takes no simulated time"
 }
 
+// Note returns String as a note.
+func (p *Program) Note() Note {
+	return Note{Kind: Remark, Code: CodeRealProgram, Subject: p.Component, Message: p.String()}
+}
+
 // SetPrograms sets ControlPlane, and adds a note for each program.
 func (r *Report) SetPrograms(all []Program) {
 	r.ControlPlane = all
 	for i := range all {
-		r.AddNote(Note{Kind: Assumed, Code: CodeRealProgram, Subject: all[i].Component, Message: all[i].String()})
+		r.AddNote(all[i].Note())
 	}
 }

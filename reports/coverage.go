@@ -29,6 +29,8 @@ const CodeChecksPaused Code = "checks-paused"
 // SetChecks sets Checks, and adds a note if any of them was paused.
 func (r *Report) SetChecks(all []CheckCoverage) {
 	r.Checks = all
+	r.noteIdleChecks("NeverSeen", "nobody was seen to do the work of their component")
+	r.noteIdleChecks("Disabled", "their component or plugin is switched off")
 	paused := pausedChecks(all)
 	if len(paused) == 0 {
 		return
@@ -44,6 +46,23 @@ func (r *Report) SetChecks(all []CheckCoverage) {
 	least := slices.MinFunc(paused, func(a, b CheckCoverage) int { return cmp.Compare(a.JudgedShare, b.JudgedShare) })
 	r.AddNote(Note{Kind: Skipped, Code: CodeChecksPaused, Message: fmt.Sprintf("%d of %d checks paused (%s); each judged at least %s of the run",
 		len(paused), len(all), strings.Join(reasons, ", "), judgedPercent(least.JudgedShare))})
+}
+
+// CodeChecksIdle is the code of the note that names checks which have judged nothing.
+const CodeChecksIdle Code = "checks-idle"
+
+// noteIdleChecks names the checks that were paused for one reason all the time.
+func (r *Report) noteIdleChecks(reason Reason, why string) {
+	var names []string
+	for _, c := range r.Checks {
+		if c.JudgedShare == 0 && len(c.Pauses) == 1 && c.Pauses[0].Reason == reason {
+			names = append(names, string(c.Guarantee))
+		}
+	}
+	if len(names) > 0 {
+		text := "not checked, because " + why + ": " + strings.Join(names, ", ")
+		r.AddNote(Note{Kind: Skipped, Code: CodeChecksIdle, Subject: string(reason), Message: text})
+	}
 }
 
 func pausedChecks(all []CheckCoverage) []CheckCoverage {

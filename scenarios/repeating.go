@@ -78,6 +78,7 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 			names = append(names, s.Controller)
 		}
 	}
+	onlyControlPlane := len(names) == 0
 	for _, program := range cluster.ProgramsOf(of.Cluster) {
 		names = append(names, program.Component.Program())
 	}
@@ -104,6 +105,9 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 		}
 	}
 	report.Repeating = p
+	if onlyControlPlane && p.State == reports.RepeatUnchecked { // Second runs of its programs must be asked for.
+		return
+	}
 	if report.AddNote(p.Note(names)); p.State == reports.Replayed && !o.anyInputs {
 		report.UseRecording(o.Replay)
 	}

@@ -15,7 +15,7 @@ import (
 func TemplateHash(template *corev1.PodTemplateSpec, collisionCount *int32) string {
 	h := fnv.New32a()
 	// Hashed by value: the dump of a pointer would differ.
-	_, _ = io.WriteString(h, dump.ForHash(*template))
+	_, _ = io.WriteString(h, dump.ForHash(asReceived(template)))
 	if collisionCount != nil {
 		// Eight bytes of which the count fills four: the width is part of the hash upstream computes.
 		var b [8]byte
@@ -23,4 +23,13 @@ func TemplateHash(template *corev1.PodTemplateSpec, collisionCount *int32) strin
 		_, _ = h.Write(b[:])
 	}
 	return SafeEncode(strconv.FormatUint(uint64(h.Sum32()), 10))
+}
+
+// asReceived returns a template as a client has it. The hash covers the fields of a Quantity, which differ between 1.5 and 1500m.
+func asReceived(template *corev1.PodTemplateSpec) (received corev1.PodTemplateSpec) {
+	data, err := template.Marshal()
+	if err != nil || received.Unmarshal(data) != nil {
+		return *template
+	}
+	return received
 }

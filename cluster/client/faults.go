@@ -30,10 +30,11 @@ type faults struct {
 type Watches interface {
 	// Hold is HoldWatches. held is called for each change that it holds back.
 	Hold(f *WatchFault, held func()) (lift func())
-	// Drop, Expire and Unseen are DropWatches, ExpireWatches and Unseen.
+	// Drop, Expire, Unseen and Known are DropWatches, ExpireWatches, Unseen and KnownTo.
 	Drop(resources []*api.Resource, broke func())
 	Expire(resources []*api.Resource, broke func())
 	Unseen(least time.Duration) []*api.Resource
+	Known() []Known
 }
 
 // Delegate makes the faults of a process's watches act on w.
@@ -135,6 +136,9 @@ type Known struct {
 func KnownTo(p *host.Process) (all []Known) {
 	if !p.IsUp() {
 		return nil
+	}
+	if outside := faultsOf(p).outside; outside != nil {
+		return outside.Known()
 	}
 	for _, r := range faultsOf(p).reflectors {
 		if o := &r.informer.options; o.Namespace == "" && o.LabelSelector == nil && o.FieldSelector == nil && r.resourceVersion != "" {

@@ -24,7 +24,6 @@ var beforeBind = failpoints.Declare(failpoints.Site{
 // bind runs the binding cycle of an assumed pod: PreBind's preflight checks, the wait at Permit, PreBind, Bind and
 // PostBind. It runs concurrently with the scheduling loop, as a chain of callbacks.
 func (a *attempt) bind(waits []runtime.PermitWait) {
-	a.s.noteClaims(a.pod.Pod)
 	busy, status := a.fw.PreFlight(a.cycle, a.result.Node)
 	if status.IsError() || status.IsRejected() {
 		a.bindingFailed(status)

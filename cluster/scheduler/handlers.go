@@ -30,7 +30,6 @@ func (s *Scheduler) watch() {
 		},
 	})
 	s.watchStorage()
-	s.watchStaleClaims()
 	s.watchDevices()
 	if s.config.PodGroups {
 		s.known.groups.OnEvent(client.Handler{Add: func(o api.Object) {

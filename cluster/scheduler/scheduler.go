@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/cache"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/extender"
@@ -43,8 +41,6 @@ type Scheduler struct {
 	draws     *sim.Stream
 	extenders *extender.Poster
 	waiting   map[uid]*waitingPod
-	// lastUsers has the pod that was last placed for each claim.
-	lastUsers map[uid]*corev1.Pod
 
 	ready     sim.Signal // set when the queue has a pod
 	flush     sim.Timer

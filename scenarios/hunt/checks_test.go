@@ -37,7 +37,7 @@ func TestOwnStepsAreNotTakenForTheHuntsChecks(t *testing.T) {
 		if f.String() != c.title || f.whose(false) != c.whose {
 			t.Errorf("%s: %q, %v; want %q, %v", c.name, f, f.whose(false), c.title, c.whose)
 		}
-		if isKnown := upstreamBugOf(f, []string{upstreamBugs[0].mark}) != ""; isKnown != (c.whose != reports.OfApplication) {
+		if isKnown := upstreamBugOf(f, []string{upstreamBugs[0].name}) != ""; isKnown != (c.whose != reports.OfApplication) {
 			t.Errorf("%s is put down to a bug of Kubernetes: %t", c.title, isKnown)
 		}
 		f.Service = "" // As 18a5da09 stored it.

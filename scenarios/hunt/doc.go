@@ -33,6 +33,10 @@
 // runs without faults show which end state trials must reach (endstate.go). A trial gets that beside its scenario; shrinking begins by
 // writing the one difference into spec.endState.
 //
+// # Real programs of the control plane
+//
+// Most seeds then pair one change of the cluster (clusterchanges.go) with one fault of such a program (encounters.go).
+//
 // # Findings
 //
 // Findings belong together if they have the same reports.Key. Messages are used only for titles. whose.go says whose bug

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/sim/marks"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
 )
 
 // floodPods is by how many the pods must grow in floodInterval before a trial ends for it. Kubernetes would delete them over days, and
@@ -16,7 +16,7 @@ import (
 const floodPods, floodInterval = 200, 20 * second
 
 // runUntilFlood runs to the end, or until a known bug floods the cluster with pods. It returns the finding of that bug, or nil.
-func runUntilFlood(ctx context.Context, run *scenarios.Execution) (*reports.Finding, error) {
+func runUntilFlood(ctx context.Context, run *scenarios.Execution, known *knownbugs.Record) (*reports.Finding, error) {
 	store, before := run.Cluster().Store(), 0
 	for at := floodInterval; ; at += floodInterval {
 		err := run.RunUntil(ctx, scenarios.At(at))
@@ -27,15 +27,15 @@ func runUntilFlood(ctx context.Context, run *scenarios.Execution) (*reports.Find
 			return nil, err
 		}
 		pods := store.Count(api.Pods)
-		if f := floodIn(run, pods-before); f != nil {
+		if f := floodIn(run, pods-before, known); f != nil {
 			return f, nil
 		}
 		before = pods
 	}
 }
 
-func floodIn(run *scenarios.Execution, newPods int) *reports.Finding {
-	if newPods < floodPods || !slices.Contains(marks.Reached(run.Simulation()), floodMark) {
+func floodIn(run *scenarios.Execution, newPods int, known *knownbugs.Record) *reports.Finding {
+	if newPods < floodPods || !known.Met(knownbugs.DaemonSetFlood) {
 		return nil
 	}
 	all := run.Unsettled()

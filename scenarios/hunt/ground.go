@@ -89,6 +89,9 @@ type Ground struct {
 	faultsInPause bool
 	// replaced are the components of the control plane that are real programs.
 	replaced []foreign.Component
+	// programs describes them, and encounters has a list for each.
+	programs   []reports.Program
+	encounters [][]encounter
 	// controllers is nil unless a registered controller runs. commands is then EndStateCheck.Commands.
 	controllers *controllers
 	commands    []command
@@ -96,6 +99,14 @@ type Ground struct {
 
 // serves reports whether workloads answer requests.
 func (g *Ground) serves() bool { return g.traffic && len(g.workloads) > 0 }
+
+func (g *Ground) hasRealScheduler() bool { return slices.Contains(g.replaced, foreign.Scheduler) }
+
+// isAimedAt reports whether the plan of a seed is one of a list, and not drawn.
+func (g *Ground) isAimedAt(seed uint64) bool {
+	e, _ := g.encounterAt(seed)
+	return e != nil || g.aimedAt(seed) != nil
+}
 
 // lacks reports whether a rare event or a failpoint is in a model that a real program replaces.
 func (g *Ground) lacks(name string) bool {
@@ -168,6 +179,7 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	watch(run.Simulation())
 	resized, joining, seen := followResizing(run), followNodes(run), followControllers(run)
 	recorder := follow(run, s, func(string) bool { return true })
+	managerWrites := followManagerWrites(run)
 	run.FollowEndState(nil)
 	report, err := run.Finish(ctx)
 	if err != nil {
@@ -218,6 +230,8 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	if !report.Held() {
 		return g, report, nil
 	}
+	g.programs = report.ControlPlane
+	g.planEncounters(managerWrites)
 	g.paused = surveyPaused(ctx, s, o.Seed)
 	return g, report, g.surveyControllers(ctx, seen, run, report, watch)
 }

@@ -28,7 +28,7 @@ func checkOmissions(s *scenarios.Scenario) error {
 	for _, b := range upstreamBugs {
 		names = append(names, b.name)
 	}
-	kinds = append(kinds, allOfControllers)
+	kinds = append(kinds, allOfControllers, replacement.name)
 	for _, k := range allFaultKinds() {
 		kinds = append(kinds, k.name)
 	}
@@ -134,7 +134,8 @@ func (h *Hunt) notes() (notes []reports.Note) {
 		notes = append(notes, skipped("recovery-unchecked", "",
 			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out", count(h.LeftOut, "run")))
 	}
-	return slices.Concat(h.excused.notes(), h.notesOfVanished(), notes, h.controllerNotes(), h.judgedNotes(), g.namedNotes(h.budget), h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
+	return slices.Concat(h.excused.notes(), h.notesOfVanished(), notes, h.controllerNotes(), h.programNotes(), h.judgedNotes(),
+		g.namedNotes(h.budget), h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
 }
 
 // neverDrawn returns a note about the actions that are missing from all hunts although they are not made of other faults.

@@ -25,11 +25,9 @@ func TestInvalidTrialsAreGroupedByReason(t *testing.T) {
 	}
 }
 
-func TestMarksOfUpstreamBugsExist(t *testing.T) {
-	for _, b := range upstreamBugs {
-		if !slices.Contains(marks.Names(), b.mark) {
-			t.Errorf("%s: there is no mark %q", b.name, b.mark)
-		}
+func TestTheMarkOfTheKubeletsBugExists(t *testing.T) {
+	if !slices.Contains(marks.Names(), sandboxMark) {
+		t.Errorf("there is no mark %q", sandboxMark)
 	}
 }
 

@@ -102,7 +102,7 @@ func withPause(original *scenarios.Scenario, index int, length time.Duration) *s
 
 // forSeed returns the ground on which the trials of a seed take place.
 func (g *Ground) forSeed(seed uint64) *Ground {
-	if g.paused == nil || g.aimedAt(seed) != nil || !newDraws(seed, "pause").chance("paused", pausedPercent) {
+	if g.paused == nil || g.isAimedAt(seed) || !newDraws(seed, "pause").chance("paused", pausedPercent) {
 		return g
 	}
 	paused, s := *g.paused, *g.paused.scenario

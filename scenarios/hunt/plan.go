@@ -123,6 +123,9 @@ func (g *Ground) plan(seed uint64, budget Budget) *plan {
 // were always mixed.
 func (g *Ground) drawPlan(seed uint64, budget Budget) *plan {
 	d := newDraws(seed, "plan")
+	if p := g.encounterPlan(seed, budget, d); p != nil {
+		return p
+	}
 	p := &plan{luck: luck{seed: seed}, window: g.window(), busy: slices.Clone(g.began)}
 	if d.chance("long", longPercent) {
 		p.window = max(p.window, longestWindow)
@@ -361,7 +364,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	}
 	if p.likeSurvey { // Until its first fault, the trial must repeat the run without faults.
 		s.Spec.Mode = g.scenario.Spec.Mode
-	} else if scheduler := &s.Spec.Cluster.Scheduler; scheduler.Ties == "" && !g.storeAlone {
+	} else if scheduler := &s.Spec.Cluster.Scheduler; scheduler.Ties == "" && !g.storeAlone && !g.hasRealScheduler() {
 		scheduler.Ties = "random"
 	}
 	var err error

@@ -82,7 +82,7 @@ func (s *search) blockOf(seed uint64) *block {
 // learns reports whether the plan of a seed depends on earlier results.
 func (s *search) learns(seed uint64) bool {
 	switch g := s.ground; {
-	case s.isOff, seed == 0, g.aimedAt(seed) != nil, g.forSeed(seed).faultsInPause:
+	case s.isOff, seed == 0, g.isAimedAt(seed), g.forSeed(seed).faultsInPause:
 		return false
 	case g.isAboutWorkloads():
 		return seed%randomEvery != lag
@@ -92,7 +92,7 @@ func (s *search) learns(seed uint64) bool {
 
 // isAboutWorkloads reports whether the hunt looks for weaknesses of an application, and not for bugs of components.
 func (g *Ground) isAboutWorkloads() bool {
-	return len(g.workloads)+len(g.owners) > 0 && g.controllers == nil && len(g.scenario.Spec.Bugs) == 0
+	return len(g.workloads)+len(g.owners) > 0 && g.controllers == nil && len(g.replaced) == 0 && len(g.scenario.Spec.Bugs) == 0
 }
 
 // missing returns the trials whose results the plan of a seed needs, in an order in which they can run.

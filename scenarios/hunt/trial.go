@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -87,6 +88,8 @@ type Result struct {
 	Pending bool `json:"pending,omitempty"`
 	// Flooded says that the run was ended because a known bug of Kubernetes had begun to create pods without end.
 	Flooded bool `json:"flooded,omitempty"`
+	// metBugs are the known bugs whose circumstances the run has had.
+	metBugs []string
 	// Waiting are the names of the steps that had not begun when the run ended.
 	Waiting []string `json:"waiting,omitempty"`
 	// Unjudged are the expectations about a time between two steps that this run did not have.
@@ -209,10 +212,12 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	if t.Followed != nil {
 		recorder = follow(run, s, func(workload string) bool { return slices.Contains(t.Followed, workload) })
 	}
-	report, flood, err := t.finish(ctx, run, s)
+	known := knownbugs.Follow(run.Cluster())
+	report, flood, err := t.finish(ctx, run, s, known)
 	result.Simulated = run.Simulation().Now().Duration().Seconds()
 	result.Boot = result.Simulated - run.Now().Seconds()
 	result.Marks = marks.Reached(run.Simulation())
+	result.metBugs = metBugs(known, result.Marks)
 	if err != nil {
 		return err
 	}
@@ -240,7 +245,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	result.Judged = judgedShares(s, report)
 	for _, f := range append([]*Finding{result.Finding}, result.Later...) {
 		if f != nil && len(s.Spec.Bugs) == 0 {
-			f.Upstream = upstreamBugOf(f, result.Marks)
+			f.Upstream = upstreamBugOf(f, result.metBugs)
 		}
 		if f != nil && len(compared.stated) > 0 && isComparative(f.Reported) { // It is the first of its class.
 			f.EndState = &compared.stated[0]
@@ -261,7 +266,9 @@ func follow(run *scenarios.Execution, s *scenarios.Scenario, wanted func(workloa
 }
 
 // finish runs to the end, or to Until or a flood of pods if that comes first. It also returns the finding of such a flood.
-func (t *Trial) finish(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario) (*reports.Report, *reports.Finding, error) {
+func (t *Trial) finish(
+	ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario, known *knownbugs.Record,
+) (*reports.Report, *reports.Finding, error) {
 	if t.Until != 0 {
 		if err := run.RunUntil(ctx, scenarios.At(t.Until)); err != nil && !run.Ended() {
 			return nil, nil, err
@@ -269,7 +276,7 @@ func (t *Trial) finish(ctx context.Context, run *scenarios.Execution, s *scenari
 		return run.Report(), nil, nil
 	}
 	if s.Spec.Store == nil && len(s.Spec.Bugs) == 0 {
-		flood, err := runUntilFlood(ctx, run)
+		flood, err := runUntilFlood(ctx, run, known)
 		if err != nil {
 			return nil, nil, err
 		}

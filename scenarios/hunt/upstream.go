@@ -4,34 +4,47 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
 )
 
 // upstreamBug is a bug that Kubernetes v1.36 still has, and that a hunt can come across in any scenario.
 type upstreamBug struct {
 	// name is that of the library's scenario that shows it.
 	name string
-	// mark is the rare state in which it strikes, and isSymptom recognizes the findings that follow.
-	mark      string
+	// isSymptom recognizes the findings that follow from it.
 	isSymptom func(*Finding) bool
 }
 
-const floodBug, floodMark = "daemonset-flood", "daemon sets: with maxSurge, failed pods pile up on a node"
+const floodBug = string(knownbugs.DaemonSetFlood)
+
+// The kubelet is always a model, which marks the state in which its bug strikes.
+const sandboxBug, sandboxMark = "lost-sandbox", "kubelet: a pod that has not finished gets no new sandbox"
 
 var upstreamBugs = []upstreamBug{
 	{
-		"stale-endpoints", "endpoint slices: a Service waits for over a minute because the informer was behind",
+		string(knownbugs.StaleEndpoints),
 		func(f *Finding) bool { return f.reported().Guarantee == "endpoint-readiness" || f.Service != "" },
 	},
 	{
-		"leaked-replicaset", "garbage collector: an update hides that an owner was deleted",
+		string(knownbugs.LeakedReplicaSet),
 		func(found *Finding) bool {
 			f := found.reported()
 			return f.Guarantee == "gc-dependents" || f.Code == reports.CodeOrphaned && f.Reason == "OwnerGone"
 		},
 	},
-	{name: "stale-claim", mark: "scheduler: a pod was placed for a claim that had been deleted", isSymptom: waitsForVolume},
-	{name: floodBug, mark: floodMark, isSymptom: hasFailedDaemons},
-	{name: "lost-sandbox", mark: "kubelet: a pod that has not finished gets no new sandbox", isSymptom: lacksSandbox},
+	{string(knownbugs.StaleClaim), waitsForVolume},
+	{floodBug, hasFailedDaemons},
+	{sandboxBug, lacksSandbox},
+}
+
+// metBugs names the bugs whose circumstances a run has had. marks are those that it has reached.
+func metBugs(record *knownbugs.Record, marks []string) (names []string) {
+	for _, b := range upstreamBugs {
+		if record.Met(knownbugs.Name(b.name)) || b.name == sandboxBug && slices.Contains(marks, sandboxMark) {
+			names = append(names, b.name)
+		}
+	}
+	return names
 }
 
 // lacksSandbox reports whether a finding goes back to a pod for which the kubelet creates no new sandbox.
@@ -62,10 +75,10 @@ func rootOf(found *Finding) reports.RootCause {
 	return root
 }
 
-// upstreamBugOf names the bug of Kubernetes that explains a finding in a run with some marks, or returns "".
-func upstreamBugOf(f *Finding, marks []string) string {
+// upstreamBugOf names the bug of Kubernetes that explains a finding in a run that has met some bugs, or returns "".
+func upstreamBugOf(f *Finding, met []string) string {
 	for _, b := range upstreamBugs {
-		if slices.Contains(marks, b.mark) && b.isSymptom(f) {
+		if slices.Contains(met, b.name) && b.isSymptom(f) {
 			return b.name
 		}
 	}

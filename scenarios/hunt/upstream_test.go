@@ -58,7 +58,7 @@ func TestAReplacedClaimAloneIsNotStale(t *testing.T) {
 		t.Fatalf("the run ends with %+v %s", r.Finding, r.Invalid)
 	}
 	symptom := &Finding{Reported: &reports.Finding{Reason: "FailedMount"}}
-	if bug := upstreamBugOf(symptom, r.Marks); bug != "" {
+	if bug := upstreamBugOf(symptom, r.metBugs); bug != "" {
 		t.Errorf("a failed mount would count as %s", bug)
 	}
 }

@@ -116,6 +116,9 @@ func (f *Front) served() []*api.Resource {
 	if f.Metrics {
 		all = append(all, api.NodeMetrics, api.PodMetrics)
 	}
+	if f.AdapterMetrics {
+		all = append(all, api.CustomMetrics)
+	}
 	return all
 }
 

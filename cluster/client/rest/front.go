@@ -22,6 +22,8 @@ type Front struct {
 	// Only discovery reads them.
 	Gates   map[string]bool
 	Metrics bool
+	// AdapterMetrics adds custom.metrics.k8s.io to discovery, where a real autoscaler looks for its version.
+	AdapterMetrics bool
 	// ManagedFields gives managedFields to all objects that clients create, even if they name no field manager.
 	ManagedFields bool
 	// Warn, if not nil, is asked for warnings about each object that a client has created.

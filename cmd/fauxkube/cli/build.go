@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -37,7 +38,13 @@ Exit status: 0 the program is written; 2 it cannot be built.`,
 			if err := foreign.Build(c.Context(), r); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(a.out, "Wrote %s. Next, with your manifests and the IMAGE that they name:\n  %s\n", r.Output, firstHunt(r.Output))
+			next := "Next, with your manifests and the IMAGE that they name:\n  " + firstHunt(r.Output)
+			for _, component := range foreign.Components() {
+				if filepath.Base(r.Package) == component.Program() {
+					next = "Next:\n  " + layout.Command("fauxkube", "hunt", "quickstart", "--"+controlPlaneFlag, string(component)+"="+r.Output)
+				}
+			}
+			_, err := fmt.Fprintf(a.out, "Wrote %s. %s\n", r.Output, next)
 			return err
 		},
 	}

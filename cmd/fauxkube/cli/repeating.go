@@ -50,7 +50,7 @@ func (a *app) planRepeating(jobs []job) {
 	if a.command == nil || a.command.Flags().Lookup("second-runs") == nil {
 		return
 	}
-	// The control plane has six processes, and Kubernetes' own programs are known to repeat.
+	// Second runs of the control plane alone must be asked for: it has many processes, and Kubernetes' own programs repeat.
 	checks := len(foreign.Images()) > 0 || !a.controlPlane.Any() || a.command.Flags().Changed("second-runs")
 	var earlier uint // seeds of the same scenario
 	for i := range jobs {

@@ -25,6 +25,8 @@ var runs = []Row{
 	{Code: "measure-missing", Kind: Finding, Meaning: "a measure has no value"},
 	{Code: "limit-exceeded", Kind: Finding, Meaning: "the run was stopped, because a workload grew beyond the limit of replicas"},
 	{Code: "checks-paused", Level: Detail, Meaning: "some checks did not judge the whole run"},
+	{Code: "checks-idle", Meaning: "a check judged nothing, because its component is switched off or was never seen at work"},
+	{Code: "real-program", Meaning: "a real program took the place of a model of the control plane"},
 	{Code: "saturated", Meaning: "a resource of the control plane was at its limit, which can explain findings and latencies"},
 	{Code: "member-lost", Level: Detail, Meaning: "a member of etcd is down because its disk lost data, and it was not replaced"},
 	{Code: "scenario-note", Meaning: "a Go program has put plain text into `Scenario.Notes`"},

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -23,6 +24,7 @@ import (
 var (
 	folder  = flag.String("programs", "", "the `FOLDER` of make kubernetes")
 	version = flag.String("kubernetes", "", "the `VERSION` that scenarios simulate unless they name one, such as v1.37")
+	program = flag.String("program", "", "the `FILE` of fauxkube, for the benchmark")
 	cases   = flag.Int("cases", 40, "the `NUMBER` of generated scenarios")
 )
 
@@ -59,7 +61,7 @@ func TestLibraryEndsAlike(t *testing.T) {
 // repeated are the scenarios whose real programs also run in second processes. They are the shortest ones.
 var repeated = []string{
 	"bad-image", "blocked-drain", "canary", "database-moves", "dns-denied", "drain", "full-quota", "leader-loss", "leaked-replicaset",
-	"lost-requests", "lost-sandbox", "memory-leak", "missing-permission", "quickstart", "ready-on-dead-node", "retry-storm", "stale-claim",
+	"lost-requests", "lost-sandbox", "mdn-2017", "missing-permission", "quickstart", "ready-on-dead-node", "retry-storm", "stale-claim",
 	"stale-endpoints", "stuck-namespace", "webhook-lockout", "zone-spread",
 }
 
@@ -105,6 +107,12 @@ func compareRuns(t *testing.T, s *scenarios.Scenario, o scenarios.Options, files
 			t.Error(n.Message)
 		}
 	}
+	if o.SecondRun = false; strings.HasPrefix(t.Name(), "TestLibrary") && !report.Held() {
+		held := Difference{Fact{Verdict, "", "held"}, []string{"true"}, []string{"false"}} // Every scenario of the library holds with the models.
+		if !hasReason(t.Name(), held) {
+			t.Error(held)
+		}
+	}
 	for _, d := range unexplained(t, s, o, actual) {
 		t.Error(d)
 	}
@@ -122,10 +130,19 @@ func unexplained(t *testing.T, s *scenarios.Scenario, o scenarios.Options, actua
 		if err != nil {
 			t.Fatal(err)
 		}
-		models = append(models, facts)
+		models, s = append(models, facts), withRandomTies(s)
 		left = slices.DeleteFunc(Compare(models, actual), func(d Difference) bool { return hasReason(t.Name(), d) })
 	}
 	return left
+}
+
+// withRandomTies makes the choice among equally good nodes a matter of luck. In the real scheduler, the order of goroutines decides it.
+func withRandomTies(s *scenarios.Scenario) *scenarios.Scenario {
+	other := *s
+	if other.Spec.Store == nil {
+		other.Spec.Cluster.Scheduler.Ties = "random"
+	}
+	return &other
 }
 
 func run(tb testing.TB, s *scenarios.Scenario, o scenarios.Options) (Facts, *reports.Report, error) {

@@ -22,6 +22,11 @@ var reasons = []reason{
 	{".*", `serviceaccounts kube-system/\S+ exists`, "the model's controllers act as their service accounts without creating them"},
 	{".*", `configmaps \S+/kube-root-ca.crt .data.ca.crt`, "the model publishes a placeholder, and a program needs a certificate that it can parse"},
 	{".*", `nodes \S+ .metadata.annotations.node.alpha.kubernetes.io/ttl`, "ttl-controller has no model, since no simulated kubelet reads this"},
+	{".*", `nodes \S+ .status.allocatable.ephemeral-storage`, "the same amount: a client that writes the status back abbreviates it"},
+	{
+		"ready-on-dead-node", ".*",
+		"the bug is a race between goroutines of the new controller manager; on one thread, the one that prevents it always wins",
+	},
 }
 
 func hasReason(test string, d Difference) bool {

@@ -136,6 +136,8 @@ func entryOf(component string, r *api.Request) sim.LogEntry {
 	switch {
 	case r.Subresource == "eviction":
 		verb = "evicts"
+	case r.Subresource == "token":
+		verb = "gets a token for"
 	case r.Subresource == "binding":
 		verb = "binds"
 	case r.Verb == api.VerbPatch || r.Verb == api.VerbWatch:
@@ -146,7 +148,8 @@ func entryOf(component string, r *api.Request) sim.LogEntry {
 	}
 	return sim.LogEntry{
 		Component: component, Verb: verb, Object: r.Resource.ObjectName(r.Namespace, name),
-		Background: !r.Verb.Writes() || r.Resource == api.Leases || r.Resource == api.Events || r.Resource == api.EventsV1,
+		Background: !r.Verb.Writes() || r.Subresource == "token" || r.Resource == api.Leases ||
+			r.Resource == api.Events || r.Resource == api.EventsV1,
 	}
 }
 

@@ -66,11 +66,19 @@ func (all Watches) each(resources []*api.Resource, f func(*watch)) {
 	})
 }
 
-func (all Watches) open() []*watch {
+// connection returns that of the present start, or nil.
+func (all Watches) connection() *Connection {
 	for _, c := range all.proxy.connections {
 		if c.Process == all.process {
-			return c.watches
+			return c
 		}
+	}
+	return nil
+}
+
+func (all Watches) open() []*watch {
+	if c := all.connection(); c != nil {
+		return c.watches
 	}
 	return nil
 }
@@ -85,3 +93,27 @@ func (all Watches) Unseen(least time.Duration) (resources []*api.Resource) {
 	}
 	return resources
 }
+
+// Known implements client.Watches.
+func (all Watches) Known() []client.Known {
+	if c := all.connection(); c != nil {
+		return slices.Clone(c.known)
+	}
+	return nil
+}
+
+// noteKnown records up to which revision a watch has told the program of a resource, if it is of every object.
+func (w *watch) noteKnown(version string) {
+	c, r := w.connection, w.call.Request()
+	revision := int64(api.ParseRV(version))
+	if !c.OfControlPlane || revision == 0 || r.Namespace != "" || !isEmpty(r.LabelSelector) || !isEmpty(r.FieldSelector) {
+		return
+	}
+	if i := slices.IndexFunc(c.known, func(k client.Known) bool { return k.Resource == r.Resource }); i >= 0 {
+		c.known[i].Revision = max(c.known[i].Revision, revision)
+	} else {
+		c.known = append(c.known, client.Known{Resource: r.Resource, Revision: revision})
+	}
+}
+
+func isEmpty(selector interface{ Empty() bool }) bool { return selector == nil || selector.Empty() }

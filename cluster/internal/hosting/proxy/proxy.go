@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -88,6 +89,8 @@ type Connection struct {
 	// writes are those that wait for an answer.
 	writes []*write
 	closed bool
+	// known is kept only for programs of the control plane.
+	known []client.Known
 }
 
 // Connect adds a container that has started.

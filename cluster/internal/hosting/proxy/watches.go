@@ -43,6 +43,7 @@ func (c *Connection) startWatch(call *rest.Call, to rest.Answer) (cancel func())
 		return o
 	})
 	c.watches = append(c.watches, w)
+	w.noteKnown(call.Request().ResourceVersion)
 	w.stop = c.Front.Start(call, w)
 	return w.cancel
 }
@@ -159,6 +160,9 @@ func (w *watch) flush() {
 
 func (w *watch) deliver(p piece) {
 	w.connection.Shown = p.object
+	if p.object != nil {
+		w.noteKnown(p.object.GetResourceVersion())
+	}
 	if !p.end {
 		w.to.Write(p.data)
 		return
