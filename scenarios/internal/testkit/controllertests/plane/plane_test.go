@@ -208,7 +208,7 @@ func repeat(t *testing.T) {
 }
 
 func meetWatchFaults(t *testing.T) {
-	const late = `expect: [{name: late, always: "since('up') > duration('20s') || list('Pod', 'default').size() == 0", from: up}]`
+	const late = `expect: [{name: late, from: up, always: "list('Pod', 'default').size() == 0 || since('up') > duration('20s')"}]`
 	const watch = "kind: WatchChaos, spec: {component: controller-manager, mode: all, resources: [replicasets], "
 	for _, chaos := range []string{
 		watch + "action: freeze, duration: 30s}",
@@ -284,7 +284,9 @@ func areJudgedInPods(t *testing.T) {
 	if err := foreign.RegisterProgram("test/plane", both.ControllerManager); err != nil {
 		t.Fatal(err)
 	}
-	const start = `kubectl: [create clusterrolebinding all --clusterrole=cluster-admin --serviceaccount=kube-system:default,
+	const start = `manifest: "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: all},
+    roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: ServiceAccount, name: default, namespace: kube-system}]}",
+    kubectl: [apply -f -,
     "run a -n kube-system --image=test/plane -- --leader-elect=false --only-pods=yes",
     "run b -n kube-system --image=test/plane -- --leader-elect=false --only-pods=yes"]`
 	x := trial{cluster: `controllerManager: {extraArgs: {controllers: "*,-replicaset-controller"}}`, before: start, pause: 30 * time.Second}

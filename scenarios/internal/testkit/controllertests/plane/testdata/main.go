@@ -100,11 +100,12 @@ func manage(own client) {
 func replicate(c client) {
 	const pod = `{"metadata":{"generateName":"%[1]s-","labels":{"app":%[1]q},"ownerReferences":[{"apiVersion":"apps/v1","kind":"ReplicaSet",` +
 		`"name":%[1]q,"uid":%[2]q,"controller":true}]},"spec":{"containers":[{"name":"c","image":"web"}]}}`
-	const status = `{"status":{"replicas":%d,"readyReplicas":%[1]d,"availableReplicas":%[1]d,"observedGeneration":1}}`
+	const status = `{"metadata":{"name":%q},"status":{"replicas":%d,"readyReplicas":%[2]d,"availableReplicas":%[2]d,"observedGeneration":1}}`
 	c.watch("/apis/apps/v1/replicasets", func(set object) {
 		for range set.Spec.Replicas - set.Status.Replicas {
 			c.do("POST", "/api/v1/namespaces/default/pods", fmt.Sprintf(pod, set.Metadata.Name, set.Metadata.UID))
 		}
-		c.do("PATCH", "/apis/apps/v1/namespaces/default/replicasets/"+set.Metadata.Name+"/status", fmt.Sprintf(status, set.Spec.Replicas))
+		name := set.Metadata.Name
+		c.do("PUT", "/apis/apps/v1/namespaces/default/replicasets/"+name+"/status", fmt.Sprintf(status, name, set.Spec.Replicas))
 	})
 }
