@@ -226,6 +226,7 @@ KUBERNETES_VERSION = $(patsubst %.mod,%,$(filter-out go.mod,$(KUBERNETES_MOD)))
 long-kubernetes: kubernetes
 	$(BOTH_WAYS) -programs $(KUBERNETES_BIN) -kubernetes '$(KUBERNETES_VERSION)'
 	$(BOTH_WAYS) -programs $(KUBERNETES_BIN) -program $(CURDIR)/bin/fauxkube -run '^$$' -bench . -benchtime 1x
+	$(if $(KUBERNETES_VERSION),,$(VERBOSE_TEST) ./cmd/fauxkube/cli -run TestDocumentedControlPlaneWorks -programs $(KUBERNETES_BIN))
 
 .PHONY: lint-kubernetes
 lint-kubernetes:

@@ -1,3 +1,5 @@
+// This module only holds the main packages that `make kubernetes` builds, so that no other module imports Kubernetes.
+// v1.37.mod is the same for that version.
 module github.com/fauxkube/fauxkube/cmd/kubernetes
 
 go 1.26.0

@@ -253,7 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if slices.Contains([]string{tutorial, huntGuide, drillGuide, projectGuide, operatorTutorial}, path) {
+		if slices.Contains([]string{tutorial, huntGuide, drillGuide, projectGuide, operatorTutorial, controlPlaneGuide}, path) {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -275,6 +275,9 @@ const projectGuide = "cmd/fauxkube/docs/project.md"
 
 // operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
 const operatorTutorial = "cmd/fauxkube/docs/operators.md"
+
+// controlPlaneGuide needs the programs of `make kubernetes`, so `make long-kubernetes` runs its commands.
+const controlPlaneGuide = "cmd/fauxkube/docs/control-plane.md"
 
 func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
 

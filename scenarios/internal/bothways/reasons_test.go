@@ -25,7 +25,7 @@ var reasons = []reason{
 	{".*", `nodes \S+ .status.allocatable.ephemeral-storage`, "the same amount: a client that writes the status back abbreviates it"},
 	{
 		"ready-on-dead-node", ".*",
-		"the bug is a race between goroutines of the new controller manager; on one thread, the one that prevents it always wins",
+		"the bug is a race between goroutines of the new controller manager; here, the one that prevents it always wins",
 	},
 }
 
