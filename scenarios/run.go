@@ -3,6 +3,7 @@ package scenarios
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -217,6 +218,9 @@ func (r *run) observe() error {
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.history.Follow(r.cluster)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
+	if slices.ContainsFunc(r.plan.scenario.Spec.Steps, func(s format.Step) bool { return s.Disturbance }) {
+		r.settling.FindsOrphans = true // A trial of a hunt can have the mode of its scenario.
+	}
 	r.settling.SetReadiness(r.plan.readiness)
 	if from := r.plan.imported; from != nil {
 		r.settling.BeginWith(from.baseline)

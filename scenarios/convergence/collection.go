@@ -61,9 +61,9 @@ func (t *Tracker) isCollected(o api.Object) bool {
 	return now < t.collection.deadline(o)
 }
 
-// collectionAhead looks at the objects that have just lost an owner. Only hunts report orphans.
+// collectionAhead looks at the objects that have just lost an owner.
 func (t *Tracker) collectionAhead(a *judges.Agenda) {
-	if t.simulation.Mode() != sim.Hunt || a.Now >= t.collection.sweep.Add(reaction) {
+	if !t.FindsOrphans || a.Now >= t.collection.sweep.Add(reaction) {
 		return
 	}
 	store := t.cluster.Store()

@@ -31,6 +31,9 @@ import (
 //   - of a Pod: it is ready and has the resources that it asks for, or it has ended. One that is being deleted must go, unless its machine is down, when nobody can
 //     say that its containers have stopped; static pods and those of DaemonSets stay on such a machine as they are.
 type Tracker struct {
+	// FindsOrphans says that the run reports Orphans, and must therefore wait for the garbage collector.
+	FindsOrphans bool
+
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
 	// unsettled has the objects that are not as desired. The value is true for those of turnover.
@@ -72,6 +75,7 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]bool{}, changed: changed, watched: map[string]bool{},
 		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
+	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)
 	return t

@@ -47,7 +47,8 @@ func (g *Ground) clusterChanges() (all []clusterChange) {
 			all = append(all, clusterChange{kind: kind{fault: k}, at: at})
 		}
 	}
-	began := slices.CompactFunc(slices.Sorted(slices.Values(g.began)), func(a, b time.Duration) bool { return (a - b).Abs() < stepsApart })
+	began := slices.DeleteFunc(slices.Sorted(slices.Values(g.began)), func(at time.Duration) bool { return at < 0 }) // The cluster's start.
+	began = slices.CompactFunc(began, func(a, b time.Duration) bool { return (a - b).Abs() < stepsApart })
 	for _, at := range fromBothEnds(began)[:min(len(began), mostChangingSteps)] {
 		all = append(all, clusterChange{at: at.Truncate(time.Millisecond), needsSurvey: true})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
@@ -142,7 +143,7 @@ func (g *Ground) encounterPlan(seed uint64, b Budget, d draws) *plan {
 	if e == nil || g.excludes(e.fault.name) {
 		return nil
 	}
-	p, l, lasts := &plan{luck: g.surveyLuck(), window: g.window()}, newLedger(g, b), usualEncounter
+	p, l, lasts := &plan{luck: g.surveyLuck(), window: g.window(), isEncounter: true}, newLedger(g, b), usualEncounter
 	if round > 0 { // After five minutes, controllers give up waiting for what they have created.
 		lasts = pick(d, "lasts", 5*second, 20*second, usualEncounter, 7*minute)
 		if !e.change.needsSurvey {
@@ -160,6 +161,17 @@ func (g *Ground) encounterPlan(seed uint64, b Budget, d draws) *plan {
 		p.window = max(p.window, i.when.to+second)
 	}
 	return p
+}
+
+// addressesFollow is how long a Service's addresses may stay wrong after an encounter. They depend only on the controller manager.
+const addressesFollow = 2 * minute
+
+// patienceFor returns how much longer a step may take in a trial. usual applies to all steps but the checks of addresses.
+func (p *plan) patienceFor(step *format.Step, usual format.Duration) format.Duration {
+	if wait, waits := step.Do.(scenarios.Wait); waits && p.isEncounter && serviceCheckedBy(string(wait)) != "" {
+		return format.Duration(addressesFollow)
+	}
+	return usual
 }
 
 // programNotes names the real programs of the control plane, and says how many encounters were tried.

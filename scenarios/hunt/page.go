@@ -65,6 +65,9 @@ func (o *Outcome) addFigures(p *page.Hunt) {
 		rounded := func(ms float64) time.Duration { return seconds(ms / 1000).Round(time.Millisecond) }
 		p.Scheduling = fmt.Sprintf("pods waited for the scheduler for %v (p99, average of the runs), at most %v, with seed %d", rounded(s.Sum/float64(s.Runs)), rounded(s.Worst), s.WorstSeed)
 	}
+	if len(h.ground.replaced) > 0 { // Only models mark their rare states.
+		return
+	}
 	for _, name := range marks.Names() {
 		p.Marks = append(p.Marks, page.HuntMark{Name: name, Count: h.marks[name]})
 	}

@@ -56,6 +56,8 @@ type plan struct {
 	operated map[string]string
 	// isLearned says that the plan was made from what earlier runs have shown.
 	isLearned bool
+	// isEncounter says that it has only one change, and one fault of a real program of the control plane.
+	isEncounter bool
 }
 
 // isAimed reports whether the plan counts on the places of pods and the times of changes in an earlier run.
@@ -350,7 +352,7 @@ func (g *Ground) apply(p *plan, seed uint64) (*scenarios.Scenario, error) {
 	for i := range s.Spec.Steps {
 		step := &s.Spec.Steps[i]
 		if step.Within > 0 {
-			step.Within += late
+			step.Within += p.patienceFor(step, late)
 		}
 		if k, ok := step.Do.(scenarios.Kubectl); ok && i < len(g.scenario.Spec.Steps) {
 			step.Do = patient(k, late.Duration())

@@ -11,7 +11,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Judge implements judges.Judge. The run itself feeds Tracker, and asks it what is pending.
@@ -46,7 +45,7 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	}
 	unready = append(unready, removed...)
 	findings = slices.Concat(t.Stopped(tolerated), t.Blind(tolerated), t.Unrouted(tolerated), inactive[:first], unready, inactive[first:])
-	if j.Simulation.Mode() == sim.Hunt && j.Closing() && !j.Failed() {
+	if t.FindsOrphans && j.Closing() && !j.Failed() {
 		findings = append(findings, t.Orphans(tolerated)...)
 	}
 	return findings, slices.Concat(lost, t.Unreplaced(), t.InTurnover(), t.Notes(), tolerated.Report(), doubts)

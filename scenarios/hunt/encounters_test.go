@@ -1,0 +1,92 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
+)
+
+// groundWithEncounters plans as for real programs. The models run, which have the same faults of watches.
+func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *Ground {
+	t.Helper()
+	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web}, spec: {steps: [
+  {kubectl: [create deployment web --image=web --replicas=8, expose deployment web --port=80, rollout status deployment/web]}]}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	g, _, err := Survey(t.Context(), all[0], 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	g.replaced = replaced
+	g.planEncounters(map[string]int{api.EndpointSlices.Name: 1})
+	return g
+}
+
+func TestEncountersMeetKnownBugs(t *testing.T) {
+	g := groundWithEncounters(t, foreign.ControllerManager)
+	h := New(g, Options{})
+	found := map[knownbugs.Name]bool{}
+	for seed := uint64(1); seed <= 100 && len(found) < 2; seed++ {
+		if e, _ := g.encounterAt(seed); e == nil || !holdsWatches(e) {
+			continue
+		}
+		switch r := h.Plan(seed).Run(t.Context()); {
+		case r.Invalid != "", r.Finding != nil && r.Finding.Upstream == "":
+			t.Errorf("seed %d ends with %v %s", seed, r.Finding, r.Invalid)
+		case r.Finding != nil:
+			found[knownbugs.Name(r.Finding.Upstream)] = true
+		}
+	}
+	if !found[knownbugs.LeakedReplicaSet] || !found[knownbugs.StaleEndpoints] {
+		t.Errorf("found only %v", found)
+	}
+}
+
+func holdsWatches(e *encounter) bool {
+	return slices.Contains([]string{"frozen watch", "unseen changes"}, e.fault.name)
+}
+
+func TestEachEncounterComesOnceInARound(t *testing.T) {
+	g := groundWithEncounters(t, foreign.Components()...)
+	met := map[*encounter]uint64{}
+	for seed := uint64(1); seed <= 1000; seed++ {
+		e, round := g.encounterAt(seed)
+		if (e == nil) != (seed%encounterEvery == 0) || e != nil && met[e] != round {
+			t.Fatalf("seed %d has the encounter %v in round %d, which came %d times before", seed, e, round, met[e])
+		}
+		if e != nil {
+			met[e]++
+		}
+	}
+	if all := slices.Concat(g.encounters...); len(met) != len(all) {
+		t.Errorf("%d of %d encounters came", len(met), len(all))
+	}
+}
+
+func TestAnEncountersFaultHitsItsProgram(t *testing.T) {
+	g := groundWithEncounters(t, foreign.Scheduler)
+	for seed := uint64(1); seed <= 100; seed++ {
+		p := g.encounterPlan(seed, DefaultBudget, newDraws(seed, "plan"))
+		if p == nil {
+			continue
+		}
+		hit := ""
+		switch f := p.faults[p.items[0].step].(type) {
+		case *fault.WatchChaos:
+			hit = "kube-" + f.Component
+		case *fault.ControlPlaneChaos:
+			hit = "kube-" + f.Component
+		case *fault.ControllerChaos:
+			hit = f.Image
+		}
+		if hit != foreign.Scheduler.Program() {
+			t.Errorf("seed %d hits %q", seed, hit)
+		}
+	}
+}
