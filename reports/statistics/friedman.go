@@ -14,7 +14,7 @@ import (
 // include the pair, as in the procedure of Newman and Keuls. The level holds for each group of equal samples, even beside others that differ.
 // Identical samples count once.
 func StepDown(samples [][]float64) [][]float64 {
-	distinct := slices.CompactFunc(slices.SortedFunc(slices.Values(samples), slices.Compare), slices.Equal)
+	distinct := slices.CompactFunc(sorting.Sorted(slices.Values(samples), slices.Compare), slices.Equal)
 	find := func(all [][]float64, x []float64) int {
 		return slices.IndexFunc(all, func(y []float64) bool { return slices.Equal(x, y) })
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // collection gathers what the files of a dump contain.
@@ -131,7 +132,7 @@ func (c *collection) sawTimesOf(o api.Object) {
 // finish puts everything in order.
 func (c *collection) finish() *Dump {
 	d := c.dump
-	for _, id := range slices.SortedFunc(maps.Keys(c.objects), compareIdentities) {
+	for _, id := range sorting.Sorted(maps.Keys(c.objects), compareIdentities) {
 		o := c.objects[id]
 		if custom, ok := o.(*unstructured.Unstructured); ok {
 			d.Custom = append(d.Custom, custom)
@@ -140,13 +141,13 @@ func (c *collection) finish() *Dump {
 		}
 		c.sawTimesOf(o)
 	}
-	slices.SortStableFunc(d.Objects, func(a, b api.Object) int { return cmp.Compare(api.ResourceOf(a).ID, api.ResourceOf(b).ID) })
+	sorting.Stable(d.Objects, func(a, b api.Object) int { return cmp.Compare(api.ResourceOf(a).ID, api.ResourceOf(b).ID) })
 	if d.Time.IsZero() {
 		d.Time = c.newest
 	}
 	d.Partial = d.Partial || c.isPartialClusterInfo()
-	d.Listed = slices.DeleteFunc(slices.SortedFunc(maps.Keys(c.lists), compareKinds), isIgnored)
-	d.Gaps = slices.SortedFunc(maps.Keys(c.gaps), func(a, b Gap) int {
+	d.Listed = slices.DeleteFunc(sorting.Sorted(maps.Keys(c.lists), compareKinds), isIgnored)
+	d.Gaps = sorting.Sorted(maps.Keys(c.gaps), func(a, b Gap) int {
 		return cmp.Or(compareKinds(a.GroupKind(), b.GroupKind()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.reason(), b.reason()))
 	})
 	slices.Sort(d.Skipped)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Lookup is a call of get, list or exists with its arguments.
@@ -68,7 +69,7 @@ func neverFound(all map[Lookup]bool) (missed []Lookup) {
 			missed = append(missed, what)
 		}
 	}
-	slices.SortFunc(missed, func(a, b Lookup) int { return strings.Compare(a.String(), b.String()) })
+	sorting.Sort(missed, func(a, b Lookup) int { return strings.Compare(a.String(), b.String()) })
 	return missed
 }
 

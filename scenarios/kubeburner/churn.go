@@ -15,6 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // item is an object that churn deletes.
@@ -146,7 +147,7 @@ func (j *job) churnObjects(t *sim.Task) {
 			continue
 		}
 		items := j.itemsOf(t, o)
-		slices.SortStableFunc(items, byAge)
+		sorting.Stable(items, byAge)
 		for i := 0; i < j.share(len(items)) && j.admit(t); i++ {
 			request := requestFor(api.VerbDelete, items[i].resource, items[i])
 			request.Delete = foreground()
@@ -157,7 +158,7 @@ func (j *job) churnObjects(t *sim.Task) {
 		}
 		j.join(t)
 	}
-	slices.SortStableFunc(deleted, byAge)
+	sorting.Stable(deleted, byAge)
 	j.awaitGone(t, deleted)
 	j.d.pause(t, j.Churn.DeleteDelay)
 	var namespaces orderedSet

@@ -11,7 +11,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"slices"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Bundle is a command line with what it reads.
@@ -47,7 +48,7 @@ func (b Bundle) Encode() ([]byte, error) {
 	h := header{Version: version, Args: b.Args, Flags: b.Flags}
 	var contents [][]byte
 	known := map[[sha256.Size]byte]int{}
-	for _, k := range slices.SortedFunc(maps.Keys(b.Set), func(a, b Key) int {
+	for _, k := range sorting.Sorted(maps.Keys(b.Set), func(a, b Key) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.From, b.From), cmp.Compare(a.Name, b.Name))
 	}) {
 		sum := sha256.Sum256(b.Set[k])

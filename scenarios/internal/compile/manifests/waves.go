@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Phases, waves and hooks follow gitops-engine/pkg/sync of Argo CD v3.
@@ -98,7 +99,7 @@ func sortIntoWaves(all []kubectl.Manifest, place placement, more []wave) waves {
 			s.objects[first] = append(s.objects[first], m)
 		}
 	}
-	slices.SortFunc(s.order, wave.compare)
+	sorting.Sort(s.order, wave.compare)
 	s.order = slices.Compact(s.order)
 	return s
 }

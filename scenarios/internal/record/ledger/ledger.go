@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // The latencies to which heartbeats are added.
@@ -143,7 +144,7 @@ func (l *Ledger) Costs() []host.OpShare {
 	for i := range rows {
 		rows[i].SharePPM = int64(float64(rows[i].CPU) / float64(max(whole, 1)) * 1e6)
 	}
-	slices.SortFunc(rows, func(a, b host.OpShare) int { return cmp.Or(cmp.Compare(b.CPU, a.CPU), cmp.Compare(a.Name, b.Name)) })
+	sorting.Sort(rows, func(a, b host.OpShare) int { return cmp.Or(cmp.Compare(b.CPU, a.CPU), cmp.Compare(a.Name, b.Name)) })
 	return rows
 }
 
