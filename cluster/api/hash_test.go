@@ -6,6 +6,9 @@ import (
 	"encoding/json"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/fauxkube/fauxkube/cluster/recordings"
 )
 
@@ -59,5 +62,17 @@ func eachRecord(t *testing.T, recording string, fn func(verb, uri string, body [
 			t.Fatal(err)
 		}
 		fn(rec.Verb, rec.URI, rec.Req)
+	}
+}
+
+// The real controller manager gets 1500m from the API server, whatever the manifest said.
+func TestTemplateHashIgnoresTheSpellingOfQuantities(t *testing.T) {
+	hash := func(cpu string) string {
+		requests := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}
+		container := corev1.Container{Name: "c", Resources: corev1.ResourceRequirements{Requests: requests}}
+		return TemplateHash(&corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}, nil)
+	}
+	if hash("1.5") != hash("1500m") || hash("1.5") == hash("1600m") {
+		t.Errorf("1.5 has the hash %s, 1500m has %s, and 1600m has %s", hash("1.5"), hash("1500m"), hash("1600m"))
 	}
 }
