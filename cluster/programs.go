@@ -145,8 +145,36 @@ func (t *Topology) managerCommand(given []string) launch.Command {
 	kubeadm := []string{
 		"--use-service-account-credentials=true", "--allocate-node-cidrs=true", "--cluster-cidr=" + defaults.ClusterCIDR.String(),
 	}
-	changed := launch.Changed(&s, &defaults, "concurrent-service-syncs", "configure-cloud-routes", "route-reconciliation-period")
-	return launch.New(foreign.ControllerManager.Program(), kubeadm, changed, launch.Gates(t.Gates), given)
+	controllers := []string{"--controllers=" + strings.Join(s.Controllers, ",")} // Later values are added to this one.
+	arguments := slices.Concat(kubeadm, controllers, launch.Changed(&s, &defaults, "controllers"), launch.Gates(t.Gates), given)
+	return launch.New(foreign.ControllerManager.Program(), slices.DeleteFunc(arguments, isForCloud))
+}
+
+// isForCloud reports whether an argument is only for the controllers that run beside a real controller manager.
+func isForCloud(argument string) bool {
+	name, _, _ := strings.Cut(argument, "=")
+	return slices.Contains([]string{"--concurrent-service-syncs", "--configure-cloud-routes", "--route-reconciliation-period"}, name)
+}
+
+// isSwitchedOff reports whether the last value of a boolean argument is false.
+func (p *Program) isSwitchedOff(flag string) (off bool) {
+	for _, argument := range p.command.Args {
+		if value, is := strings.CutPrefix(argument, flag+"="); is {
+			off = slices.Contains([]string{"false", "f", "0"}, strings.ToLower(value))
+		}
+	}
+	return off
+}
+
+// judgedManagerSettings returns the settings on which the checks rely. An argument of a real program may switch off a controller.
+func judgedManagerSettings(c *Cluster) *manager.Settings {
+	p := ProgramOf(c, foreign.ControllerManager.Program())
+	if p == nil || !p.isSwitchedOff("--enable-garbage-collector") {
+		return c.topology.ControllerManager
+	}
+	s := *c.topology.ControllerManager
+	s.Controllers = append(slices.Clip(s.Controllers), "-garbage-collector-controller")
+	return &s
 }
 
 func (t *Topology) schedulerCommand(given []string) (_ launch.Command, err error) {
@@ -181,18 +209,15 @@ func leaseOf(c *Cluster, component foreign.Component, key string) string {
 		return key
 	}
 	namespace, name, _ := strings.Cut(key, "/")
-	elects := true
 	for _, argument := range p.command.Args {
 		switch flag, value, _ := strings.Cut(argument, "="); flag {
-		case "--leader-elect":
-			elects = !slices.Contains([]string{"false", "f", "0"}, strings.ToLower(value))
 		case "--leader-elect-resource-name":
 			name = value
 		case "--leader-elect-resource-namespace":
 			namespace = value
 		}
 	}
-	if !elects {
+	if p.isSwitchedOff("--leader-elect") {
 		return ""
 	}
 	return api.Key(namespace, name)

@@ -18,7 +18,7 @@ func (c *Cluster) keepPromises() {
 	c.store.checks = invariants.New(invariants.Config{
 		Resources: c.store.resources, Store: committed{c.store}, Found: c.found, Served: c.served, Incarnation: c.incarnationOf, Following: c.following,
 		SkippedRenewal: c.store.heartbeats.SkippedAt, Unfiltered: c.topology.Scheduler != nil && !c.topology.Scheduler.Filters(),
-		ControllerManager: c.topology.ControllerManager, Scheduler: c.topology.schedulerSettings(),
+		ControllerManager: judgedManagerSettings(c), Scheduler: c.topology.schedulerSettings(),
 		ManagerLease: ManagerLease(c), SchedulerLease: c.SchedulerLease(),
 	})
 }

@@ -123,10 +123,12 @@ func (c *Checker) reset() {
 	c.rollouts, c.deadlines, c.refusals, c.starts = nil, nil, nil, nil
 	c.followLeaders()
 	c.followJobs()
+	safety := safetyChecks()
 	for i := range table {
 		check := &table[i]
 		c.starting = &c.checks[i]
 		c.starting.guards = nil
+		c.countSwitchedOff(check.ID, safety)
 		check.start(c, func(o api.Object, format string, args ...any) { c.report(check, o, format, args...) })
 	}
 }

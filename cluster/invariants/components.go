@@ -62,6 +62,42 @@ func duties() []duty {
 	}
 }
 
+// safetyOf lists the checks that look at what a controller writes. They have nothing to judge while it is switched off.
+type safetyOf struct {
+	controller, user string
+	checks           []ID
+}
+
+func safetyChecks() []safetyOf {
+	return []safetyOf{
+		{"replicaset-controller", replicaSetController, []ID{"replicaset-size"}},
+		{"deployment-controller", deploymentController, []ID{
+			"rollout-max-surge", "rollout-max-unavailable", "rollout-history", "deployment-templates",
+		}},
+		{"job-controller", jobController, []ID{"job-parallelism"}},
+		{"cronjob-controller", cronJobController, []ID{"cronjob-forbid"}},
+		{"horizontal-pod-autoscaler-controller", autoscaler, []ID{"autoscaler-bounds", "autoscaler-growth"}},
+		{"statefulset-controller", statefulSetController, []ID{"statefulset-identity", "statefulset-order", "statefulset-revisions"}},
+		{"daemonset-controller", daemonSetController, []ID{"daemonset-one-per-node"}},
+		{"disruption-controller", disruptionController, []ID{"budget-status", "budget-disrupted-pods"}},
+		{"taint-eviction-controller", "", []ID{"taint-eviction"}}, // It shares its user with the next one.
+		{"node-lifecycle-controller", nodeController, []ID{"node-lease-honored", "lost-node-pods-unready", "node-full-outage"}},
+		{"pod-garbage-collector-controller", podGarbageCollector, []ID{"pod-gc-node"}},
+		{"garbage-collector-controller", garbageCollector, []ID{"gc-owner-exists", "gc-orphans"}},
+		{"persistentvolume-attach-detach-controller", attacher, []ID{"volume-detachment"}},
+		{"persistentvolume-binder-controller", volumeBinder, []ID{"volume-release"}},
+	}
+}
+
+// countSwitchedOff counts the check that is being started as paused while its controller is switched off.
+func (c *Checker) countSwitchedOff(id ID, all []safetyOf) {
+	for _, s := range all {
+		if slices.Contains(s.checks, id) && !c.config.ControllerManager.Runs(s.controller) {
+			c.pausedBy(c.switchedOff(s.controller, s.user))
+		}
+	}
+}
+
 func needsNode(o api.Object) bool {
 	pod, _ := o.(*corev1.Pod)
 	return pod != nil && pod.Spec.NodeName == "" && len(pod.Spec.SchedulingGates) == 0

@@ -5,6 +5,7 @@ package bothways
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // reason says why some differences are no bugs of the model. Both expressions must match a whole text.
@@ -30,6 +31,9 @@ var reasons = []reason{
 }
 
 func hasReason(test string, d Difference) bool {
+	if d.Resource == Verdict && !strings.HasSuffix(d.Field, " ") && d.Field != "held" { // A violated guarantee never has one.
+		return false
+	}
 	return slices.ContainsFunc(reasons, func(r reason) bool {
 		return regexp.MustCompile("/("+r.test+")$").MatchString(test) &&
 			regexp.MustCompile("^("+r.fact+")$").MatchString(d.Resource+" "+d.Object+" "+d.Field)

@@ -2,6 +2,7 @@ package child
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"regexp"
 	"slices"
@@ -66,18 +67,33 @@ var stamp = regexp.MustCompile(`^([IWEF]\d{4} [\d:.]+ +\d+ \S+\]|\d{4}/\d\d/\d\d
 // usage is the list of flags that package flag and cobra print after an error. All its lines are headings, indented or empty.
 var usage = regexp.MustCompile(`\nUsage( of .*)?:(\n([ \t].*|[A-Z][\w ]*:|Use ".*)?)*\z`)
 
-// lastLine returns the last line that is not part of a stack or of a list of flags.
+// lastLine returns the last line that is not part of a stack or of a list of flags. If klog has reported an error in the same second as
+// that line, it returns the error: a program that gives up tells of each part that stops.
 func (t *tail) lastLine() string {
-	inStack := false
+	inStack, last := false, ""
 	for _, line := range slices.Backward(strings.Split(usage.ReplaceAllString(t.String(), ""), "\n")) {
 		switch {
 		case strings.HasPrefix(line, "\t"):
 			inStack = true
 		case inStack, line == "", strings.HasPrefix(line, "goroutine "):
 			inStack = false
+		case last != "" && klogSecond(line) != klogSecond(last):
+			return stamp.ReplaceAllString(last, "")
+		case klogSecond(line) != "" && (line[0] == 'I' || line[0] == 'W'):
+			last = cmp.Or(last, line)
 		default:
 			return stamp.ReplaceAllString(line, "")
 		}
+	}
+	return stamp.ReplaceAllString(last, "")
+}
+
+var klogHeader = regexp.MustCompile(`^[IWEF](\d{4} \d\d:\d\d:\d\d)\.`)
+
+// klogSecond returns the second in which klog has printed a line, or "" for any other line.
+func klogSecond(line string) string {
+	if header := klogHeader.FindStringSubmatch(line); header != nil {
+		return header[1]
 	}
 	return ""
 }

@@ -80,7 +80,7 @@ func (b *Bubble) Go(run func(context.Context) error) {
 // Step implements turns.Guest.
 func (b *Bubble) Step(t *turns.Turn) (*turns.Reply, error) {
 	r := &turns.Reply{}
-	time.Sleep(t.At - time.Since(b.began))
+	b.timers.sleepUntil(b.began.Add(t.At))
 	b.collect(r)
 	for i := 0; i < len(t.Inputs) && r.Exit == nil; i++ {
 		b.deliver(&t.Inputs[i])

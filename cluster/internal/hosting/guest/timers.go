@@ -47,7 +47,7 @@ type (
 	}
 	runtimeEntry struct {
 		timer *runtimeTimer
-		_     int64
+		when  int64
 	}
 )
 
@@ -103,6 +103,42 @@ func (t *timers) each(origin int64, yield func(*runtimeTimer, time.Duration) boo
 	for _, e := range *t.heap {
 		if after := time.Duration(e.timer.when - origin); e.timer.state&stopped == 0 && e.timer.when > 0 && after < anchorAfter && !yield(e.timer, after) {
 			return
+		}
+	}
+}
+
+// pausedAfter is how late a turn must be to mean that the process was paused. Other turns are late by at most a tenth of that.
+const pausedAfter = time.Second
+
+// sleepUntil moves the clock to the time of a turn. A process that was paused sees one jump, and all its overdue timers fire after that.
+// All other goroutines of the bubble must be blocked.
+func (t *timers) sleepUntil(turn time.Time) {
+	if time.Until(turn) > pausedAfter && t.hasDueBefore(turn.Add(-pausedAfter)) {
+		t.postpone(turn.UnixNano())
+		time.Sleep(1) // This timer comes first, so the runtime looks at the heap again.
+	}
+	time.Sleep(time.Until(turn))
+}
+
+// hasDueBefore ignores the tickers of work queues, which get no turns of their own.
+func (t *timers) hasDueBefore(limit time.Time) bool {
+	for timer, after := range t.all(limit) {
+		if after < 0 && !timer.hasGaugePeriod() {
+			return true
+		}
+	}
+	return false
+}
+
+// postpone lets no timer fire before a time. That keeps the order of the heap.
+//
+//go:norace
+func (t *timers) postpone(until int64) {
+	for i := range *t.heap {
+		e := &(*t.heap)[i]
+		e.when = max(e.when, until)
+		if e.timer.when > 0 {
+			e.timer.when = max(e.timer.when, until)
 		}
 	}
 }

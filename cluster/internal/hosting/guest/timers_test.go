@@ -39,3 +39,37 @@ func TestTheNextTimerIsFound(t *testing.T) {
 		want(turns.Never)
 	})
 }
+
+func TestAPausedProcessSeesOneJump(t *testing.T) {
+	for turn, want := range map[time.Duration][]time.Duration{
+		2500 * time.Millisecond: {2 * time.Second},
+		13 * time.Second:        {13 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, all := time.Now(), findTimers()
+			defer all.close()
+			if all.heap == nil {
+				t.Skipf("%s has another layout of timers", runtime.Version())
+			}
+			woke := make(chan time.Duration, 10)
+			var timer *time.Timer
+			timer = time.AfterFunc(time.Hour, func() {
+				woke <- time.Since(began)
+				timer.Reset(2 * time.Second)
+			})
+			timer.Reset(2 * time.Second)
+			all.sleepUntil(began.Add(turn))
+			synctest.Wait()
+			next := all.next(began)
+			timer.Stop()
+			close(woke)
+			var got []time.Duration
+			for at := range woke {
+				got = append(got, at)
+			}
+			if !slices.Equal(got, want) || next != want[0]+2*time.Second || time.Since(began) != turn {
+				t.Errorf("with a turn at %v, the timer fired at %v, and is next due at %v", turn, got, next)
+			}
+		})
+	}
+}

@@ -22,8 +22,10 @@ func (r *Reader) ProgramArguments(
 		case s.Name == "controllers":
 			simulated, others := splitControllers(s)
 			own, passed = append(own, simulated), append(passed, others...)
-		case known && (row.class == simulated || row.class == alias), namesPlace(s):
+		case namesPlace(s):
 			own = append(own, s)
+		case known && (row.class == simulated || row.class == alias): // The program's default may differ from the model's.
+			own, passed = append(own, s), append(passed, "--"+s.Name+"="+s.Value)
 		default:
 			passed = append(passed, "--"+s.Name+"="+s.Value)
 		}

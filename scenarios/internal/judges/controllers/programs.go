@@ -59,7 +59,7 @@ func (j *Judge) findExits(found *judges.Found, p *cluster.Program) {
 	found.AddNote(reports.Note{
 		Kind: reports.Remark, Code: codeControllerExited, Subject: last.Controller, Message: last.Controller + " exited " + describe(len(exits)),
 	})
-	exits = slices.DeleteFunc(exits, func(s *cluster.ControllerStart) bool { return s.Began < j.LastFault() })
+	exits = slices.DeleteFunc(exits, func(s *cluster.ControllerStart) bool { return s.Began < j.LastFault() || s.Pod != last.Pod })
 	if len(exits) >= leastExits && !j.Broken() && !j.AwaitsLift() && j.Simulation.Now().Sub(last.Ended) <= j.Quiet() {
 		found.Add(reports.Finding{
 			Code: reports.CodeControllerExits, Subject: last.Controller, Object: last.Controller,

@@ -43,7 +43,7 @@ func (rules Readiness) RuleFor(kind *api.Resource) *ReadyRule {
 func (rules Readiness) State(o *api.Custom) (why Cause, judged bool) {
 	observed, hasObserved, _ := unstructured.NestedInt64(o.Fields, "status", "observedGeneration")
 	// Without the subresource, each write of the status is a new generation.
-	if hasObserved && api.ResourceOf(o).HasStatus && observed < o.Generation {
+	if hasObserved && api.ResourceOf(o).HasStatus && observed != o.Generation {
 		const text = "its controller has not acted on the last change: status.observedGeneration is %d, and its generation %d"
 		return Newf("GenerationNotObserved", text, observed, o.Generation), true
 	}

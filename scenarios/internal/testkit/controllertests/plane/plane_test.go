@@ -182,6 +182,12 @@ func getSettings(t *testing.T) {
     scheduler: {extraArgs: {kube-api-qps: "7"}}`}.run(t)
 	o.wantHeld(t)
 	o.wantInLog(t, "--node-monitor-grace-period=20s", "--feature-gates=Mine=true", "--of-my-fork=7", `"qps":7`)
+	o = trial{cluster: `controllerManager: {extraArgs: {controllers: "*,-ttl-controller", enable-garbage-collector: "false"}},
+    scheduler: {extraArgs: {leader-elect-lease-duration: 15s}}`}.run(t)
+	o.wantInLog(t, "--controllers=* ", "--controllers=-ttl-controller", "--leader-elect-lease-duration=15s") // Defaults count too.
+	if said := o.note(reports.CodeChecksIdle); !strings.Contains(said, "gc-dependents") || !o.paused("gc-owner-exists", "Disabled") {
+		t.Errorf("without a garbage collector, the notes say %q", said)
+	}
 	_, err := trial{cluster: `scheduler: {extraArgs: {unknown: "yes"}}`}.try(t)
 	if !errors.Is(err, cluster.ErrProgramStart) || !strings.Contains(err.Error(), "unknown flag: --unknown") {
 		t.Errorf("an unknown flag leads to %v", err)
