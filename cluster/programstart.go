@@ -22,7 +22,7 @@ import (
 // programRestart is how long a program of the control plane stays down after it has exited, as its model does.
 const programRestart = time.Second
 
-// ErrProgramStart is in the error of a run whose real program of the control plane has exited before its first request.
+// ErrProgramStart is in the error of a run whose real program of the control plane exits at once.
 var ErrProgramStart = errors.New("does not start")
 
 // programStart is one start of a Program on a host.
@@ -57,6 +57,9 @@ func (h *controlPlaneHost) spawnProgram(program *Program) *host.Process {
 // run waits for the end of the process, which ends the guest.
 func (k *programStart) run(t *sim.Task) {
 	c, p := k.host.cluster, k.process
+	for !hasSystemNamespace(c) { // A program without an election would exit.
+		t.Sleep(namespacePoll)
+	}
 	s := k.program.command.On(k.host.machine.Name(), k.host.ip())
 	s.Time, s.Seed = p.Wall().Time(), sim.HashString(fmt.Sprint(c.simulation.Seed(), k.Pod, p.Incarnation()))
 	guest, err := c.startGuest(s, k.program.File, nil, k.output())
@@ -82,6 +85,13 @@ func (k *programStart) run(t *sim.Task) {
 	t.Wait(sim.Forever, &sim.Signal{})
 }
 
+const namespacePoll = 100 * time.Millisecond
+
+func hasSystemNamespace(c *Cluster) bool {
+	_, exists := c.store.Get(api.Namespaces, "kube-system")
+	return exists
+}
+
 func (k *programStart) output() io.Writer {
 	if !k.host.cluster.controllers.logsOutput {
 		return nil
@@ -91,14 +101,35 @@ func (k *programStart) output() io.Writer {
 
 func (k *programStart) restart() { k.process.Restart(programRestart) }
 
-// exited ends the run if the program has refused its arguments. It would do so at every start.
+// exited ends the run if the program has refused its arguments or its configuration. It would do so at every start.
 func (k *programStart) exited(e *turns.Exit) {
 	k.Exit = e
-	if !k.asked && e.Failure == "" {
-		k.host.cluster.simulation.Stop(fmt.Errorf("the program for %s %w: it exited with code %d before its first request: %s",
-			k.Controller, ErrProgramStart, e.Code, cmp.Or(e.Message, "it printed nothing")))
+	if e.Failure == "" && (!k.asked || k.neverRuns()) {
+		k.host.cluster.simulation.Stop(fmt.Errorf("%s %w as %s: it exited with code %d: %s",
+			cmp.Or(k.program.File, "the program"), ErrProgramStart, k.Controller, e.Code, cmp.Or(e.Message, "it printed nothing")))
 	}
 	k.restart()
+}
+
+// A program does not start if its first leastStarts on a host have all exited within shortStart.
+const leastStarts, shortStart = 3, 5 * time.Second
+
+func (k *programStart) neverRuns() bool {
+	starts := 0
+	for _, s := range k.program.Starts {
+		ended := s.Ended
+		if s == &k.ControllerStart {
+			ended = k.host.cluster.simulation.Now()
+		}
+		switch {
+		case s.Pod != k.Pod:
+		case s.Exit == nil || ended.Sub(s.Began) > shortStart:
+			return false
+		default:
+			starts++
+		}
+	}
+	return starts >= leastStarts
 }
 
 // Identify implements gate.Network. The program and the service accounts of its controllers count as components.

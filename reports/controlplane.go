@@ -15,8 +15,10 @@ type Program struct {
 	Version string `json:"version,omitempty"`
 	// Emulates is the older version of the cluster, if the program was told to behave like that.
 	Emulates string `json:"emulates,omitempty"`
-	Starts   int    `json:"starts"`
-	Requests int64  `json:"requests"`
+	// OlderThan is the version of the cluster, if that is newer than the program.
+	OlderThan string `json:"olderThan,omitempty"`
+	Starts    int    `json:"starts"`
+	Requests  int64  `json:"requests"`
 }
 
 // CodeRealProgram is the code of the note that names a Program.
@@ -27,6 +29,9 @@ func (p *Program) String() string {
 	text := fmt.Sprintf("%s is real: %s, %s", p.Component, cmp.Or(p.File, "a recording"), cmp.Or(p.Version, "version unknown"))
 	if p.Emulates != "" {
 		text += ", which emulates " + p.Emulates
+	}
+	if p.OlderThan != "" {
+		text += ", which is older than the cluster's " + p.OlderThan
 	}
 	return text + "; its computation takes no simulated time"
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // controlPlane returns the real programs that take the place of models in a run.
@@ -39,6 +40,11 @@ func (p *plan) refuseModelOnly(o *Options) error {
 	return nil
 }
 
+// refuse returns the error for a field. A scenario of the library has no file.
+func (p *plan) refuse(line int, field string, err error) error {
+	return &format.Error{File: cmp.Or(p.scenario.File, p.scenario.Metadata.Name), Line: line, Field: field, What: err.Error(), Cause: err}
+}
+
 func (p *plan) refuseParts(c foreign.Component, o *Options) error {
 	spec := &p.scenario.Spec
 	if c == foreign.Scheduler && len(o.Explain) > 0 {
@@ -46,19 +52,19 @@ func (p *plan) refuseParts(c foreign.Component, o *Options) error {
 	}
 	for _, name := range slices.Concat(o.Bugs, spec.Bugs) {
 		if cluster.IsInModel(name, c) {
-			return p.problem(0, "spec.bugs", cluster.OnlyModel("the planted bug "+name, c))
+			return p.refuse(0, "spec.bugs", cluster.OnlyModel("the planted bug "+name, c))
 		}
 	}
 	for i, name := range spec.Rare {
 		if cluster.IsInModel(name, c) {
-			return p.problem(0, fmt.Sprintf("spec.rare[%d]", i), cluster.OnlyModel("the rare event "+name, c))
+			return p.refuse(0, fmt.Sprintf("spec.rare[%d]", i), cluster.OnlyModel("the rare event "+name, c))
 		}
 	}
 	for _, step := range p.steps {
 		faults, _ := step.operation.(injections)
 		for _, f := range faults {
 			if cluster.IsInModel(f.Failpoint(), c) {
-				return p.problem(step.Line, step.Field, cluster.OnlyModel("the failpoint "+f.Failpoint(), c))
+				return p.refuse(step.Line, step.Field, cluster.OnlyModel("the failpoint "+f.Failpoint(), c))
 			}
 		}
 	}
@@ -69,7 +75,7 @@ func (p *plan) refuseParts(c foreign.Component, o *Options) error {
 func (p *plan) refuseMetrics(c foreign.Component) error {
 	refuse := func(line int, field, metric string) error {
 		if c == foreign.Scheduler && strings.HasPrefix(metric, "scheduler_") || metric == "leader_election_master_status" {
-			return p.problem(line, field, cluster.OnlyModel("the metric "+metric, c))
+			return p.refuse(line, field, cluster.OnlyModel("the metric "+metric, c))
 		}
 		return nil
 	}

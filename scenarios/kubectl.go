@@ -239,7 +239,13 @@ func mayPass(err error, c *kubectl.Command) bool {
 	// A command goes on after an error, and the later ones may follow from it: the objects of a namespace that was not created are refused.
 	partly := func(leaf error) bool { return repeatable && unanswered(leaf, true) }
 	return err != nil && (errors.Is(err, kubectl.ErrProgressDeadline) || errors.Is(err, kubectl.ErrDeleted) || storeIsDown(err, repeatable) ||
-		unanswered(err, repeatable) || slices.ContainsFunc(leaves(err), partly))
+		unanswered(err, repeatable) || slices.ContainsFunc(leaves(err), partly) || slices.ContainsFunc(leaves(err), awaitsManager))
+}
+
+// awaitsManager reports whether admission has refused an object for lack of what the controller manager adds to a namespace.
+func awaitsManager(err error) bool {
+	says := func(text string) bool { return strings.Contains(err.Error(), text) }
+	return apierrors.IsForbidden(err) && (says(`serviceaccount "default" not found`) || says("status unknown for quota"))
 }
 
 // lostRace reports whether another step has created an object after apply had looked for it.

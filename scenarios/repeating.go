@@ -32,6 +32,8 @@ type repeating struct {
 	inputs string
 	// digest and outcome are those of the latest report.
 	digest, outcome string
+	// needsRecording says that the run may not repeat. The programs of the control plane are taken to repeat unless they have differed.
+	needsRecording bool
 }
 
 // prepare opens the recording that is to be replayed, and checks what can be known before the run.
@@ -104,7 +106,7 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 			p.Difference.Cause = reports.CauseHost
 		}
 	}
-	report.Repeating = p
+	report.Repeating, r.needsRecording = p, !onlyControlPlane || p.State == reports.Differs
 	if onlyControlPlane && p.State == reports.RepeatUnchecked { // Second runs of its programs must be asked for.
 		return
 	}
@@ -119,7 +121,7 @@ func (e *Execution) finishRecording(report *reports.Report) error {
 	case report.Partial != "":
 	case recorded != nil && (recorded.Digest != report.Digest || recorded.Outcome != report.Outcome && !e.options.anyInputs):
 		return recorded.Misfit("the run ends differently than the recorded one")
-	case recorded == nil && e.options.RecordFailuresIn != "" && report.Repeating != nil && !report.Held():
+	case recorded == nil && e.options.RecordFailuresIn != "" && e.repeating.needsRecording && !report.Held():
 		e.saveFailure(report)
 	}
 	return nil

@@ -16,13 +16,13 @@ const longestTraced = 50_000_000
 // Runs keep no log, because that takes time, so TraceCauses repeats the run with one.
 //
 // It leaves the report as it is if the run has not failed, was stopped or was very long, or if it does not repeat. A run with real
-// controllers needs its recording.
+// controllers in pods needs its recording.
 func TraceCauses(ctx context.Context, s *Scenario, o Options, report *reports.Report) {
 	if report.Verdict() != reports.Failed || report.Partial != "" || report.Steps > longestTraced || s.Spec.Store != nil {
 		return
 	}
 	if report.Repeating != nil {
-		if o.Replay = cmp.Or(o.Replay, report.Repeating.Recording); o.Replay == "" {
+		if o.Replay = cmp.Or(o.Replay, report.Repeating.Recording); o.Replay == "" && len(report.ControlPlane) == 0 {
 			return
 		}
 	}

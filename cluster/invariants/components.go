@@ -129,7 +129,7 @@ func (c *Checker) noteAuthor() {
 	if c.author == nil || c.author.User == nil {
 		return
 	}
-	if job := c.author.User.Job; job != "" {
+	if job := c.author.User.Job; job != "" && !c.author.User.Component { // A program of the control plane obeys the settings.
 		c.seenJobs[job] = true
 	}
 	if len(c.unseenJobs) > 0 {

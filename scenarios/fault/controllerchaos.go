@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 const controllerChaosExample = `
@@ -40,9 +41,11 @@ type ControllerChaos struct {
 	// Resources are names such as pods or widgets.example.com. None means all, except for writes of Leases and Events.
 	Resources []string `json:"resources,omitempty"`
 	// AfterWrites is the number of the successful write that is hit, counted from the beginning of the fault. The default is 1.
-	AfterWrites int             `json:"afterWrites,omitempty" jsonschema:"minimum=1,maximum=1000000"`
-	Delay       format.Duration `json:"delay,omitempty"`
-	Duration    format.Duration `json:"duration,omitempty"`
+	AfterWrites int `json:"afterWrites,omitempty" jsonschema:"minimum=1,maximum=1000000"`
+	// Percent is the chance of each write to be hit during Duration. Without it, only one write is hit.
+	Percent  int             `json:"percent,omitempty" jsonschema:"minimum=1,maximum=100"`
+	Delay    format.Duration `json:"delay,omitempty"`
+	Duration format.Duration `json:"duration,omitempty"`
 }
 
 var controllerActions = map[string]cluster.ControllerAction{
@@ -72,6 +75,8 @@ func parseControllerChaos(d *document) (Spec, error) {
 		return nil, d.fail("spec.delay", "only valid with the actions delay-watch, stale-restart and lose-answer")
 	case !c.hitsWrite() && c.AfterWrites != 0:
 		return nil, d.fail("spec.afterWrites", "only valid with the actions kill-after-write, lose-answer and refuse-write")
+	case c.Percent != 0 && (!c.hitsWrite() || c.AfterWrites != 0 || c.Duration == 0):
+		return nil, d.fail("spec.percent", "only valid with the actions that hit a write, with spec.duration, and without spec.afterWrites")
 	case c.is(cluster.KillController) && c.Duration != 0:
 		return nil, d.fail("spec.duration", "kill happens once")
 	case c.is(cluster.KillController) && len(c.Resources) > 0:
@@ -90,25 +95,32 @@ func parseControllerChaos(d *document) (Spec, error) {
 }
 
 func (c *ControllerChaos) inject(i *injection) error {
-	images := i.Cluster.RegisteredControllers()
+	image, images := c.Image, i.Cluster.RegisteredControllers()
 	for _, p := range cluster.ProgramsOf(i.Cluster) {
+		if c.Image == string(p.Component) && !slices.Contains(images, c.Image) { // As in WatchChaos.
+			image = p.Component.Program()
+		}
 		images = append(images, p.Component.Program())
 	}
 	switch {
 	case len(images) == 0:
-		return errors.New("no real controller runs without --program; see fauxkube help controllers")
-	case c.Image != "" && !slices.Contains(images, c.Image):
+		return errors.New("no real controller runs without --program or --control-plane; see fauxkube help controllers")
+	case image != "" && !slices.Contains(images, image):
 		return fmt.Errorf("no real controller has the image %q: want one of %s", c.Image, strings.Join(images, ", "))
 	case c.is(cluster.StaleRestart) && len(i.Cluster.APIServerProcesses()) < 2:
 		return errors.New("there is only one API server, so none can be behind what the controller has seen")
 	}
-	f := &cluster.ControllerFault{Action: controllerActions[c.Action], Image: c.Image, Resources: c.Resources, Delay: time.Duration(c.Delay)}
+	f := &cluster.ControllerFault{Action: controllerActions[c.Action], Image: image, Resources: c.Resources, Delay: time.Duration(c.Delay)}
 	if c.hitsWrite() {
 		i.actsLater, f.AfterWrites = true, max(c.AfterWrites, 1)
 		f.Strikes = func(e *cluster.ControllerEvent) {
 			i.acts()(&i.done)
 			i.run().Note("that is when it " + DescribeWrite(e))
 		}
+	}
+	if c.Percent > 0 {
+		f.Next = distances(i.draws, c.Percent)
+		f.AfterWrites = f.Next()
 	}
 	lift := i.Cluster.DisturbControllers(f)
 	if c.Duration == 0 && !c.is(cluster.DelayWatch) {
@@ -119,27 +131,43 @@ func (c *ControllerChaos) inject(i *injection) error {
 	return nil
 }
 
+// distances returns how far the next hit is away, if each write has a chance of some percent.
+func distances(d draws, percent int) (next func() int) {
+	var writes uint64
+	return func() int {
+		before := writes
+		for writes++; sim.Mix(d.key, writes)%100 >= uint64(percent); {
+			writes++
+		}
+		return int(writes - before)
+	}
+}
+
 // describe says what the fault does, and how to tell whether it has.
 func (c *ControllerChaos) describe(f *cluster.ControllerFault) (string, evidence) {
 	who, of := cmp.Or(c.Image, "the controller"), ""
 	if len(c.Resources) > 0 {
 		of = " of " + strings.Join(c.Resources, ", ")
 	}
+	first, which := f.AfterWrites, fmt.Sprintf("write %d", f.AfterWrites)
+	if c.Percent > 0 {
+		which = fmt.Sprintf("%d %% of its writes", c.Percent)
+	}
 	wrote := func() string {
-		return waitsFor(func() bool { return f.Writes == f.AfterWrites }, "%s has made only %d of %d writes%s", who, f.Writes, f.AfterWrites, of)()
+		return waitsFor(func() bool { return f.Writes >= first }, "%s has made only %d of %d writes%s", who, f.Writes, first, of)()
 	}
 	withheld := waitsFor(func() bool { return f.Changes > 0 }, "no change%s was to be told to %s meanwhile", of, who)
 	killed := waitsFor(func() bool { return f.Kills > 0 }, "%s was not running", who)
 	switch f.Action {
 	case cluster.KillAfterWrite:
-		return fmt.Sprintf("%s is killed after write %d%s", who, f.AfterWrites, of), wrote
+		return fmt.Sprintf("%s is killed after %s%s", who, which, of), wrote
 	case cluster.LoseAnswer:
 		if c.Delay > 0 {
-			return fmt.Sprintf("%s gets no answer to write %d%s, and an error after %v", who, f.AfterWrites, of, c.Delay), wrote
+			return fmt.Sprintf("%s gets no answer to %s%s, and an error after %v", who, which, of, c.Delay), wrote
 		}
-		return fmt.Sprintf("%s gets no answer to write %d%s", who, f.AfterWrites, of), wrote
+		return fmt.Sprintf("%s gets no answer to %s%s", who, which, of), wrote
 	case cluster.RefuseWrite:
-		return fmt.Sprintf("%s is refused write %d%s", who, f.AfterWrites, of), wrote
+		return fmt.Sprintf("%s is refused %s%s", who, which, of), wrote
 	case cluster.FreezeWatch:
 		return fmt.Sprintf("%s is not told of changes%s for now", who, of), withheld
 	case cluster.DelayWatch:

@@ -204,6 +204,9 @@ func (f *filler) unboundClaims(pod *corev1.Pod) (names []string) {
 
 // whyUnbound explains the failure of the replica that was tried alone.
 func (f *filler) whyUnbound(pod *corev1.Pod) (*Stop, error) {
+	if now := f.current(pod); f.explanation == nil && now != nil && isUnschedulable(now) { // A real scheduler explains only so much.
+		f.explanation = &scheduler.Explanation{Message: api.PodCondition(now, corev1.PodScheduled).Message}
+	}
 	e, claims := f.explanation, f.unboundClaims(pod)
 	switch {
 	case e == nil:

@@ -16,7 +16,7 @@ type Step struct {
 	Within   Duration `json:"within,omitempty" jsonschema_description:"The time limit of a wait, a kubectl command, a reboot or an upgrade. The step fails if it takes longer. Default: only spec.timeout applies."`
 
 	MayFail bool `json:"mayFail,omitempty" jsonschema_description:"Continue if the step fails, and report that in a note."`
-	Retry   bool `json:"retry,omitempty" jsonschema_description:"With kubectl: repeat the command while the control plane does not answer, the Node of a machine is missing, or a Deployment is past its progress deadline, up to the limit of within."`
+	Retry   bool `json:"retry,omitempty" jsonschema_description:"With kubectl: repeat the command while the control plane does not answer, the Node of a machine or what controllers add to a namespace is missing, or a Deployment is past its progress deadline, up to the limit of within."`
 
 	Disturbance   bool           `json:"disturbance,omitempty" jsonschema_description:"Suspend the checks that have outsideFaults during this step, its faults and the recovery from them. Hunts set this on the steps that they add."`
 	Undoes        string         `json:"undoes,omitempty" jsonschema_description:"The name of an earlier step that this one reverses, as uncordon reverses drain. For outsideFaults, the earlier step lasts until this one ends."`

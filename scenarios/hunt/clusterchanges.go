@@ -14,15 +14,19 @@ type clusterChange struct {
 	// kind is empty for a step.
 	kind
 	at time.Duration
+	// until is when the next step begins. lead is how long an operation has been going on when the fault begins.
+	until, lead time.Duration
 	// needsSurvey says that its time is right only in a run that repeats the survey.
 	needsSurvey bool
 }
 
 const (
 	// mostChangingSteps and mostChangedWorkloads keep the number of encounters and the size of a trial small.
-	mostChangingSteps, mostChangedWorkloads = 3, 6
+	mostChangingSteps, mostChangedWorkloads = 8, 6
 	// stepsApart is the least time between steps that count as two changes.
 	stepsApart = 10 * second
+	// workloadChanged is for how long an operation changes a workload.
+	workloadChanged = 30 * second
 )
 
 // clusterChanges lists the changes that make sense in the scenario. Those of the hunt come when its steps are over.
@@ -37,10 +41,13 @@ func (g *Ground) clusterChanges() (all []clusterChange) {
 	for i := range operations {
 		if o := &operations[i]; suits(o) && !g.excludes(o.name) {
 			all = append(all, clusterChange{kind: kind{operation: o}, at: at})
+			if o.resizes { // Its end removes pods, and nothing else.
+				all = append(all, clusterChange{kind: kind{operation: o}, at: at, lead: workloadChanged})
+			}
 		}
 	}
 	if suits(&replacement) && !g.excludes(replacement.name) && !g.needsItsPods() {
-		all = append(all, clusterChange{kind{operation: &replacement}, at, true})
+		all = append(all, clusterChange{kind: kind{operation: &replacement}, at: at, needsSurvey: true})
 	}
 	for _, name := range []string{"pod kill", "node crash"} {
 		if k := g.faultNamed(name); k != nil && len(g.workloads) > 0 {
@@ -49,8 +56,10 @@ func (g *Ground) clusterChanges() (all []clusterChange) {
 	}
 	began := slices.DeleteFunc(slices.Sorted(slices.Values(g.began)), func(at time.Duration) bool { return at < 0 }) // The cluster's start.
 	began = slices.CompactFunc(began, func(a, b time.Duration) bool { return (a - b).Abs() < stepsApart })
-	for _, at := range fromBothEnds(began)[:min(len(began), mostChangingSteps)] {
-		all = append(all, clusterChange{at: at.Truncate(time.Millisecond), needsSurvey: true})
+	ends := append(slices.Clone(began), at)
+	for _, from := range fromBothEnds(began)[:min(len(began), mostChangingSteps)] {
+		until := ends[slices.Index(ends, from)+1]
+		all = append(all, clusterChange{at: from.Truncate(time.Millisecond), until: until, needsSurvey: true})
 	}
 	return all
 }
@@ -70,7 +79,7 @@ func (c *clusterChange) place(p *plan, l *ledger, d draws) (placed bool) {
 	_, lasts := c.durations()
 	m := move{kind: c.kind, draws: d, at: c.at, lasts: lasts}
 	if c.operation != nil && !c.operation.onNode {
-		m.lasts = min(lasts, usualEncounter/4)
+		m.lasts = min(lasts, workloadChanged)
 		for i := range g.workloads[:min(len(g.workloads), mostChangedWorkloads)] {
 			if m.workload = &g.workloads[i]; c.operation.appliesTo(m.workload) {
 				placed = p.place(l, m) || placed

@@ -11,7 +11,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -27,10 +26,7 @@ type controllers struct {
 	// aimed are the faults that are tried one by one, in their order.
 	aimed []aimed
 
-	// reference is nil if end states cannot be compared. noReference then says why.
-	reference   *controllercheck.Reference
-	noReference string
-	deletions   controllercheck.History
+	endStates
 }
 
 // controllerResource is a resource, such as widgets.example.com, of one controller.
@@ -157,7 +153,7 @@ func (g *Ground) surveyControllers(ctx context.Context, c *controllers, run *sce
 	}
 	c.aimed, g.commands = g.aim(), commandsOf(g.scenario, report, nil)
 	state, _ := run.EndState()
-	return g.findReference(ctx, report.Seed, state, watch)
+	return g.findReference(ctx, report.Seed, state, &c.endStates, watch)
 }
 
 // restartTime is how long a killed controller may take to be ready again. A kubelet's back-off takes up to five minutes.

@@ -1,18 +1,14 @@
 package hunt
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // A hunt in real programs of the control plane lets each change of the cluster meet each fault of such a program. A trial has only one
@@ -28,87 +24,55 @@ type encounter struct {
 // programFault is a fault of a real program. name is that of the faultKind that has the same effect.
 type programFault struct {
 	name string
-	// draws has a function for each of its steps.
-	draws []func(*drawnFault) fault.Spec
+	// resource is the one whose watch it hits, if any.
+	resource string
+	draw     func(*drawnFault) fault.Spec
 }
 
-// followManagerWrites counts the writes of the controller manager by resource. It counts nothing for a model.
-func followManagerWrites(run *scenarios.Execution) map[string]int {
-	writes := map[string]int{api.Pods.Name: 0, api.Nodes.Name: 0}
-	if cluster.ProgramOf(run.Cluster(), foreign.ControllerManager.Program()) == nil {
-		return writes
-	}
-	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
-		if c.Author == nil || c.Author.User == nil || c.Author.User.Candidate == "" || c.Author.User.Name == "system:kube-scheduler" {
-			return
-		}
-		for i := range c.Changes {
-			change := &c.Changes[i]
-			if r := change.Resource; !change.IsRoutine() && !r.Custom && r != api.ServiceAccounts && r != api.ConfigMaps { // Of namespaces.
-				writes[r.Name]++
-			}
-		}
-	})
-	return writes
-}
+const unseenChanges = "unseen changes"
 
-// planEncounters lists the encounters of each real program. writes is the result of followManagerWrites.
-func (g *Ground) planEncounters(writes map[string]int) {
+// planEncounters lists the encounters of each real program.
+func (g *Ground) planEncounters(writes managerWrites) {
 	for _, c := range g.replaced {
-		written := sorting.Sorted(slices.Values(slices.Sorted(maps.Keys(writes))), func(a, b string) int { return writes[b] - writes[a] })
-		watched := written
+		watched := slices.Sorted(maps.Keys(writes))
+		slices.SortStableFunc(watched, func(a, b string) int { return len(writes[b]) - len(writes[a]) })
 		if c == foreign.Scheduler {
-			written, watched = []string{api.Pods.Name}, []string{api.Pods.Name, api.Nodes.Name}
+			watched = []string{api.Pods.Name, api.Nodes.Name}
 			if slices.Contains(g.changing, api.PersistentVolumeClaims.Name) {
 				watched = append(watched, api.PersistentVolumeClaims.Name)
 			}
 		}
 		var all []encounter
-		for _, f := range faultsOfProgram(c, watched, written) {
+		for _, f := range faultsOfProgram(c, watched) {
 			for _, change := range g.clusterChanges() {
-				all = append(all, encounter{change, f})
+				// The survey has shown which resources a step of the scenario involves.
+				if f.resource == "" || c == foreign.Scheduler || change.kind != (kind{}) || writes.during(f.resource, span{change.at, change.until}) {
+					all = append(all, encounter{change, f})
+				}
 			}
 		}
 		g.encounters = append(g.encounters, all)
 	}
 }
 
-// faultsOfProgram returns the faults of a program. Watches are frozen one at a time, so that the program's views do not fit together.
-func faultsOfProgram(c foreign.Component, watched, written []string) []programFault {
-	var frozen []programFault
+// faultsOfProgram returns the faults of a program. One watch at a time has a gap, so that the program's views do not fit together.
+func faultsOfProgram(c foreign.Component, watched []string) []programFault {
+	var gaps []programFault
 	for _, resource := range watched {
-		frozen = append(frozen, programFault{"frozen watch", steps(heldWatch(c, "freeze", resource))})
+		gaps = append(gaps, programFault{unseenChanges, resource, func(f *drawnFault) fault.Spec {
+			return &fault.WatchChaos{
+				Action: "coalesce", Component: string(c), Mode: "all", Resources: []string{resource}, Delay: f.lasts, Duration: f.lasts,
+			}
+		}})
 	}
-	refused, lost := programFault{name: refusedWrite}, programFault{name: lostAnswer}
-	for _, resource := range written {
-		refused.draws = append(refused.draws, failedWrite(c, "refuse-write", resource))
-		lost.draws = append(lost.draws, failedWrite(c, "lose-answer", resource))
+	ofWrites := func(name, action string, percent int) programFault {
+		return programFault{name: name, draw: func(f *drawnFault) fault.Spec {
+			return &fault.ControllerChaos{Action: action, Image: c.Program(), Percent: percent, Duration: f.lasts}
+		}}
 	}
-	gap := programFault{"unseen changes", steps(heldWatch(c, "coalesce"))}
-	crash := programFault{"crash between writes", steps(func(f *drawnFault) fault.Spec {
-		return &fault.ControlPlaneChaos{Action: "restart", Component: string(c), AfterWrites: 1 + f.below("writes", nearWrites/2)}
-	})}
-	return interleave([]programFault{gap, refused, crash, lost}, frozen)
-}
-
-func steps(draws ...func(*drawnFault) fault.Spec) []func(*drawnFault) fault.Spec { return draws }
-
-func heldWatch(c foreign.Component, action string, resources ...string) func(*drawnFault) fault.Spec {
-	return func(f *drawnFault) fault.Spec {
-		w := &fault.WatchChaos{Action: action, Component: string(c), Mode: "all", Resources: resources, Duration: f.lasts}
-		if action == "coalesce" {
-			w.Delay = f.lasts
-		}
-		return w
-	}
-}
-
-func failedWrite(c foreign.Component, action, resource string) func(*drawnFault) fault.Spec {
-	return func(f *drawnFault) fault.Spec {
-		return &fault.ControllerChaos{
-			Action: action, Image: c.Program(), Resources: []string{resource}, AfterWrites: 1 + f.below("writes", 2), Duration: f.lasts,
-		}
-	}
+	return interleave([]programFault{
+		ofWrites(refusedWrite, "refuse-write", 50), ofWrites(lostAnswer, "lose-answer", 30), ofWrites(killedAfterWrite, "kill-after-write", 20),
+	}, gaps)
 }
 
 // encounterEvery is the distance between seeds without an encounter. With two programs, it is also that between the scheduler's encounters.
@@ -150,10 +114,8 @@ func (g *Ground) encounterPlan(seed uint64, b Budget, d draws) *plan {
 			p.luck = luck{seed: seed}
 		}
 	}
-	for i, draw := range e.fault.draws {
-		k := &faultKind{name: e.fault.name, hits: onControlPlane, shortest: lasts, longest: lasts, draw: draw}
-		p.place(l, move{kind: kind{fault: k}, draws: d.of(fmt.Sprint(i)), at: max(e.change.at-second, 0), lasts: lasts})
-	}
+	k := &faultKind{name: e.fault.name, hits: onControlPlane, shortest: lasts, longest: lasts, draw: e.fault.draw}
+	p.place(l, move{kind: kind{fault: k}, draws: d.of("fault"), at: max(e.change.at+e.change.lead-second, 0), lasts: lasts})
 	if !e.change.place(p, l, d.of("change")) {
 		return nil
 	}
@@ -172,29 +134,4 @@ func (p *plan) patienceFor(step *format.Step, usual format.Duration) format.Dura
 		return format.Duration(addressesFollow)
 	}
 	return usual
-}
-
-// programNotes names the real programs of the control plane, and says how many encounters were tried.
-func (h *Hunt) programNotes() (notes []reports.Note) {
-	g := h.ground
-	for i := range g.programs {
-		notes = append(notes, g.programs[i].Note())
-	}
-	if first, _ := g.encounterAt(1); first == nil {
-		return notes
-	}
-	total, tried, seeds := len(slices.Concat(g.encounters...)), 0, uint64(0)
-	for seen := 0; seen < total; {
-		seeds++
-		if e, round := g.encounterAt(seeds); e != nil && round == 0 {
-			if seen++; h.known[id{Seed: seeds}] {
-				tried++
-			}
-		}
-	}
-	text := fmt.Sprintf("tried %d of %d pairs of a change and a fault of the real programs", tried, total)
-	if tried < total {
-		return append(notes, skipped("aimed-faults", "control plane", "%s; --seeds 1-%d tries all", text, seeds))
-	}
-	return append(notes, reports.Note{Kind: reports.Remark, Code: "aimed-faults", Subject: "control plane", Message: text})
 }

@@ -24,7 +24,7 @@ func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *Ground {
 		t.Fatal(err)
 	}
 	g.replaced = replaced
-	g.planEncounters(map[string]int{api.EndpointSlices.Name: 1})
+	g.planEncounters(managerWrites{api.Deployments.Name: {second}, api.EndpointSlices.Name: {second}})
 	return g
 }
 
@@ -33,7 +33,7 @@ func TestEncountersMeetKnownBugs(t *testing.T) {
 	h := New(g, Options{})
 	found := map[knownbugs.Name]bool{}
 	for seed := uint64(1); seed <= 100 && len(found) < 2; seed++ {
-		if e, _ := g.encounterAt(seed); e == nil || !holdsWatches(e) {
+		if e, _ := g.encounterAt(seed); e == nil || e.fault.name != unseenChanges {
 			continue
 		}
 		switch r := h.Plan(seed).Run(t.Context()); {
@@ -46,10 +46,6 @@ func TestEncountersMeetKnownBugs(t *testing.T) {
 	if !found[knownbugs.LeakedReplicaSet] || !found[knownbugs.StaleEndpoints] {
 		t.Errorf("found only %v", found)
 	}
-}
-
-func holdsWatches(e *encounter) bool {
-	return slices.Contains([]string{"frozen watch", "unseen changes"}, e.fault.name)
 }
 
 func TestEachEncounterComesOnceInARound(t *testing.T) {
@@ -80,13 +76,24 @@ func TestAnEncountersFaultHitsItsProgram(t *testing.T) {
 		switch f := p.faults[p.items[0].step].(type) {
 		case *fault.WatchChaos:
 			hit = "kube-" + f.Component
-		case *fault.ControlPlaneChaos:
-			hit = "kube-" + f.Component
 		case *fault.ControllerChaos:
 			hit = f.Image
 		}
 		if hit != foreign.Scheduler.Program() {
 			t.Errorf("seed %d hits %q", seed, hit)
+		}
+	}
+}
+
+// A pod is refused until the controller manager has given its namespace a service account, and has counted its quota.
+func TestAStepWaitsForALateControllerManager(t *testing.T) {
+	for _, late := range []string{"namespaces", "resourcequotas"} {
+		trial := &Trial{Seed: 1, Scenario: `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: late}, spec: {steps: [
+  {chaos: {kind: WatchChaos, spec: {action: freeze, component: controller-manager, mode: all, resources: [` + late + `], duration: 1m}}},
+  {kubectl: [create namespace a, create quota q -n a --hard=pods=5]},
+  {at: 10s, kubectl: run p -n a --image=p, retry: true, within: 2m}]}}`}
+		if r := trial.Run(t.Context()); r.Finding != nil || r.Invalid != "" {
+			t.Errorf("with late %s, the run ends with %v %s", late, r.Finding, r.Invalid)
 		}
 	}
 }

@@ -43,9 +43,25 @@ type EndStateCheck struct {
 	History controllercheck.History `json:"history,omitempty"`
 }
 
+// endStates is what the runs without faults have shown.
+type endStates struct {
+	// reference is nil if end states cannot be compared. noReference then says why.
+	reference   *controllercheck.Reference
+	noReference string
+	deletions   controllercheck.History
+}
+
+// expectedEnd returns the end states of the registered controllers, or else those of the real programs. It may be nil.
+func (g *Ground) expectedEnd() *endStates {
+	if g.controllers != nil {
+		return &g.controllers.endStates
+	}
+	return g.ofPrograms
+}
+
 // findReference runs the scenario without faults with other seeds. One of these runs goes on for as long as trials do, so that what depends
 // on time differs too. first is the end state of the survey.
-func (g *Ground) findReference(ctx context.Context, seed uint64, first *controllercheck.State, watch func(*sim.Simulation)) error {
+func (g *Ground) findReference(ctx context.Context, seed uint64, first *controllercheck.State, c *endStates, watch func(*sim.Simulation)) error {
 	states, courses := []*controllercheck.State{first}, []controllercheck.Course{courseOf(first, g.commands)}
 	for n, lasts := range []time.Duration{0, 0, max(g.window(), longestWindow) + 5*minute} {
 		other := seed + 1_000_000 + uint64(n)
@@ -61,7 +77,7 @@ func (g *Ground) findReference(ctx context.Context, seed uint64, first *controll
 			states, courses = append(states, state), append(courses, courseOf(state, commandsOf(s, report, nil)))
 		}
 	}
-	if c := g.controllers; len(states) < leastReferences {
+	if len(states) < leastReferences {
 		c.noReference = "the scenario fails without faults with other seeds"
 	} else {
 		c.reference = controllercheck.NewReference(states, g.scenario.Spec.Hunt.AcceptDifferences)
@@ -130,17 +146,17 @@ func keepOrder(bare, disturbed []command) bool {
 
 // endStateCheck returns the check for the trial of a plan, or why there is none.
 func (g *Ground) endStateCheck(p *plan, added []string) (check *EndStateCheck, whyNot string) {
-	c := g.controllers
-	if c == nil || c.reference == nil {
+	c := g.expectedEnd()
+	if c == nil || c.reference == nil || c == g.ofPrograms && !p.isEncounter {
 		return nil, ""
 	}
 	check = &EndStateCheck{Reference: c.reference, Added: added, Commands: g.commands}
 	hasApplications := slices.ContainsFunc(g.workloads, func(w workload) bool { return !w.isController && !w.operated })
 	for _, i := range p.items {
-		if i.kind == rollOut && hasApplications || slices.Contains([]string{"scale", "new disk", "node deletion"}, i.kind) {
+		if i.kind == rollOut && hasApplications || slices.Contains([]string{"scale", "new disk", "node deletion", replacement.name}, i.kind) {
 			return nil, changesDesiredState
 		}
-		check.HitsPods = check.HitsPods || !isOfController(i.kind)
+		check.HitsPods = check.HitsPods || !isOfController(i.kind) && i.kind != unseenChanges
 	}
 	if !check.HitsPods {
 		check.History = c.deletions

@@ -64,7 +64,7 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
-	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), isOfControlPlane) {
+	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.hitsControlPlane) {
 		f.Whose = reports.OfApplication
 	}
 	if explained, others := g.Split(small); others != nil {

@@ -112,7 +112,7 @@ var faultKinds = []faultKind{
 	{"stale cache", nothing, onControlPlane, 10 * second, 2 * minute, staleCache, restart},
 	{"API server behind the others", aHost, onControlPlane, 10 * second, 2 * minute, behindOthers, killOther},
 	{"crash between writes", nothing, onControlPlane, 0, 0, betweenWrites, nil},
-	{"unseen changes", nothing, onControlPlane, 10 * second, 2 * minute, watch("coalesce"), nil},
+	{unseenChanges, nothing, onControlPlane, 10 * second, 2 * minute, watch("coalesce"), nil},
 	{"late watch", nothing, onControlPlane, 10 * second, 2 * minute, watch("delay"), nil},
 	{"frozen watch", nothing, onControlPlane, 2 * second, minute, watch("freeze"), nil},
 	{"expired watch", nothing, onControlPlane, 0, 0, watch("expire"), nil},

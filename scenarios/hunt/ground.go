@@ -92,6 +92,8 @@ type Ground struct {
 	// programs describes them, and encounters has a list for each.
 	programs   []reports.Program
 	encounters [][]encounter
+	// ofPrograms is nil unless there are encounters of the controller manager.
+	ofPrograms *endStates
 	// controllers is nil unless a registered controller runs. commands is then EndStateCheck.Commands.
 	controllers *controllers
 	commands    []command
@@ -233,7 +235,10 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	g.programs = report.ControlPlane
 	g.planEncounters(managerWrites)
 	g.paused = surveyPaused(ctx, s, o.Seed)
-	return g, report, g.surveyControllers(ctx, seen, run, report, watch)
+	if err := g.surveyControllers(ctx, seen, run, report, watch); err != nil {
+		return g, report, err
+	}
+	return g, report, g.surveyManager(ctx, run, report, watch)
 }
 
 // followResizing records when each workload last got another number of replicas.

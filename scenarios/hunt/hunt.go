@@ -302,6 +302,9 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
 	g := h.ground.forSeed(t.id.Seed)
+	if t.plan != nil && t.plan.isEncounter && f.Class == Unsettled {
+		t.blamesControlPlane = true // Shrinking shows whether the program's fault is needed.
+	}
 	if t.plan != nil && g.judgesDuringFaults(f) {
 		failure := g.controlPlaneFailure(t.plan, t.items, t.lostNodes)
 		t.Beyond, t.blamesControlPlane = cmp.Or(t.Beyond, failure, g.exceedsInEffect(t.plan, t.items, h.budget)), failure != ""

@@ -102,6 +102,9 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 	if len(s.Spec.Seeds) > 0 {
 		seed = s.Spec.Seeds[0]
 	}
+	if err := refuseBugsOfModels(s.Spec.Bugs); err != nil {
+		return nil, err
+	}
 	ground, report, err := survey(ctx, &bare, scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true}, watch)
 	if err != nil || ctx.Err() != nil {
 		return nil, err

@@ -181,6 +181,8 @@ type Fault struct {
 	Revision    int64
 	// Strikes, if not nil, is called just before a write is hit or a container is killed.
 	Strikes func(*Event)
+	// Next, if not nil, makes the fault hit more than one write. It returns the distance from a write that is hit to the next one.
+	Next func() int
 
 	// Writes counts the writes up to AfterWrites, Changes the changes that were held back, Kills the containers that were killed,
 	// and Lists the lists that were stale.
@@ -241,6 +243,9 @@ func (p *Proxy) killAll(f *Fault) {
 func (f *Fault) strike(c *Connection, e Event) {
 	if e.Image, e.Pod = c.Image, c.Pod; f.Strikes != nil {
 		f.Strikes(&e)
+	}
+	if f.Next != nil {
+		f.AfterWrites += f.Next()
 	}
 }
 

@@ -22,7 +22,7 @@ func (r *Reader) ProgramArguments(
 		case s.Name == "controllers":
 			simulated, others := splitControllers(s)
 			own, passed = append(own, simulated), append(passed, others...)
-		case namesPlace(s):
+		case known && namesPlace(s):
 			own = append(own, s)
 		case known && (row.class == simulated || row.class == alias): // The program's default may differ from the model's.
 			own, passed = append(own, s), append(passed, "--"+s.Name+"="+s.Value)

@@ -24,9 +24,20 @@ func (j *Judge) Programs(version string) (all []reports.Program) {
 		if p.Emulates {
 			row.Emulates = version
 		}
+		if own, ofCluster := minorOf(p.Version), minorOf(version); own > 0 && own < ofCluster {
+			row.OlderThan = version
+		}
 		all = append(all, row)
 	}
 	return all
+}
+
+// minorOf returns 36 for v1.36 or v1.36.8, and 0 for what is no version.
+func minorOf(version string) (minor int) {
+	if _, err := fmt.Sscanf(version, "v1.%d", &minor); err != nil {
+		return 0
+	}
+	return minor
 }
 
 // CheckPrograms reports the exits of the control plane's real programs, and what they have lacked.

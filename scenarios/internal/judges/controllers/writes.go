@@ -46,6 +46,9 @@ func (j *Writes) Subscribe() {
 	if stated := j.Scenario.Spec.EndState; len(stated) > 0 {
 		j.writes, j.endState = controllercheck.NewWrites(j.Cluster.Store()), controllercheck.Judges{controllercheck.Stated(stated)}
 	}
+	if len(cluster.ProgramsOf(j.Cluster)) > 0 && len(j.Cluster.RegisteredControllers()) == 0 {
+		j.Cluster.Store().OnCommit(j.followPrograms)
+	}
 	j.Cluster.OnControllerEvent(func(e *cluster.ControllerEvent) {
 		if j.rest == nil {
 			j.rest, j.images = controllercheck.NewRest(j.Scenario.Spec.AcceptWrites), map[string]string{}
@@ -61,6 +64,16 @@ func (j *Writes) Subscribe() {
 			j.rest.Answered()
 		}
 	})
+}
+
+// followPrograms takes the leaders among the control plane's real programs for the controllers whose end state counts.
+func (j *Writes) followPrograms(commit cluster.Commit) {
+	byLeader := commit.Author != nil && commit.Author.User != nil && commit.Author.User.Candidate != ""
+	for i := range commit.Changes {
+		if change := &commit.Changes[i]; j.writes != nil && !change.IsRoutine() {
+			j.writes.Change(change, byLeader)
+		}
+	}
 }
 
 // checkControllers is called at each commit once a registered controller runs.

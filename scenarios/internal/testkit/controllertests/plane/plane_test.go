@@ -155,6 +155,7 @@ func TestProgramsOfTheControlPlane(t *testing.T) {
 	t.Run("repeat, also from a recording", repeat)
 	t.Run("meet the faults of watches", meetWatchFaults)
 	t.Run("are restarted", areRestarted)
+	t.Run("are refused a share of their writes", areRefusedWrites)
 	t.Run("are judged", areJudged)
 	t.Run("lack what only models have", lackWhatModelsHave)
 	t.Run("are judged in pods too", areJudgedInPods)
@@ -191,6 +192,10 @@ func getSettings(t *testing.T) {
 	_, err := trial{cluster: `scheduler: {extraArgs: {unknown: "yes"}}`}.try(t)
 	if !errors.Is(err, cluster.ErrProgramStart) || !strings.Contains(err.Error(), "unknown flag: --unknown") {
 		t.Errorf("an unknown flag leads to %v", err)
+	}
+	_, err = trial{cluster: `scheduler: {extraArgs: {my-plugin-file: /missing}}`}.try(t)
+	if !errors.Is(err, cluster.ErrProgramStart) || !strings.Contains(err.Error(), "no such plugin") {
+		t.Errorf("an exit after a request leads to %v", err)
 	}
 }
 
@@ -252,6 +257,12 @@ func areRestarted(t *testing.T) {
 			t.Errorf("%s: %d starts, want %d", chaos, got, starts)
 		}
 	}
+}
+
+func areRefusedWrites(t *testing.T) {
+	const chaos = "chaos: {kind: ControllerChaos, spec: {action: refuse-write, image: controller-manager, percent: 100, duration: 30s}}"
+	const late = `expect: [{name: late, from: up, always: "list('Pod', 'default').size() == 0 || since('up') > duration('25s')"}]`
+	trial{before: chaos, more: late}.run(t).wantHeld(t)
 }
 
 func areJudged(t *testing.T) {

@@ -17,6 +17,11 @@ func main() {
 		os.Exit(1)
 	}
 	own := connect()
+	if has("--my-plugin-file=/missing") {
+		own.do("GET", "/api/v1/nodes", "")
+		fmt.Fprintln(os.Stderr, "no such plugin")
+		os.Exit(1)
+	}
 	if !has("--leader-elect=false") {
 		lead(own)
 	}
@@ -97,13 +102,20 @@ func manage(own client) {
 	replicate(own.as("replicaset-controller"))
 }
 
+func creates(c client, pod string) bool {
+	_, ok := c.do("POST", "/api/v1/namespaces/default/pods", pod)
+	return ok
+}
+
 func replicate(c client) {
 	const pod = `{"metadata":{"generateName":"%[1]s-","labels":{"app":%[1]q},"ownerReferences":[{"apiVersion":"apps/v1","kind":"ReplicaSet",` +
 		`"name":%[1]q,"uid":%[2]q,"controller":true}]},"spec":{"containers":[{"name":"c","image":"web"}]}}`
 	const status = `{"metadata":{"name":%q},"status":{"replicas":%d,"readyReplicas":%[2]d,"availableReplicas":%[2]d,"observedGeneration":1}}`
 	c.watch("/apis/apps/v1/replicasets", func(set object) {
 		for range set.Spec.Replicas - set.Status.Replicas {
-			c.do("POST", "/api/v1/namespaces/default/pods", fmt.Sprintf(pod, set.Metadata.Name, set.Metadata.UID))
+			for !creates(c, fmt.Sprintf(pod, set.Metadata.Name, set.Metadata.UID)) {
+				time.Sleep(time.Second)
+			}
 		}
 		name := set.Metadata.Name
 		c.do("PUT", "/apis/apps/v1/namespaces/default/replicasets/"+name+"/status", fmt.Sprintf(status, name, set.Spec.Replicas))
