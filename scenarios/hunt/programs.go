@@ -66,8 +66,9 @@ func (g *Ground) surveyManager(ctx context.Context, run *scenarios.Execution, re
 	err := g.findReference(ctx, report.Seed, state, g.ofPrograms, watch)
 	g.ofPrograms.deletions = nil // Controllers remove the surplus that a lost answer has caused.
 	if r := g.ofPrograms.reference; r != nil {
-		r.OnlyResults = true
-		r.Accepted = append(slices.Clip(r.Accepted), api.EndpointSlices.Kind) // Their number may vary, and a step checks their addresses.
+		// A controller that is behind skips revisions. The number of slices may vary, and a step checks their addresses.
+		r.Accepted = append(slices.Clip(r.Accepted), api.ReplicaSets.Kind, api.ControllerRevisions.Kind, api.EndpointSlices.Kind)
+		r.WithoutMetadata = true
 	}
 	return err
 }
@@ -107,7 +108,7 @@ func (h *Hunt) noteOfManagersEnd() reports.Note {
 		return skipped("end-state-unchecked", "", "not checked: the end state, because %s", end.noReference)
 	}
 	objects, _ := end.reference.Extent()
-	const text = "the number and the status of %s were compared with those without faults in %d of %d runs"
+	const text = "the end state of %s was compared with that without faults in %d of %d runs"
 	return reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: fmt.Sprintf(text, count(objects, "object"), h.compared, h.Tried)}
 }
 

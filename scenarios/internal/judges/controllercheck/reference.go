@@ -31,8 +31,8 @@ type Reference struct {
 	Duplicated []string `json:"duplicated,omitempty"`
 	// Accepted is what the user has exempted.
 	Accepted Exemptions `json:"accepted,omitempty"`
-	// OnlyResults limits the comparison to surplus objects and to the status. What else is written can depend on when changes were seen.
-	OnlyResults bool `json:"onlyResults,omitempty"`
+	// WithoutMetadata leaves out labels and annotations, in which controllers note when and how often they have seen changes.
+	WithoutMetadata bool `json:"withoutMetadata,omitempty"`
 	// LostPods is the highest State.LostPods of the runs.
 	LostPods int `json:"lostPods,omitempty"`
 	// FailedAttempts is the lowest State.FailedAttempts of the runs.
@@ -187,7 +187,7 @@ func (r *Reference) Differences(s *State) []Difference {
 			want = &Group{Varies: r.Open[kind]}
 		}
 		switch {
-		case want.Varies || r.Accepted.cover(kind, ""), r.OnlyResults && len(groups[name]) < want.Count:
+		case want.Varies || r.Accepted.cover(kind, ""):
 		case want.Count != len(groups[name]):
 			ofCounts = append(ofCounts, r.difference(format.ObjectState{Object: name, Count: want.Count}, groups[name], nil))
 		case want.Written:
@@ -208,7 +208,8 @@ func isResponsible(paths map[string]bool, kind, path string) bool {
 
 // compares reports whether a field is neither exempt, nor varies, nor has a key that may be generated.
 func (r *Reference) compares(kind, path string, known fields) bool {
-	if r.Accepted.cover(kind, path) || r.Varying.cover(kind, path) || r.OnlyResults && !isWithin(path, "status") {
+	isNote := isWithin(path, "metadata.annotations") || isWithin(path, "metadata.labels")
+	if r.Accepted.cover(kind, path) || r.Varying.cover(kind, path) || r.WithoutMetadata && isNote {
 		return false
 	}
 	if known[path] != nil {
