@@ -93,7 +93,7 @@ func (t *Topology) programs() ([]*Program, error) {
 	for _, p := range all {
 		emulation := launch.Emulation(p.release, cmp.Or(t.Minor, api.DefaultMinor))
 		p.Version, p.Emulates, p.Activity.Controller = p.release, emulation != nil, p.Component.Program()
-		given := slices.Concat(emulation, t.Programs.Arguments[p.Component])
+		given := slices.Concat(emulation, launch.WithoutNewKinds(t.Minor), t.Programs.Arguments[p.Component])
 		if p.Component == foreign.ControllerManager {
 			p.command = t.managerCommand(given)
 		} else if p.command, err = t.schedulerCommand(given); err != nil {

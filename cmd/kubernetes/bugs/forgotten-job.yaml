@@ -1,6 +1,8 @@
-# The controller manager of v1.36.8 has this bug, and its model does not. If the CronJob controller has created a Job but has not noted it in
-# the status, its next attempt gets AlreadyExists. It then asks for that Job without a namespace, which always fails. The Job is never listed
-# as active, so the next one starts beside it, although the policy is Forbid. See syncCronJob in pkg/controller/cronjob.
+# The controller manager of v1.36.8 has this bug. v1.37 and the model do not.
+#
+# If the CronJob controller has created a Job but has not noted it in the status, its next attempt gets AlreadyExists. It then asks for
+# that Job without a namespace, which always fails. The Job is never listed as active, so the next one starts beside it, although the
+# policy is Forbid. See syncCronJob in pkg/controller/cronjob.
 #
 # Lesson: a Job that must not run twice needs a lock of its own.
 apiVersion: fauxkube.dev/v1alpha1

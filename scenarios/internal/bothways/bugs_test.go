@@ -15,6 +15,9 @@ import (
 func TestBugsOfKubernetesShow(t *testing.T) {
 	files := programs(t)
 	for name, violated := range map[string]reports.Guarantee{"stuck-claim": "", "forgotten-job": "cronjob-forbid"} {
+		if name == "forgotten-job" && *version != "" { // v1.37 has fixed it.
+			violated = ""
+		}
 		all, err := scenarios.Load(filepath.Join("..", "..", "..", "cmd", "kubernetes", "bugs", name+".yaml"))
 		if err != nil {
 			t.Fatal(err)

@@ -96,3 +96,16 @@ func Emulation(version string, minor int) []string {
 	}
 	return []string{fmt.Sprintf("--emulated-version=1.%d", minor)}
 }
+
+// WithoutNewKinds returns the argument that switches off the features for which a version has kinds that the simulated API lacks. A program
+// would wait for ever to list them.
+func WithoutNewKinds(minor int) []string {
+	const firstMinor = 37
+	if minor < firstMinor {
+		return nil
+	}
+	return Gates(map[string]bool{
+		"ClusterTrustBundle": false, "ClusterTrustBundleProjection": false, "DRADeviceTaintRules": false, "PodCertificateRequest": false,
+		"StorageVersionMigrator": false,
+	})
+}
