@@ -316,7 +316,8 @@ func (o observer) BrokeDown(b turns.Breakdown) {
 
 // noteBreakdown keeps a breakdown in a pod, if it is the first of its kind and place.
 func (a *ControllerActivity) noteBreakdown(c *Cluster, b turns.Breakdown, pod string) {
-	if slices.ContainsFunc(a.Breakdowns, func(known ControllerBreakdown) bool { return known.Failure == b.Failure && known.Reason == b.Reason }) {
+	isSame := func(known ControllerBreakdown) bool { return known.Failure == b.Failure && known.Reason == b.Reason }
+	if slices.ContainsFunc(a.Breakdowns, isSame) {
 		return
 	}
 	found := ControllerBreakdown{b.Failure, b.Reason, b.Message, b.Stack, a.Controller, pod, c.simulation.Now(), c.store.Revision()}

@@ -84,7 +84,8 @@ func (c *Cluster) StrictControllers() bool {
 		return r.Strict
 	}
 	starts := c.controllers.starts
-	return strict.Built() || len(starts)+len(c.controllers.programs) > 0 && !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
+	allBuilt := !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
+	return strict.Built() || len(starts)+len(c.controllers.programs) > 0 && allBuilt
 }
 
 // WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs, ControlPlane

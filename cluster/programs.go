@@ -192,7 +192,8 @@ func (t *Topology) schedulerCommand(given []string) (_ launch.Command, err error
 	}
 	file, err := c.File(launch.Kubeconfig)
 	changed := launch.Changed(c.Settings(), new(scheduler.DefaultSettings()), "kube-api-qps", "kube-api-burst")
-	command := launch.New(foreign.Scheduler.Program(), changed, launch.Gates(c.Gates()), given, []string{"--config=" + launch.SchedulerConfig})
+	ofFile := []string{"--config=" + launch.SchedulerConfig}
+	command := launch.New(foreign.Scheduler.Program(), changed, launch.Gates(c.Gates()), given, ofFile)
 	command.Files = append(command.Files, turns.File{Path: launch.SchedulerConfig, Data: file})
 	return command, err
 }

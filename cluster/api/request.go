@@ -52,7 +52,7 @@ type User struct {
 	// Candidate is the identity with which the user's process takes part in a leader election, if it does. Only observers read
 	// it: a real request does not carry it.
 	Candidate string
-	// Job is the user name of the component of Kubernetes whose work a real program does with this user, if it does. Only observers read it.
+	// Job is the user name of the component whose work a real program does with this user, if it does. Only observers read it.
 	Job string
 	// UID and Extra are what the authenticator knows besides name and groups.
 	UID   string

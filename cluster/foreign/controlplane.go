@@ -23,7 +23,7 @@ func Components() []Component { return []Component{ControllerManager, Scheduler}
 // Program returns the name of the component's process, such as kube-scheduler.
 func (c Component) Program() string { return "kube-" + string(c) }
 
-// ControlPlane has the files from [Build] that run on each host of the control plane in place of the models. Without a file, the model runs.
+// ControlPlane has the files from [Build] that run in place of the models. Without a file, the model runs.
 type ControlPlane struct {
 	ControllerManager, Scheduler string
 }

@@ -58,7 +58,9 @@ func duties() []duty {
 		{statefulSetController, api.StatefulSets, nil, []ID{"statefulset-identity", "statefulset-order", "statefulset-revisions"}},
 		{daemonSetController, api.DaemonSets, nil, []ID{"daemonset-one-per-node"}},
 		{disruptionController, api.PodDisruptionBudgets, nil, []ID{"budget-status", "budget-disrupted-pods"}},
-		{schedulerUser, api.Pods, needsNode, []ID{"scheduler-capacity", "scheduler-placement", "scheduler-deleted-nodes", "scheduler-bound-pods"}},
+		{schedulerUser, api.Pods, needsNode, []ID{
+			"scheduler-capacity", "scheduler-placement", "scheduler-deleted-nodes", "scheduler-bound-pods",
+		}},
 	}
 }
 

@@ -45,8 +45,8 @@ func (g *Ground) planEncounters(writes managerWrites) {
 		var all []encounter
 		for _, f := range faultsOfProgram(c, watched) {
 			for _, change := range g.clusterChanges() {
-				// The survey has shown which resources a step of the scenario involves.
-				if f.resource == "" || c == foreign.Scheduler || change.kind != (kind{}) || writes.during(f.resource, span{change.at, change.until}) {
+				isUnrelated := f.resource != "" && change.kind == (kind{}) && !writes.during(f.resource, span{change.at, change.until})
+				if !isUnrelated || c == foreign.Scheduler {
 					all = append(all, encounter{change, f})
 				}
 			}
@@ -71,7 +71,9 @@ func faultsOfProgram(c foreign.Component, watched []string) []programFault {
 		}}
 	}
 	return interleave([]programFault{
-		ofWrites(refusedWrite, "refuse-write", 50), ofWrites(lostAnswer, "lose-answer", 30), ofWrites(killedAfterWrite, "kill-after-write", 20),
+		ofWrites(refusedWrite, "refuse-write", 50),
+		ofWrites(lostAnswer, "lose-answer", 30),
+		ofWrites(killedAfterWrite, "kill-after-write", 20),
 	}, gaps)
 }
 

@@ -14,8 +14,9 @@ import (
 // groundWithEncounters plans as for real programs. The models run, which have the same faults of watches.
 func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *Ground {
 	t.Helper()
-	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web}, spec: {steps: [
-  {kubectl: [create deployment web --image=web --replicas=8, expose deployment web --port=80, rollout status deployment/web]}]}}`))
+	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web},
+  spec: {steps: [{kubectl: [create deployment web --image=web --replicas=8, expose deployment web --port=80,
+    rollout status deployment/web]}]}}`))
 	if err != nil {
 		t.Fatal(err)
 	}

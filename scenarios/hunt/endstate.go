@@ -61,7 +61,9 @@ func (g *Ground) expectedEnd() *endStates {
 
 // findReference runs the scenario without faults with other seeds. One of these runs goes on for as long as trials do, so that what depends
 // on time differs too. first is the end state of the survey.
-func (g *Ground) findReference(ctx context.Context, seed uint64, first *controllercheck.State, c *endStates, watch func(*sim.Simulation)) error {
+func (g *Ground) findReference(
+	ctx context.Context, seed uint64, first *controllercheck.State, c *endStates, watch func(*sim.Simulation),
+) error {
 	states, courses := []*controllercheck.State{first}, []controllercheck.Course{courseOf(first, g.commands)}
 	for n, lasts := range []time.Duration{0, 0, max(g.window(), longestWindow) + 5*minute} {
 		other := seed + 1_000_000 + uint64(n)
@@ -153,7 +155,8 @@ func (g *Ground) endStateCheck(p *plan, added []string) (check *EndStateCheck, w
 	check = &EndStateCheck{Reference: c.reference, Added: added, Commands: g.commands}
 	hasApplications := slices.ContainsFunc(g.workloads, func(w workload) bool { return !w.isController && !w.operated })
 	for _, i := range p.items {
-		if i.kind == rollOut && hasApplications || slices.Contains([]string{"scale", "new disk", "node deletion", replacement.name}, i.kind) {
+		alwaysChanges := slices.Contains([]string{"scale", "new disk", "node deletion", replacement.name}, i.kind)
+		if i.kind == rollOut && hasApplications || alwaysChanges {
 			return nil, changesDesiredState
 		}
 		check.HitsPods = check.HitsPods || !isOfController(i.kind) && i.kind != unseenChanges

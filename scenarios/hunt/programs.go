@@ -109,7 +109,8 @@ func (h *Hunt) noteOfManagersEnd() reports.Note {
 	}
 	objects, _ := end.reference.Extent()
 	const text = "the end state of %s was compared with that without faults in %d of %d runs"
-	return reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: fmt.Sprintf(text, count(objects, "object"), h.compared, h.Tried)}
+	message := fmt.Sprintf(text, count(objects, "object"), h.compared, h.Tried)
+	return reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: message}
 }
 
 // hitsControlPlane is isOfControlPlane for this scenario. Without controllers in pods, their faults hit the real programs.

@@ -19,7 +19,7 @@ func (c *Configuration) OnlyModel() string {
 		return "a rule for ties"
 	case len(c.file.Extenders) > 0:
 		return "an extender"
-	case slices.ContainsFunc(c.file.Profiles, func(p configv1.KubeSchedulerProfile) bool { return p.Plugins != nil && assignsGPUs(p.Plugins) }):
+	case slices.ContainsFunc(c.file.Profiles, sharesGPUs):
 		return "sharing GPUs"
 	}
 	return ""
@@ -36,3 +36,5 @@ func (c *Configuration) File(kubeconfig string) ([]byte, error) {
 	connection.Kubeconfig, connection.QPS, connection.Burst = kubeconfig, c.file.ClientConnection.QPS, c.file.ClientConnection.Burst
 	return json.Marshal(file)
 }
+
+func sharesGPUs(p configv1.KubeSchedulerProfile) bool { return p.Plugins != nil && assignsGPUs(p.Plugins) }

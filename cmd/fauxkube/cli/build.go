@@ -41,7 +41,8 @@ Exit status: 0 the program is written; 2 it cannot be built.`,
 			next := "Next, with your manifests and the IMAGE that they name:\n  " + firstHunt(r.Output)
 			for _, component := range foreign.Components() {
 				if filepath.Base(r.Package) == component.Program() {
-					next = "Next:\n  " + layout.Command("fauxkube", "hunt", "quickstart", "--"+controlPlaneFlag, string(component)+"="+r.Output)
+					value := string(component) + "=" + r.Output
+					next = "Next:\n  " + layout.Command("fauxkube", "hunt", "quickstart", "--"+controlPlaneFlag, value)
 				}
 			}
 			_, err := fmt.Fprintf(a.out, "Wrote %s. %s\n", r.Output, next)

@@ -58,10 +58,12 @@ func parseControlPlane(value string) (foreign.Component, string, error) {
 	name, file, _ := strings.Cut(value, "=")
 	component := foreign.Component(strings.TrimPrefix(name, "kube-"))
 	if !slices.Contains(foreign.Components(), component) || file == "" {
-		return "", "", fmt.Errorf("--control-plane %q: want controller-manager=FILE or scheduler=FILE; see `fauxkube help control-plane`", value)
+		const text = "--control-plane %q: want controller-manager=FILE or scheduler=FILE; see `fauxkube help control-plane`"
+		return "", "", fmt.Errorf(text, value)
 	}
 	if _, err := os.Stat(file); err != nil {
-		return "", "", fmt.Errorf("--control-plane %s: %s cannot be read: %w; `fauxkube build` makes such a file", component, file, reason(err))
+		const text = "--control-plane %s: %s cannot be read: %w; `fauxkube build` makes such a file"
+		return "", "", fmt.Errorf(text, component, file, reason(err))
 	}
 	return component, file, inputs.CurrentGuard().Read(file)
 }

@@ -123,7 +123,8 @@ type Difference struct {
 
 func (d Difference) String() string {
 	show := func(values []string) string { return cmp.Or(strings.Join(values, ", "), "nothing") }
-	return fmt.Sprintf("%s %s %s: the model has %.200s; the real programs have %.200s", d.Resource, d.Object, d.Field, show(d.Model), show(d.Real))
+	const text = "%s %s %s: the model has %.200s; the real programs have %.200s"
+	return fmt.Sprintf(text, d.Resource, d.Object, d.Field, show(d.Model), show(d.Real))
 }
 
 // Compare returns the differences in a fixed order. It leaves out the fields of objects whose number differs or depends on luck.

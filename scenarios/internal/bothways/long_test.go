@@ -109,7 +109,8 @@ func compareRuns(t *testing.T, s *scenarios.Scenario, o scenarios.Options, files
 		}
 	}
 	if o.SecondRun = false; strings.HasPrefix(t.Name(), "TestLibrary") && !report.Held() {
-		held := Difference{Fact{Verdict, "", "held"}, []string{"true"}, []string{"false"}} // Every scenario of the library holds with the models.
+		// Every scenario of the library holds with the models.
+		held := Difference{Fact{Verdict, "", "held"}, []string{"true"}, []string{"false"}}
 		if !hasReason(t.Name(), held) {
 			t.Error(held)
 		}

@@ -69,7 +69,8 @@ type Container struct {
 	Image, Pod string
 	// OfControlPlane says that the program takes the place of a model.
 	OfControlPlane bool
-	// Wrote, if not nil, is called when a write has succeeded, before the program learns of it. It reports whether that has ended the program.
+	// Wrote, if not nil, is called when a write has succeeded, before the program learns of it.
+	// It reports whether that has ended the program.
 	Wrote func(*api.Request) bool
 	// Process is that of Front.
 	Process *host.Process

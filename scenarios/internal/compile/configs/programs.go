@@ -46,7 +46,8 @@ func namesPlace(s format.Setting) bool {
 func splitControllers(s format.Setting) (simulated format.Setting, others []string) {
 	names := slices.DeleteFunc(elements(s.Value), func(element string) bool {
 		name := strings.TrimPrefix(element, "-")
-		if !strings.HasSuffix(name, "-controller") || slices.ContainsFunc(manager.Table(), func(r manager.Row) bool { return r.Name == name }) {
+		hasModel := slices.ContainsFunc(manager.Table(), func(r manager.Row) bool { return r.Name == name })
+		if hasModel || !strings.HasSuffix(name, "-controller") {
 			return false
 		}
 		others = append(others, "--controllers="+element)

@@ -68,7 +68,8 @@ func (j *Judge) findExits(found *judges.Found, p *cluster.Program) {
 		return fmt.Sprintf("%s, last with code %d: %s", layout.Count(times, "time"), last.Exit.Code, last.Exit.Message)
 	}
 	found.AddNote(reports.Note{
-		Kind: reports.Remark, Code: codeControllerExited, Subject: last.Controller, Message: last.Controller + " exited " + describe(len(exits)),
+		Kind: reports.Remark, Code: codeControllerExited, Subject: last.Controller,
+		Message: last.Controller + " exited " + describe(len(exits)),
 	})
 	exits = slices.DeleteFunc(exits, func(s *cluster.ControllerStart) bool { return s.Began < j.LastFault() || s.Pod != last.Pod })
 	if len(exits) >= leastExits && !j.Broken() && !j.AwaitsLift() && j.Simulation.Now().Sub(last.Ended) <= j.Quiet() {

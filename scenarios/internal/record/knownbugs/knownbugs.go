@@ -42,7 +42,9 @@ type object struct {
 
 // Follow begins the record of a cluster that has not run yet.
 func Follow(c *cluster.Cluster) *Record {
-	r := &Record{cluster: c, met: map[Name]bool{}, owners: map[types.UID]bool{}, deleted: map[object]int64{}, failed: map[daemonsOfNode]int{}}
+	r := &Record{
+		cluster: c, met: map[Name]bool{}, owners: map[types.UID]bool{}, deleted: map[object]int64{}, failed: map[daemonsOfNode]int{},
+	}
 	c.Store().OnCommit(r.commit)
 	return r
 }

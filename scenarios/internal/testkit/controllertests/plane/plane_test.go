@@ -292,7 +292,8 @@ func lackWhatModelsHave(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	x := trial{more: "bugs: [replicaset/creates-twice]", options: scenarios.Options{ControlPlane: &foreign.ControlPlane{Scheduler: both.Scheduler}}}
+	x := trial{more: "bugs: [replicaset/creates-twice]"}
+	x.options.ControlPlane = &foreign.ControlPlane{Scheduler: both.Scheduler}
 	x.run(t).wantViolation(t, "replicaset-size")
 }
 
