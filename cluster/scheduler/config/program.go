@@ -37,4 +37,6 @@ func (c *Configuration) File(kubeconfig string) ([]byte, error) {
 	return json.Marshal(file)
 }
 
-func sharesGPUs(p configv1.KubeSchedulerProfile) bool { return p.Plugins != nil && assignsGPUs(p.Plugins) }
+func sharesGPUs(p configv1.KubeSchedulerProfile) bool {
+	return p.Plugins != nil && assignsGPUs(p.Plugins)
+}

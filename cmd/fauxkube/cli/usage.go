@@ -24,7 +24,8 @@ func flagPurposes() []flagPurpose {
 			fit:trace pool node-mtbf node-repair`},
 		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program prune recursive release report restore retry skip-source source
 			testoverrides user-data values drill:from import:from import:kubeconfig import:context`},
-		{"Simulated cluster", "all-heartbeats cluster cost-table csi-drivers external-control-plane instance-types kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages"},
+		{"Simulated cluster", `all-heartbeats cluster control-plane cost-table csi-drivers external-control-plane instance-types
+			kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages`},
 		{"What passes", `accept accept-inactive accept-unchecked accept-unready baseline ignore only ready-when skip-refused
 			skip-unknown-kinds strict threshold`},
 		{"Seeds and repeating", "gomaxprocs mode record replay second-runs seed seeds"},
