@@ -221,7 +221,7 @@ kubernetes: build
 	done
 
 # The library and generated scenarios with the models and with those programs, and what a small run costs with them.
-BOTH_WAYS = $(VERBOSE_TEST) ./scenarios/internal/bothways
+BOTH_WAYS = $(VERBOSE_TEST) ./scenarios/internal/testkit/bothways
 KUBERNETES_VERSION = $(patsubst %.mod,%,$(filter-out go.mod,$(KUBERNETES_MOD)))
 long-kubernetes: kubernetes
 	$(BOTH_WAYS) -programs $(KUBERNETES_BIN) -kubernetes '$(KUBERNETES_VERSION)'

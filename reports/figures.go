@@ -35,6 +35,7 @@ func (r *Report) Figures() []Figure {
 	c.coverage()
 	c.capacity()
 	c.controllers()
+	c.programs()
 	c.boot()
 	return c.all
 }

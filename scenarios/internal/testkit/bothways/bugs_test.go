@@ -18,7 +18,7 @@ func TestBugsOfKubernetesShow(t *testing.T) {
 		if name == "forgotten-job" && *version != "" { // v1.37 has fixed it.
 			violated = ""
 		}
-		all, err := scenarios.Load(filepath.Join("..", "..", "..", "cmd", "kubernetes", "bugs", name+".yaml"))
+		all, err := scenarios.Load(filepath.Join("../../../../cmd/kubernetes/bugs", name+".yaml"))
 		if err != nil {
 			t.Fatal(err)
 		}
