@@ -151,10 +151,14 @@ func (c *ControllerChaos) describe(f *cluster.ControllerFault) (string, evidence
 	}
 	first, which := f.AfterWrites, fmt.Sprintf("write %d", f.AfterWrites)
 	hasHit := func() bool { return f.Writes >= first }
-	wrote := func() string { return waitsFor(hasHit, "%s has made only %d of %d writes%s", who, f.Writes, first, of)() }
+	wrote := func() string {
+		return waitsFor(hasHit, "%s has made only %d of %d writes%s", who, f.Writes, first, of)()
+	}
 	if c.Percent > 0 {
 		which = fmt.Sprintf("%d %% of its writes", c.Percent)
-		wrote = func() string { return waitsFor(hasHit, "%s has made %d writes%s, and none of them was hit", who, f.Writes, of)() }
+		wrote = func() string {
+			return waitsFor(hasHit, "%s has made %d writes%s, and none of them was hit", who, f.Writes, of)()
+		}
 	}
 	withheld := waitsFor(func() bool { return f.Changes > 0 }, "no change%s was to be told to %s meanwhile", of, who)
 	killed := waitsFor(func() bool { return f.Kills > 0 }, "%s was not running", who)

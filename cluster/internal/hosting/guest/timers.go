@@ -115,7 +115,7 @@ const pausedAfter = time.Second
 func (t *timers) sleepUntil(turn time.Time) {
 	if time.Until(turn) > pausedAfter && t.hasDueBefore(turn.Add(-pausedAfter)) {
 		t.postpone(turn.UnixNano())
-		time.Sleep(1) // This timer comes first, so the runtime looks at the heap again.
+		time.Sleep(time.Nanosecond) // This timer comes first, so the runtime looks at the heap again.
 	}
 	time.Sleep(time.Until(turn))
 }
