@@ -132,7 +132,7 @@ func (c *collection) sawTimesOf(o api.Object) {
 // finish puts everything in order.
 func (c *collection) finish() *Dump {
 	d := c.dump
-	for _, id := range sorting.Sorted(maps.Keys(c.objects), compareIdentities) {
+	for _, id := range sorting.Sorted(maps.Keys(c.objects), compareIdentities) { //sim:unordered they are sorted
 		o := c.objects[id]
 		if custom, ok := o.(*unstructured.Unstructured); ok {
 			d.Custom = append(d.Custom, custom)
@@ -146,8 +146,8 @@ func (c *collection) finish() *Dump {
 		d.Time = c.newest
 	}
 	d.Partial = d.Partial || c.isPartialClusterInfo()
-	d.Listed = slices.DeleteFunc(sorting.Sorted(maps.Keys(c.lists), compareKinds), isIgnored)
-	d.Gaps = sorting.Sorted(maps.Keys(c.gaps), func(a, b Gap) int {
+	d.Listed = slices.DeleteFunc(sorting.Sorted(maps.Keys(c.lists), compareKinds), isIgnored) //sim:unordered they are sorted
+	d.Gaps = sorting.Sorted(maps.Keys(c.gaps), func(a, b Gap) int {                           //sim:unordered they are sorted
 		return cmp.Or(compareKinds(a.GroupKind(), b.GroupKind()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.reason(), b.reason()))
 	})
 	slices.Sort(d.Skipped)

@@ -214,14 +214,7 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 	g.disks = run.Cluster().Store().Count(api.VolumeAttachments) > 0
 	g.findNodes(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
 	g.joining = slices.DeleteFunc(*joining, func(n joiningNode) bool { return slices.Contains(g.nodes, n.name) || slices.Contains(g.hosts, n.name) })
-	for _, r := range []*api.Resource{
-		api.Pods, api.Nodes, api.Leases, api.ReplicaSets, api.ControllerRevisions, api.Jobs, api.CronJobs, api.EndpointSlices, api.Endpoints,
-		api.PersistentVolumeClaims, api.PersistentVolumes, api.VolumeAttachments, api.PodDisruptionBudgets,
-	} {
-		if len(run.Cluster().Store().List(r, "", nil)) > 0 {
-			g.changing = append(g.changing, r.Name)
-		}
-	}
+	g.findChanging(run.Cluster())
 	g.findServices(run.Cluster())
 	g.findWorkloads(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
 	g.addOwners(recorder.Owners())
@@ -239,6 +232,18 @@ func survey(ctx context.Context, s *scenarios.Scenario, o scenarios.Options, wat
 		return g, report, err
 	}
 	return g, report, g.surveyManager(ctx, run, report, watch)
+}
+
+// findChanging lists the resources with objects that components keep writing.
+func (g *Ground) findChanging(c *cluster.Cluster) {
+	for _, r := range []*api.Resource{
+		api.Pods, api.Nodes, api.Leases, api.ReplicaSets, api.ControllerRevisions, api.Jobs, api.CronJobs, api.EndpointSlices, api.Endpoints,
+		api.PersistentVolumeClaims, api.PersistentVolumes, api.VolumeAttachments, api.PodDisruptionBudgets,
+	} {
+		if len(c.Store().List(r, "", nil)) > 0 {
+			g.changing = append(g.changing, r.Name)
+		}
+	}
 }
 
 // followResizing records when each workload last got another number of replicas.

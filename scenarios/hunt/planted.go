@@ -15,7 +15,7 @@ const mostCompared = 50
 // WithoutEffect lists the planted bugs whose code was never reached: trials go exactly the same without them. compared is in how many trials
 // that was seen. A hunt that finds nothing says nothing about such a bug.
 func (h *Hunt) WithoutEffect(ctx context.Context, r Runner) (bugs []string, compared int, err error) {
-	tried := sorting.Sorted(maps.Keys(h.known), id.compare)
+	tried := sorting.Sorted(maps.Keys(h.known), id.compare) //sim:unordered they are sorted
 	tried = tried[:min(len(tried), mostCompared)]
 	for _, bug := range h.ground.scenario.Spec.Bugs {
 		matters, err := h.matters(ctx, r, bug, tried)

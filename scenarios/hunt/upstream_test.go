@@ -87,7 +87,7 @@ func TestWhichPodsARebootLeavesWithoutASandbox(t *testing.T) {
 		trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(scenario, c.spec, c.at)}
 		r := trial.Run(t.Context())
 		symptom := &Finding{Reported: &reports.Finding{Reason: "SandboxLost"}}
-		if marked := upstreamBugOf(symptom, r.Marks); marked != c.want {
+		if marked := upstreamBugOf(symptom, r.metBugs); marked != c.want {
 			t.Errorf("%s, at %s: marked as %q, want %q", c.spec, c.at, marked, c.want)
 		}
 		if r.Invalid != "" || (r.Finding == nil) != (c.want == "") || r.Finding != nil && r.Finding.Upstream != c.want {

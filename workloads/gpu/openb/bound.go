@@ -70,10 +70,10 @@ func newProgram(t *Trace, pods []policies.Pod, percent int) *program {
 		}
 		p.nodes[c]++
 	}
-	p.types = sorting.Sorted(maps.Keys(p.counts), func(a, b policies.Pod) int {
+	p.types = sorting.Sorted(maps.Keys(p.counts), func(a, b policies.Pod) int { //sim:unordered they are sorted
 		return cmp.Or(cmp.Compare(a.GPUs, b.GPUs), cmp.Compare(a.GPUMilli, b.GPUMilli), cmp.Compare(a.CPUMilli, b.CPUMilli), cmp.Compare(a.Models, b.Models))
 	})
-	p.classes = sorting.Sorted(maps.Keys(p.nodes), func(a, b nodeClass) int {
+	p.classes = sorting.Sorted(maps.Keys(p.nodes), func(a, b nodeClass) int { //sim:unordered they are sorted
 		return cmp.Or(cmp.Compare(a.gpus, b.gpus), cmp.Compare(a.cpuMilli, b.cpuMilli), cmp.Compare(a.model, b.model))
 	})
 	return p
