@@ -2,11 +2,13 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/cpuprofile"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
@@ -35,12 +37,17 @@ func (a *app) huntWorkerCommand() *cobra.Command {
 			if err := readSharedInputs(args); err != nil {
 				return err
 			}
-			return batch.Work(c.Context(), a.in, a.data, func(ctx context.Context, t *hunt.Trial) (*hunt.Result, error) {
+			stopProfile, err := cpuprofile.StartWorker()
+			if err != nil {
+				return err
+			}
+			err = batch.Work(c.Context(), a.in, a.data, func(ctx context.Context, t *hunt.Trial) (*hunt.Result, error) {
 				began := time.Now()
 				r := t.Run(ctx)
 				r.Host = time.Since(began).Seconds()
 				return r, nil
 			})
+			return errors.Join(err, stopProfile())
 		},
 	}
 }

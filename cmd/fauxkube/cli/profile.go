@@ -6,16 +6,20 @@ import (
 	"runtime/pprof"
 
 	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/cpuprofile"
 )
 
 // profiles are the hidden flags for finding out where host time and memory go.
 type profiles struct {
 	cpu, memory         string
 	cpuFile, memoryFile *output
+	// running is nil without --cpuprofile.
+	running *cpuprofile.Profile
 }
 
 func (p *profiles) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&p.cpu, "cpuprofile", "", "write a CPU profile of Fauxkube itself to `FILE`")
+	f.StringVar(&p.cpu, "cpuprofile", "", "write a CPU profile of Fauxkube itself and its worker processes to `FILE`")
 	f.StringVar(&p.memory, "memprofile", "", "write a heap profile of Fauxkube itself to `FILE` before exiting")
 	for _, name := range []string{"cpuprofile", "memprofile"} {
 		if err := f.MarkHidden(name); err != nil {
@@ -31,16 +35,18 @@ func (p *profiles) start(a *app) (err error) {
 	if p.cpuFile, err = a.create("--cpuprofile", p.cpu); err != nil || p.cpuFile == nil {
 		return err
 	}
-	return pprof.StartCPUProfile(p.cpuFile)
+	p.running, err = cpuprofile.Start()
+	return err
 }
 
 // stop writes what was asked for.
 func (p *profiles) stop() error {
-	if p.cpuFile != nil {
-		pprof.StopCPUProfile()
+	var err error
+	if p.running != nil {
+		err = p.cpuFile.fill(p.running.Stop)
 	}
 	if p.memoryFile != nil {
 		runtime.GC() // So that the profile shows what is in use, not what waits for collection.
 	}
-	return errors.Join(p.cpuFile.commit(), p.memoryFile.fill(pprof.WriteHeapProfile))
+	return errors.Join(err, p.memoryFile.fill(pprof.WriteHeapProfile))
 }

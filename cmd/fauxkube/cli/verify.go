@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/cpuprofile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/verify"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -178,6 +179,10 @@ func childCommand(a *app) *cobra.Command {
 }
 
 func runChild(ctx context.Context, a *app, f *verifyFlags, args []string) error {
+	stopProfile, err := cpuprofile.StartWorker()
+	if err != nil {
+		return err
+	}
 	sources, err := a.runSources(&f.runFlags, args)
 	if err != nil {
 		return err
@@ -193,7 +198,7 @@ func runChild(ctx context.Context, a *app, f *verifyFlags, args []string) error 
 		return finish(ctx, run)
 	}
 	report, err := a.execute(ctx, j)
-	if err != nil {
+	if err = errors.Join(err, stopProfile()); err != nil { // The parent kills this process after Finish.
 		return err
 	}
 	reporter.Finish(sim.HashString(report.Outcome))
