@@ -34,6 +34,8 @@ type Execution struct {
 	// decides the open expectations, so it is not made twice.
 	final      *reports.Report
 	finalSteps uint64
+	// reportState tells the observer of the first context how far the run has come.
+	reportState func(describe func() string)
 }
 
 // Start builds a scenario's cluster. Nothing has happened in it when Start returns: the cluster boots as soon as the run
@@ -171,6 +173,9 @@ const farFuture = sim.Time(100 * 365 * 24 * time.Hour)
 // every step of the kernel.
 func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) error {
 	e.plan.until(ctx)
+	if e.reportState == nil {
+		e.reportState = batch.ObserverOf(ctx).Run()
+	}
 	defer context.AfterFunc(ctx, e.simulation.Interrupt)()
 	defer e.simulation.StopWhen(nil)
 	for {
@@ -189,6 +194,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 			at = farFuture
 			e.simulation.StopWhen(func() bool { _, known := find(); return known })
 		}
+		e.reportState(e.describeState)
 		e.simulation.StopAt(e.simulation.Steps() + sliceSteps)
 		if err := e.simulation.Run(at); err != nil {
 			return fmt.Errorf("%s with seed %d, after %v: %w", e.plan.scenario.Metadata.Name, e.options.Seed, e.now(), err)

@@ -7,6 +7,7 @@
 //     Run does that in one call.
 //   - A Split spreads a command over machines. Each shard runs its jobs and writes their results as a Part. The merge is the same command
 //     once more, with the results taken from the parts, so that one piece of code sums up a whole run and a merged one.
+//   - An Observer in the context learns how far batches and runs have come.
 //   - Build identifies the program, because results of different builds must not be mixed. Any build can merge the parts of one build.
 //
 // The package runs beside simulations and never in one. It is therefore allowed to use goroutines and the host's clock. Each

@@ -59,6 +59,8 @@ func (l *List[J, R]) Run(ctx context.Context, done func(index int, result R, err
 			return err
 		}
 	}
+	ended := len(resumed)
+	count := Begin(ctx, Stage{Unit: "run", Done: ended, Total: ended + len(left)})
 	pool := Pool[int, R]{Size: l.Size, Do: func(ctx context.Context, i int) (R, error) { return l.Do(ctx, l.Jobs[i]) }}
 	return pool.Run(ctx, func() (i int, ok bool) {
 		if ok = len(left) > 0; ok {
@@ -71,6 +73,8 @@ func (l *List[J, R]) Run(ctx context.Context, done func(index int, result R, err
 				return fmt.Errorf("the result of a run cannot be kept: %w", err)
 			}
 		}
+		ended++
+		count(ended)
 		return done(i, result, err)
 	})
 }

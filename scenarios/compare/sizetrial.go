@@ -32,9 +32,11 @@ func (s *sizer) subject(count int) (*Arrivals, error) {
 
 // try runs a scheduler with a size. The first seed runs alone, because it shows most sizes to be too small.
 func (s *sizer) try(ctx context.Context, scheduler string, count int) (*SizeTrial, error) {
+	what := fmt.Sprintf("%s with %s", scheduler, layout.Count(count, "node"))
 	if s.Progress != nil {
-		s.Progress(fmt.Sprintf("%s with %s", scheduler, layout.Count(count, "node")))
+		s.Progress(what)
 	}
+	ctx = batch.InStage(ctx, what)
 	a, err := s.subject(count)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -212,6 +215,8 @@ func (a *search) bisect(ctx context.Context) error {
 		if failing+1 == a.Enough.Nodes {
 			return nil
 		}
+		left := bits.Len(uint(a.Enough.Nodes - failing - 1))
+		ctx := batch.InStage(ctx, "at most "+layout.Count(left, "size")+" left")
 		t, err := a.visit(ctx, (failing+a.Enough.Nodes+1)/2)
 		if err != nil {
 			return err

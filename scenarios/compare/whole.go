@@ -2,11 +2,13 @@ package compare
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb/whole"
@@ -59,6 +61,12 @@ func (s *Openb) placeWhole(ctx context.Context, t *openb.Trace, run *comparison.
 		if candidate != nil {
 			top.Costs = candidate.withCosts(top.Costs)
 		}
+	}
+	report := batch.ObserverOf(ctx).Run()
+	o.Progress = func(decided, pods int) {
+		report(func() string {
+			return fmt.Sprintf("%s, seed %d, %d of %d pods", run.Scheduler, run.Seed, decided, pods)
+		})
 	}
 	w, err := whole.Run(ctx, t, o)
 	if err != nil {

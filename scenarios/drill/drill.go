@@ -100,7 +100,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	}
 	d.result.Causes = groupByCause(d.weaknesses)
 	if err == nil && d.isComplete() {
-		err = d.tryDeployments(ctx)
+		err = d.tryDeployments(batch.InStage(ctx, "deploying again"))
 	}
 	if err == nil && o.TryFixes && d.isComplete() && !o.Batch.Split.OfOtherBuild() {
 		err = tryFixes(ctx, d)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
 )
 
@@ -77,7 +78,7 @@ func tryFixes(ctx context.Context, d *drill) error {
 		if len(r.remedies) == 0 {
 			r.remedies = open[:1]
 		}
-		if err := r.run(ctx); err != nil {
+		if err := r.run(batch.InStage(ctx, fmt.Sprintf("fixes, round %d of at most %d", rounds+1, mostRounds))); err != nil {
 			return fmt.Errorf("try changes: %w", err)
 		}
 		r.decide()

@@ -25,6 +25,7 @@ const pause = 30 * time.Second
 
 // survey does the first run, in which nothing is tried, and plans the trials. If the default cluster is too small, it does so again.
 func (d *drill) survey(ctx context.Context) error {
+	batch.Begin(ctx, batch.Stage{Name: "the run without faults"})
 	nodes, err := batch.Promptly(ctx, func(ctx context.Context) (int, error) {
 		return guarded(d, d.scenario, 0, func(run *scenarios.Execution) (int, error) { return d.observe(ctx, run) })
 	})

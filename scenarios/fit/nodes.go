@@ -209,7 +209,7 @@ func (j *judge) place(a *attempt) {
 	s := j.today
 	s.Spec.Cluster = j.clusterOf(a)
 	o := scenarios.Options{Seed: j.options.Seed, Repeat: j.options.Repeat, Topology: asInDrill}
-	a.placement, j.err = guarded(j.ctx, &s, o, func(ctx context.Context, run *scenarios.Execution) (*placement, error) {
+	a.placement, j.err = guarded(j.inStage("placing pods"), &s, o, func(ctx context.Context, run *scenarios.Execution) (*placement, error) {
 		report, err := run.Finish(ctx)
 		if err != nil || ctx.Err() != nil {
 			return nil, cmp.Or(err, context.Cause(ctx))
@@ -217,6 +217,11 @@ func (j *judge) place(a *attempt) {
 		a.ready = report.Held()
 		return placementOf(run.Cluster().Store(), allPods(run.Cluster().Store()), j.model.usage), nil
 	})
+}
+
+// inStage returns the context for a simulation, whose observer learns how much of the search is left.
+func (j *judge) inStage(what string) context.Context {
+	return batch.InStage(j.ctx, fmt.Sprintf("%d of up to %d candidates tried: %s", len(j.tried), len(j.tried)+j.left+1, what))
 }
 
 // asInDrill gives a run the topology of a drill's runs, so that the scheduler makes the same choices.
@@ -253,7 +258,7 @@ func (j *judge) drill(what string, s *scenarios.Scenario, o drill.Options) (resu
 	if report := j.options.Progress; report != nil {
 		o.Progress = func(done, of int) { report(fmt.Sprintf("%s: %d of %d trials", what, done, of)) }
 	}
-	result, j.err = drill.Run(j.ctx, s, o)
+	result, j.err = drill.Run(j.inStage(what), s, o)
 	if j.err == nil && o.Skip(drill.NodeLoss) && o.Skip(drill.ZoneLoss) { // A cluster may have nothing to roll out or to upgrade.
 		result.Findings = slices.DeleteFunc(result.Findings, func(f *reports.Tallied) bool { return f.Code == drill.CodeNothingTried })
 	}

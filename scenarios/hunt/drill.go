@@ -49,7 +49,7 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	if p, ok := o.options.Runner.(Parallel); ok {
 		options.Batch.Jobs = p.Size
 	}
-	result, err := drill.Run(ctx, s, options)
+	result, err := drill.Run(batch.InStage(ctx, "the drill"), s, options)
 	if err != nil {
 		err = fmt.Errorf("the drill: %w", err)
 	}

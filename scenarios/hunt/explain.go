@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 )
@@ -32,14 +33,14 @@ func (o *Outcome) explain(ctx context.Context) error {
 	reasons, number := map[findingKey]int{}, 0
 	for i := 0; i < len(o.Findings); i++ { // Shrinking can add findings.
 		f := o.Findings[i]
-		if f.group == nil || f.Excuse != "" && f.Excuse != reports.BeyondBudget {
+		if !f.isExplained() {
 			continue
 		}
 		key := f.group.key()
 		number++
 		if reasons[key]++; number <= o.options.Stories && reasons[key] <= maxReasons {
 			o.options.Progress(Explaining, o)
-			if err := o.shrink(ctx, f); err != nil {
+			if err := o.shrink(batch.InStage(ctx, o.shrinkingStage(number)), f); err != nil {
 				return err
 			}
 		}
@@ -56,7 +57,8 @@ func (o *Outcome) explain(ctx context.Context) error {
 
 func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	g := f.group
-	small, err := Shrink(ctx, o.options.Runner, g.Best, &g.Finding)
+	runner := &countingRunner{runner: o.options.Runner, count: batch.Begin(ctx, batch.Stage{Unit: "run"})}
+	small, err := Shrink(ctx, runner, g.Best, &g.Finding)
 	if err != nil {
 		return err
 	}
@@ -129,7 +131,7 @@ func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error 
 	if all, err := scenarios.Load(file); err != nil || scenarios.Check(all[0]) != nil {
 		f.Remarks = append(f.Remarks, "it reads other files: to run it, move it to where "+o.file+" is")
 	}
-	told, err := Tell(ctx, o.options.Runner, trial, small.Finding, f.Repeat)
+	told, err := Tell(batch.InStage(ctx, fmt.Sprintf("explaining finding %d", number)), o.options.Runner, trial, small.Finding, f.Repeat)
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Outcome, error
 
 // run is the order of a hunt.
 func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*sim.Simulation)) error {
-	ground, err := o.survey(ctx, s, watch)
+	ground, err := o.survey(batch.InStage(ctx, "the run without faults"), s, watch)
 	if ground == nil {
 		return err
 	}
@@ -166,6 +166,7 @@ func (o *Outcome) try(ctx context.Context) error {
 	}
 	now := time.Now //sim:allow clock the time limit of a hunt is on the host, and no trial depends on it
 	h, began := o.Hunt, now()
+	countSeeds := h.beginSeeds(ctx)
 	next := func() *Trial {
 		switch h.Err = cmp.Or(h.Err, o.announce()); { // Results also come from the journal and from parts.
 		case h.Err != nil, o.stopsEarly():
@@ -184,6 +185,7 @@ func (o *Outcome) try(ctx context.Context) error {
 		h.addToPart(t, r)
 		h.Err = cmp.Or(h.Err, o.announce())
 		o.Took = now().Sub(began)
+		countSeeds()
 		o.options.Progress(Trying, o)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
@@ -71,7 +73,13 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 	r.holds.Changed = r.holdChanged
 	r.awaitNext()
 	r.awaitFailures(c.Failures, c.Seed)
-	r.simulation.StopWhen(func() bool { return r.isOver() || ctx.Err() != nil })
+	report := batch.ObserverOf(ctx).Run()
+	r.simulation.StopWhen(func() bool {
+		if r.simulation.Steps()%reportEverySteps == 0 {
+			report(r.describeState)
+		}
+		return r.isOver() || ctx.Err() != nil
+	})
 	for !r.isOver() && !r.simulation.Idle() {
 		next, _ := r.simulation.Next()
 		if err := cmp.Or(r.simulation.Run(max(next, r.simulation.Now()).Add(patience)), ctx.Err()); err != nil {
@@ -79,6 +87,20 @@ func Run(ctx context.Context, c Config) (*Result, error) {
 		}
 	}
 	return r.finish(), nil
+}
+
+// reportEverySteps take some milliseconds.
+const reportEverySteps = 256
+
+// describeState tells a batch.Observer how far the run has come.
+func (r *run) describeState() string {
+	ended := 0
+	for i := range r.result.Records {
+		if r.result.Records[i].State != jobs.Unfinished {
+			ended++
+		}
+	}
+	return fmt.Sprintf("seed %d, %d of %d jobs ended", r.simulation.Seed(), ended, len(r.result.Records))
 }
 
 func schedulerConfig(c *Config, needs jobs.Needs) (s scheduler.Config, err error) {

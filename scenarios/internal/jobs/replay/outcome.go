@@ -65,3 +65,13 @@ func shifted(r jobs.Record, origin time.Duration) jobs.Record {
 	}
 	return r
 }
+
+// EndedJobs counts the jobs that have ended.
+func (p *Player) EndedJobs() (ended int) {
+	for _, e := range p.entries {
+		if e.State != "" {
+			ended++
+		}
+	}
+	return ended
+}

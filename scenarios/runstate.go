@@ -1,0 +1,59 @@
+package scenarios
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// describeState tells a batch.Observer how far the run has come. What says most about the rest comes first, because a terminal cuts it.
+func (r *run) describeState() string {
+	name := fmt.Sprintf("seed %d", r.options.Seed)
+	if r.options.writesNothing {
+		name += " again, for the causes"
+	}
+	parts := []string{name}
+	if r.current != nil {
+		parts = append(parts, r.describeStep())
+	}
+	parts = append(parts, r.describeTime())
+	var pods []string
+	for _, phase := range r.phases.Counts() {
+		pods = append(pods, layout.Grouped(int64(phase.Count))+" "+phase.Phase)
+	}
+	if len(pods) > 0 {
+		parts = append(parts, "pods "+strings.Join(pods, ", "))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (r *run) describeStep() string {
+	if replay, ok := r.current.operation.(*replayedJobs); ok && replay.player != nil {
+		return fmt.Sprintf("%d of %s ended", replay.player.EndedJobs(), layout.Count(len(replay.Table.Jobs), "job"))
+	}
+	ended := 0
+	for _, s := range r.steps {
+		if s.hasEnded {
+			ended++
+		}
+	}
+	return fmt.Sprintf("%d of %s done", ended, layout.Count(len(r.steps), "step"))
+}
+
+func (r *run) describeTime() string {
+	now := r.now().Round(time.Second)
+	limit := r.options.Duration
+	if limit == 0 {
+		limit = r.since(r.limit).Round(time.Second)
+	}
+	switch {
+	case !r.started:
+		return fmt.Sprintf("booting, %v simulated", now)
+	case now > limit || slices.ContainsFunc(r.steps, isReplaying) && hasDefaultTimeout(r.plan.scenario): // The limit moves.
+		return fmt.Sprintf("%v simulated", now)
+	}
+	return fmt.Sprintf("%v simulated (limit %v)", now, limit)
+}
