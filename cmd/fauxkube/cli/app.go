@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/progress"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -64,6 +65,8 @@ type app struct {
 	started func(*sim.Simulation)
 	placed  func(*cluster.Cluster)
 	profile profiles
+	// progress is nil unless the command shows its progress.
+	progress *progress.Display
 	// folders are open to scenarios beside their own.
 	folders []string
 	// programs are those that each run must start.
@@ -120,6 +123,7 @@ func (a *app) main(args []string) int {
 	inputs.SetGuard(&a.outputs)
 	defer inputs.SetGuard(nil)
 	defer a.cleanUpAfterPanic()
+	defer func() { a.progress.Stop() }() // After a panic.
 	unwatch := context.AfterFunc(signalled, a.awaitSecondSignal)
 	defer unwatch()
 	ctx, cancel := context.WithCancelCause(signalled)
@@ -133,6 +137,7 @@ func (a *app) main(args []string) int {
 	a.ctx, a.in, a.words = ctx, interruptible{ctx, a.in}, args
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)
+	a.progress.Stop()
 	if stopped := a.profile.stop(); err == nil {
 		err = stopped
 	}

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -25,7 +26,22 @@ import (
 // plantVariable makes the program under test misbehave, in the way that its value names.
 const plantVariable = "FAUXKUBE_PLANT"
 
+// clockVariable, if it is "fast", makes the commands of a test show their progress at once.
+const clockVariable = "FAUXKUBE_TEST_CLOCK"
+
+// testClock stands still, so that a slow machine prints no progress. A fast one gains a minute whenever it is read.
+func testClock(fast bool) func() time.Time {
+	var readings atomic.Int64
+	return func() time.Time {
+		if fast {
+			readings.Add(1)
+		}
+		return time.Unix(60*readings.Load(), 0)
+	}
+}
+
 func TestMain(m *testing.M) {
+	progressClock = testClock(os.Getenv(clockVariable) == "fast")
 	registerListers()
 	actAsStandIn()
 	actAsWidgetOperator()
@@ -90,6 +106,9 @@ var plants = map[string]func(*sim.Simulation){
 			fmt.Fprint(os.Stderr, announcement)
 			time.Sleep(time.Hour)
 		})
+	},
+	"pause": func(s *sim.Simulation) {
+		s.World().After(5*time.Second, func() { time.Sleep(300 * time.Millisecond) })
 	},
 	"slow": func(s *sim.Simulation) {
 		s.World().After(5*time.Second, func() { time.Sleep(2 * time.Second) })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 func buildCommand(a *app) *cobra.Command {
@@ -35,7 +36,7 @@ Exit status: 0 the program is written; 2 it cannot be built.`,
 				return errors.New("build requires -o FILE, the file for the program")
 			}
 			r.Package, r.Flags, r.Log = args[0], args[1:], a.err
-			if err := foreign.Build(c.Context(), r); err != nil {
+			if err := foreign.Build(batch.InStage(c.Context(), "building "+r.Package), r); err != nil {
 				return err
 			}
 			next := "Next, with your manifests and the IMAGE that they name:\n  " + firstHunt(r.Output)

@@ -84,6 +84,8 @@ func (a *app) readCluster(path string) (_ *scenarios.Scenario, err error) {
 		if path == "-" {
 			o.Stdin = a.in
 		}
+		a.progress.Note("reading " + path)
+		defer a.progress.Note("")
 		a.cluster, err = scenarios.FromCluster(path, o)
 		runtime.GC() // The text of a large dump is garbage now, and the simulation can use its memory.
 	}

@@ -38,10 +38,17 @@ type commandRow struct {
 	simulates bool
 	// ofSuite is true if the command runs scenarios that need not all be about the same programs.
 	ofSuite bool
+	// slow is true if the command may take long although it runs no cluster and has no result.
+	slow bool
 }
 
 // runsClusters reports whether the command takes --program.
 func (row commandRow) runsClusters() bool { return row.seeds != noSeeds || row.simulates }
+
+// mayTakeLong reports whether the command shows its progress.
+func (row commandRow) mayTakeLong() bool {
+	return row.runsClusters() || row.outputs != printsText || row.slow
+}
 
 // helpGroup is a heading in the list of commands.
 type helpGroup string
@@ -161,7 +168,7 @@ func jobCommands() []commandRow {
 // toolCommands serve clients, look into a run, or print reference text. The last ones are hidden.
 func toolCommands() []commandRow {
 	return []commandRow{
-		{path: "build", build: buildCommand, group: groupOperators,
+		{path: "build", build: buildCommand, group: groupOperators, slow: true,
 			writes: []outputFlag{{name: "output", writes: outfile.Program}}},
 		{path: "serve", build: serveCommand, group: groupOperators, inputs: readsAll, seeds: singleSeed, defaultSeeds: firstSeed,
 			writes: []outputFlag{

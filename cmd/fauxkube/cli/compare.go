@@ -273,22 +273,19 @@ func (s withCostsOfParts) Header() comparison.Header {
 
 // compareOn runs what has not been run, and renders all of it.
 func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Subject, outputs *resultWriter) error {
-	var bar *progressBar
 	var failure error
 	var r result
 	var resumed int
 	summary := a.newSummary()
-	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Split: a.split, Repeat: f.repeat, ThreadClock: hostClock, Ended: func() { bar.step() }}
+	o := compare.RunOptions{Jobs: int(f.jobs), Shard: f.shard, Split: a.split, Repeat: f.repeat, ThreadClock: hostClock}
 	o.With = f.with
 	if outputs.files["json"].replaces() {
 		o.Journal = journalOf(flagValue(a.command, "json"))
 	}
 	o.Begin = func(start compare.Start) {
 		summary.Notes, resumed = append(a.split.BuildNotes(), replacedJournalNotes(start)...), start.Resumed
-		bar = a.newProgressBar(start.Runs, start.Runs-start.Resumed, isQuiet(a.command))
 	}
 	o.Save = func(d *comparison.Document, ended error) error {
-		bar.stop()
 		if ended != nil && ctx.Err() != nil && !errors.As(ended, new(*batch.Bug)) {
 			ended = errInterrupted
 		}

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -164,17 +163,5 @@ func TestPanicInAComparisonIsABug(t *testing.T) {
 	err = openAndCompare(t.Context(), comparingApp(null), f, panicking{subject})
 	if status(err) != statusBug || !strings.Contains(err.Error(), "scenario pods, scheduler fgd, seed 2") || !strings.Contains(err.Error(), "fauxkube compare openb --trace") {
 		t.Errorf("status %d: %v", status(err), err)
-	}
-}
-
-func TestRemaining(t *testing.T) {
-	for _, test := range []struct {
-		took       time.Duration
-		done, left int64
-		want       string
-	}{{time.Minute, 0, 10, ""}, {time.Minute, 6, 3, "30s left"}, {10 * time.Second, 5, 600, "20m0s left"}, {time.Second, 9, 0, "0s left"}} {
-		if got := remaining(test.took, test.done, test.left); got != test.want {
-			t.Errorf("%d runs in %v, %d left: %q, want %q", test.done, test.took, test.left, got, test.want)
-		}
 	}
 }

@@ -179,16 +179,6 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	if o.Batch.Split = a.split; len(sources) > 1 {
 		o.Before = sources[1].scenario
 	}
-	var bar *progressBar
-	defer func() { bar.stop() }()
-	o.Progress = func(done, of int) {
-		if done == 0 {
-			bar.stop()
-			bar = a.newProgressBar(of, of, a.split != nil)
-		} else {
-			bar.step()
-		}
-	}
 	result, err := drill.Run(ctx, first.scenario, o)
 	return first.scenario.Metadata.Name, result, err
 }

@@ -121,10 +121,7 @@ func saveSnapshot(ctx context.Context, a *app, f *snapshotFlags, argument string
 		}
 		return run.Finish(ctx) // The report says why.
 	}
-	line := a.newProgressLine(false)
-	j.options.Progress = line.of(j)
 	report, err := a.execute(ctx, j)
-	line.clear()
 	if err != nil {
 		return err
 	}

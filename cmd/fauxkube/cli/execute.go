@@ -48,6 +48,7 @@ func (j *job) label() batch.Label {
 // execute runs a job. A panic or a livelock is returned as a *batch.Bug. There is always a report: if there is also an error, the report
 // says so. After an interrupt it returns soon, whatever the run does.
 func (a *app) execute(ctx context.Context, j job) (*reports.Report, error) {
+	batch.Begin(ctx, batch.Stage{})
 	report, err := batch.Promptly(ctx, func(ctx context.Context) (*reports.Report, error) { return a.simulate(ctx, j) })
 	return j.withReport(report, err)
 }

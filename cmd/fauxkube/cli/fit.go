@@ -202,12 +202,7 @@ func fitNodes(ctx context.Context, a *app, f *fitFlags, s *scenarios.Scenario, o
 		return nil, err
 	}
 	defer answer.discard()
-	line := a.newProgressLine(isQuiet(a.command))
-	defer line.clear()
 	o.KeepTypes, o.Tries, o.Jobs = f.keepTypes, int(f.tries), cmp.Or(int(f.jobs), runtime.GOMAXPROCS(0))
-	if line != nil {
-		o.Progress = func(what string) { line.draw(func() string { return what }) }
-	}
 	plan, err := fit.Nodes(ctx, s, o)
 	if err != nil {
 		return nil, err

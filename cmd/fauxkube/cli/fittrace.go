@@ -79,12 +79,7 @@ func fitTrace(ctx context.Context, a *app, f *fitFlags, tally *reports.Tally) (_
 	if err := f.jobTable.programs.addCandidates(&o, nil); err != nil {
 		return nil, err
 	}
-	line := a.newProgressLine(isQuiet(a.command))
-	defer line.clear()
 	search.Jobs = int(f.jobs)
-	if line != nil {
-		search.Progress = func(what string) { line.draw(func() string { return what }) }
-	}
 	sizing, err := compare.FewestNodes(ctx, o, search)
 	if err != nil {
 		return nil, err

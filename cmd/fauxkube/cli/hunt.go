@@ -197,13 +197,15 @@ func huntAll(ctx context.Context, a *app, f *huntFlags, args []string, summary *
 	workers := newHuntWorkers(append(workerArgs, a.programWords()...))
 	defer workers.Close()
 	o.Runner, o.Split = hunt.Parallel{Size: int(f.jobs), Do: workers.Do}, a.split
-	for _, s := range sources {
-		line := a.newProgressLine(false)
+	for i, s := range sources {
+		ctx := ctx
+		if len(sources) > 1 {
+			ctx = batch.InStage(ctx, fmt.Sprintf("%s (%d of %d)", s.scenario.Metadata.Name, i+1, len(sources)))
+		}
 		if o.Origin, o.Commands = s.origin(o.Folder), f.commands(s); !a.split.Sharding() {
-			o.Progress, o.Found = warnOfIdleOperator(a.err, huntProgress(line)), printFound(a.err, line, s.scenario.Metadata.Name)
+			o.Progress, o.Found = warnOfIdleOperator(a.err, noteFindings(a.progress)), printFound(a.err, s.scenario.Metadata.Name)
 		}
 		outcome, err := hunt.Run(ctx, s.scenario, o)
-		line.clear()
 		summary.Tallies = append(summary.Tallies, outcome.Tally())
 		if err == nil || outcome.Hunt != nil {
 			outcomes = append(outcomes, outcome)

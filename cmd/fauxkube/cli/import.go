@@ -68,10 +68,12 @@ func importCluster(ctx context.Context, a *app, f *importFlags) error {
 	d, err := readForImport(ctx, a, f)
 	var notes []reports.Note
 	if err == nil {
+		batch.Begin(ctx, batch.Stage{Name: "removing secrets"})
 		notes = importer.Notes(d)
 		err = importer.Scrub(ctx, d, f.anonymize)
 	}
 	if err == nil {
+		batch.Begin(ctx, batch.Stage{Name: "writing " + out.path})
 		err = writeDump(out, d)
 	}
 	if ctx.Err() != nil {
@@ -88,20 +90,22 @@ func importCluster(ctx context.Context, a *app, f *importFlags) error {
 
 func readForImport(ctx context.Context, a *app, f *importFlags) (*dump.Dump, error) {
 	if f.from != "" {
+		batch.Begin(ctx, batch.Stage{Name: "reading " + f.from})
 		return batch.Promptly(ctx, func(context.Context) (*dump.Dump, error) { return dump.Read(nil, f.from) })
 	}
+	resume := a.progress.Pause() // A credential plugin may ask questions.
+	defer resume()
 	cluster, err := importer.Connect(f.kubeconfig, f.context)
 	if err != nil {
 		return nil, err
 	}
-	var bar *progressBar
-	defer func() { bar.stop() }()
+	var count func(done int)
 	return cluster.Fetch(ctx, func(done, all int) {
-		if done == 0 { // Until now, a credential plugin may have asked questions.
-			bar = a.newProgressBarOf("kinds", all, all, isQuiet(a.command))
-		} else {
-			bar.step()
+		if done == 0 {
+			count = batch.Begin(ctx, batch.Stage{Name: "reading the cluster", Unit: "kind", Total: all})
+			resume()
 		}
+		count(done)
 	})
 }
 

@@ -38,7 +38,7 @@ func onKubernetes(a *app, c *cobra.Command) *cobra.Command {
 		if err := cmp.Or(f.check(c), checkShardable(c)); err != nil {
 			return err
 		}
-		r := &remote{app: a, flags: f, line: line, jobs: int(*c.Flags().Lookup("jobs").Value.(*count)), progress: a.newProgressLine(false)}
+		r := &remote{app: a, flags: f, line: line, jobs: int(*c.Flags().Lookup("jobs").Value.(*count))}
 		r.bundle = inputs.Bundle{Args: line.shared, Flags: only(line.local, "timeout", "allow-files"), Set: inputs.Set{}}
 		return r.run(c.Context())
 	}
@@ -49,13 +49,12 @@ func onKubernetes(a *app, c *cobra.Command) *cobra.Command {
 // Where it would begin to simulate, what it has read is shipped, and it waits for the parts. So every mistake shows before a Job exists,
 // and every failure of the Job is in the outputs.
 type remote struct {
-	app      *app
-	flags    *kubeFlags
-	line     commandLine
-	jobs     int
-	bundle   inputs.Bundle
-	stdin    bytes.Buffer
-	progress *progressLine
+	app    *app
+	flags  *kubeFlags
+	line   commandLine
+	jobs   int
+	bundle inputs.Bundle
+	stdin  bytes.Buffer
 
 	client *kubejob.Client
 	// job is nil unless it exists in the cluster. collected is true once the merge has all its parts.
@@ -82,7 +81,6 @@ func (r *remote) run(ctx context.Context) error {
 		split, outputs = batch.NewShard(r.line.shared, batch.Shard{Number: 1, Of: 1}, ""), nil
 	}
 	a.loadedAll = func() error {
-		defer r.progress.clear()
 		if problem == nil {
 			problem = r.fill(ctx, split)
 		}
@@ -110,7 +108,6 @@ func (r *remote) run(ctx context.Context) error {
 }
 
 func (r *remote) say(text string) {
-	r.progress.clear()
 	for _, line := range layout.Wrap(layout.OneLine(text), "", "  ", r.app.err.width()) {
 		fmt.Fprintln(r.app.err, line)
 	}
@@ -205,7 +202,7 @@ func (r *remote) fill(ctx context.Context, split *batch.Split) error {
 		verb = "attached to"
 	}
 	r.say(fmt.Sprintf("%s the Job %s with %s, in the namespace %s of the context %s", verb, r.job.Name(), layout.Count(r.job.Shards(), "shard"), r.client.Namespace, r.flags.context))
-	outcome, err := r.job.Wait(ctx, time.Duration(r.flags.startTimeout), r.showProgress())
+	outcome, err := r.job.Wait(ctx, time.Duration(r.flags.startTimeout), r.showProgress(ctx))
 	if errors.Is(err, kubejob.ErrDeleted) {
 		r.job = nil
 	}
@@ -243,17 +240,12 @@ func (r *remote) fill(ctx context.Context, split *batch.Split) error {
 	return nil
 }
 
-// showProgress redraws a line on a terminal. Elsewhere it prints what has changed, but seldom.
-func (r *remote) showProgress() func(kubejob.Progress) {
-	var last kubejob.Progress
-	var at time.Time
+// showProgress returns the function that shows the state of the Job. A log always gets the last state.
+func (r *remote) showProgress(ctx context.Context) func(kubejob.Progress) {
+	batch.Begin(ctx, batch.Stage{})
 	return func(p kubejob.Progress) {
-		switch since := time.Since(at); {
-		case slices.Contains(r.line.outputs, "--quiet=true"):
-		case r.progress != nil:
-			r.progress.draw(func() string { return fmt.Sprintf("%s; %v", p, time.Since(r.progress.began).Round(time.Second)) })
-		case p.Done == p.Shards, p.Done != last.Done && since > 10*time.Second, p != last && since > time.Minute:
-			last, at = p, time.Now()
+		r.app.progress.Note(p.String())
+		if p.Done == p.Shards && r.app.progress != nil && !isTerminal(r.app.err.file) {
 			fmt.Fprintln(r.app.err, p)
 		}
 	}

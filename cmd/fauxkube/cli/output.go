@@ -41,7 +41,7 @@ func (a *app) openOutput(o outfile.Output) (*output, error) {
 		return &output{file, o.Path}, err
 	}
 	const name = "standard output"
-	a.out = &screen{stream: &stream{file: a.err.file}}
+	a.out = &screen{stream: &stream{file: a.err.file, through: a.err.through}}
 	return &output{outfile.To(name, a.data), name}, a.outputs.Claim(o)
 }
 

@@ -117,9 +117,8 @@ func perfScheduler(ctx context.Context, a *app, f *perfFlags, configs []string, 
 	if refusal != nil {
 		return w.abort(summary, refusal)
 	}
-	progress := a.newProgressLine(isQuiet(a.command))
-	r, err := f.scheduler.Run(ctx, f.batch.options(), func(workload string) { progress.draw(func() string { return "running " + workload }) })
-	if progress.clear(); ctx.Err() != nil {
+	r, err := f.scheduler.Run(ctx, f.batch.options(), a.progress.Note)
+	if ctx.Err() != nil {
 		err = errInterrupted
 	}
 	if r == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 // refusedFlags are flags that do not go with the project's file, and what to do instead.
@@ -113,6 +114,7 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	read := map[string]bool{}
 	for i := range d.project.Targets {
 		t := &d.project.Targets[i]
+		ctx := batch.InStage(ctx, fmt.Sprintf("%s (target %d of %d)", t.Name, i+1, len(d.project.Targets)))
 		var o *project.Outcome
 		var err error
 		maps.Copy(read, d.boundary.Record(func() { o, err = d.drillTarget(ctx, t) }))

@@ -32,6 +32,7 @@ func (a *app) rootCommand() *cobra.Command {
 			if err := a.outputs.Refusal(); err != nil {
 				return err
 			}
+			a.startProgress(c)
 			if a.programs, err = registerPrograms(c); err != nil {
 				return err
 			}

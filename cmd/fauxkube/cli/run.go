@@ -324,17 +324,14 @@ func seedsOf(s source, asked seeds) []uint64 {
 func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*reports.Report, notes []reports.Note, err error) {
 	o := f.batch.options()
 	o.Jobs = cmp.Or(o.Jobs, 1)
-	line := a.newProgressLine(isQuiet(a.command) || o.Jobs > 1)
 	var part []int
 	for i := range jobs {
-		jobs[i].options.Progress = line.of(jobs[i])
 		if o.Shard.Has(uint64(i) + 1) {
 			part = append(part, i)
 		}
 	}
 	ended := make([]*reports.Report, len(jobs))
 	notes, err = a.executeAll(ctx, o, jobs, func(i int, r *reports.Report, err error) error {
-		line.clear()
 		ended[i] = r
 		return err
 	})

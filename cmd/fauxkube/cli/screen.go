@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -20,7 +21,9 @@ import (
 // if their output could not be written.
 type stream struct {
 	file *os.File
-	err  error
+	// through, if not nil, writes to the file, and keeps progress out of the way.
+	through io.Writer
+	err     error
 	// closed is called when the reader has closed the pipe.
 	closed func()
 }
@@ -30,7 +33,7 @@ func (s *stream) Write(data []byte) (int, error) {
 	if s.err != nil {
 		return 0, s.err
 	}
-	n, err := s.file.Write(data)
+	n, err := cmp.Or[io.Writer](s.through, s.file).Write(data)
 	if err != nil {
 		s.fail(err)
 	}

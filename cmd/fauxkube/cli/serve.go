@@ -147,6 +147,7 @@ func runServer(ctx context.Context, a *app, f *serveFlags, args []string) (err e
 const manifestsHeadStart = 2 * time.Minute
 
 func serveUntilInterrupt(ctx context.Context, a *app, server *serve.Server, scenario *scenarios.Scenario, kubeconfig string, recording *output, began time.Time) error {
+	a.progress.Stop()
 	if err := recording.publish(); err != nil {
 		return err
 	}

@@ -89,12 +89,7 @@ func writePart(a *app, c *cobra.Command, path string) error {
 		return err
 	}
 	split := batch.NewShard(line.shared, shard, journal)
-	progress := a.newProgressLine(false)
-	split.Progress = func(runs int) {
-		progress.draw(func() string { return fmt.Sprintf("shard %s: %s", shard, layout.Count(runs, "run")) })
-	}
-	err = runSplit(c.Context(), a, split, line.shared, only(line.local, "jobs", "timeout"))
-	progress.clear()
+	err = runSplit(batch.InStage(c.Context(), "shard "+shard.String()), a, split, line.shared, only(line.local, "jobs", "timeout"))
 	if a.command = c; c.Context().Err() != nil {
 		err = errInterrupted
 	}

@@ -20,7 +20,6 @@ import (
 type suite struct {
 	app    *app
 	flags  *testFlags
-	line   *progressLine
 	groups []*suiteGroup
 	jobs   []job
 	began  time.Time
@@ -46,7 +45,7 @@ type suiteGroup struct {
 }
 
 func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *suite {
-	s := &suite{app: a, flags: f, line: a.newProgressLine(false), notes: notes}
+	s := &suite{app: a, flags: f, notes: notes}
 	for _, source := range sources {
 		g := &suiteGroup{source: source}
 		for _, seed := range seedsOf(source, f.seeds) {
@@ -80,7 +79,6 @@ func (s *suite) execute(ctx context.Context) error {
 		s.done(ctx, i, r, err)
 		return nil
 	})
-	s.line.clear()
 	s.notes = append(s.notes, notes...)
 	if err != nil && !errors.Is(err, context.Cause(ctx)) {
 		if s.ended == 0 {
@@ -109,7 +107,7 @@ func (s *suite) done(ctx context.Context, i int, r *reports.Report, err error) {
 		}
 	}
 	s.put(i, r)
-	s.line.draw(func() string { return fmt.Sprintf("%d of %d runs, %d did not hold", s.ended, s.size, s.failed) })
+	s.app.progress.Note(fmt.Sprintf("%d did not hold", s.failed))
 }
 
 func (s *suite) put(i int, r *reports.Report) {

@@ -166,13 +166,10 @@ func sweepSeeds(s source, asked seeds) (all []uint64) {
 func executeSweep(ctx context.Context, a *app, f *runFlags, s *sweepRuns) (runs [][]*reports.Report, notes []reports.Note, err error) {
 	ended := make([]*reports.Report, len(s.jobs))
 	var broken []error
-	bar := a.newProgressBar(len(s.jobs), len(s.jobs), isQuiet(a.command))
 	notes, err = a.executeAll(ctx, f.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {
-		bar.step()
 		ended[i], broken = r, append(broken, err)
 		return nil
 	})
-	bar.stop()
 	if errors.Is(err, context.Cause(ctx)) {
 		err = nil // The reports say so.
 	}

@@ -128,8 +128,10 @@ func runTune(ctx context.Context, a *app, f *tuneFlags, args []string) (*tune.Re
 		return nil, fmt.Errorf("--budget: want at least %d runs", tune.MinBudget)
 	}
 	o.Today, o.Placement, o.Seed, o.Jobs, o.Started = f.twin.today, f.twin.placement(), append(f.seed, 1)[0], int(f.jobs), a.started
-	bar := a.newProgressBar(o.Budget, o.Budget, isQuiet(a.command))
-	defer bar.stop()
-	o.Ended = bar.step
-	return tune.Run(ctx, found[0], o)
+	count, ended := batch.Begin(ctx, batch.Stage{Unit: "run", Total: o.Budget}), 0
+	o.Ended = func() {
+		ended++
+		count(ended)
+	}
+	return tune.Run(batch.WithoutStages(ctx), found[0], o)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/lockstep"
 )
@@ -94,12 +95,11 @@ func (f *verifyFlags) verify(ctx context.Context, a *app, args []string) error {
 	}
 	all := seedsOf(s, f.seeds)
 	r := &verify.Result{Scenario: s.scenario.Metadata.Name, File: s.scenario.File, GOMAXPROCS: [2]int(f.gomaxprocs), Planned: len(all), Notes: a.seedWarning(f.seeds)}
-	progress := a.newProgressLine(isQuiet(a.command))
+	count := batch.Begin(ctx, batch.Stage{Unit: "seed", Total: len(all)})
 	for i := 0; i < len(all) && err == nil; i++ {
-		progress.draw(func() string { return fmt.Sprintf("%d of %d seeds compared", i, len(all)) })
-		err = verifySeed(ctx, a, newJob(s, scenarios.Options{Seed: all[i], Mode: sim.Mode(f.mode)}), r)
+		err = verifySeed(batch.WithoutStages(ctx), a, newJob(s, scenarios.Options{Seed: all[i], Mode: sim.Mode(f.mode)}), r)
+		count(i + 1)
 	}
-	progress.clear()
 	if err != nil && ctx.Err() != nil {
 		err = errInterrupted
 	}
@@ -197,7 +197,7 @@ func runChild(ctx context.Context, a *app, f *verifyFlags, args []string) error 
 		reporter.Watch(run.Simulation())
 		return finish(ctx, run)
 	}
-	report, err := a.execute(ctx, j)
+	report, err := a.execute(batch.WithObserver(ctx, verify.StateSender{Errors: a.err}), j)
 	if err = errors.Join(err, stopProfile()); err != nil { // The parent kills this process after Finish.
 		return err
 	}

@@ -42,7 +42,7 @@ type child struct {
 	side    lockstep.Side
 	command *exec.Cmd
 	in      io.Closer
-	errors  strings.Builder
+	errors  childErrors
 }
 
 func startChild(ctx context.Context, words []string, index, processors int) (*child, error) {
@@ -53,6 +53,7 @@ func startChild(ctx context.Context, words []string, index, processors int) (*ch
 	c := &child{command: exec.CommandContext(ctx, program, words...)}
 	c.command.Args[0] = os.Args[0]
 	c.command.Env = append(os.Environ(), "GOMAXPROCS="+strconv.Itoa(processors))
+	c.errors.report = batch.ObserverOf(ctx).Run()
 	c.command.Stderr = &c.errors
 	in, err := c.command.StdinPipe()
 	if err != nil {
