@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,26 +32,7 @@ func (p *plane) actAsKubelets(ctx context.Context) error {
 			return err
 		}
 	}
-	addresses := 0
-	// A write that conflicts with another is repeated at the event of that other write.
-	sync := func(pod *corev1.Pod) {
-		pods := p.client.CoreV1().Pods(pod.Namespace)
-		ready := pod.Annotations[unreadyAnnotation] == ""
-		switch {
-		case pod.Namespace == jobNamespace: // A processKubelet has these.
-		case pod.DeletionTimestamp != nil:
-			_ = pods.Delete(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: new(int64), Preconditions: metav1.NewUIDPreconditions(string(pod.UID))})
-		case pod.Status.Phase != corev1.PodRunning || isReady(pod) != ready:
-			addresses++
-			_, _ = pods.UpdateStatus(ctx, running(pod, ready, addresses), metav1.UpdateOptions{})
-		}
-	}
-	_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
-		ListerWatcher: cache.NewListWatchFromClient(p.client.CoreV1().RESTClient(), "pods", "", fields.OneTermNotEqualSelector("spec.nodeName", "")),
-		ObjectType:    &corev1.Pod{},
-		Handler:       cache.ResourceEventHandlerFuncs{AddFunc: func(o any) { sync(o.(*corev1.Pod)) }, UpdateFunc: func(_, o any) { sync(o.(*corev1.Pod)) }},
-	})
-	go informer.RunWithContext(ctx)
+	p.runPods(ctx, 1, func(pod *corev1.Pod) bool { return pod.Namespace == jobNamespace }) // A processKubelet has those.
 	return p.poll("the namespaces have service accounts", func() (err error) {
 		for _, name := range append([]string{"default"}, namespaces...) {
 			_, missing := p.client.CoreV1().ServiceAccounts(name).Get(ctx, "default", metav1.GetOptions{})
@@ -58,6 +40,40 @@ func (p *plane) actAsKubelets(ctx context.Context) error {
 		}
 		return err
 	})
+}
+
+// runPods writes what kubelets would write about bound pods, except for the ignored ones, until the context ends. It has at most one
+// request in flight for each worker.
+func (p *plane) runPods(ctx context.Context, workers int, ignored func(*corev1.Pod) bool) {
+	var addresses atomic.Int64
+	// A write that conflicts with another is repeated at the event of that other write.
+	write := func(pod *corev1.Pod) {
+		pods := p.client.CoreV1().Pods(pod.Namespace)
+		ready := pod.Annotations[unreadyAnnotation] == ""
+		switch {
+		case ignored(pod):
+		case pod.DeletionTimestamp != nil:
+			same := metav1.NewUIDPreconditions(string(pod.UID))
+			_ = pods.Delete(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: new(int64), Preconditions: same})
+		case pod.Status.Phase != corev1.PodRunning || isReady(pod) != ready:
+			_, _ = pods.UpdateStatus(ctx, running(pod, ready, int(addresses.Add(1))), metav1.UpdateOptions{})
+		}
+	}
+	busy := make(chan struct{}, workers)
+	sync := func(o any) {
+		busy <- struct{}{}
+		go func() {
+			write(o.(*corev1.Pod))
+			<-busy
+		}()
+	}
+	bound := fields.OneTermNotEqualSelector("spec.nodeName", "")
+	_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
+		ListerWatcher: cache.NewListWatchFromClient(p.client.CoreV1().RESTClient(), "pods", "", bound),
+		ObjectType:    &corev1.Pod{},
+		Handler:       cache.ResourceEventHandlerFuncs{AddFunc: sync, UpdateFunc: func(_, o any) { sync(o) }},
+	})
+	go informer.RunWithContext(ctx)
 }
 
 func isReady(pod *corev1.Pod) bool {

@@ -35,7 +35,7 @@ const (
 	asFauxkube = "REALPLANE_AS_FAUXKUBE"
 	// readerName is the user of plane.readerConfig.
 	readerName = "reader"
-	// patience bounds every wait for the control plane.
+	// patience bounds a wait for the control plane.
 	patience = 2 * time.Minute
 )
 
@@ -206,8 +206,10 @@ func (p *plane) connect() error {
 }
 
 // poll calls try until it succeeds.
-func (p *plane) poll(what string, try func() error) error {
-	deadline := time.Now().Add(patience)
+func (p *plane) poll(what string, try func() error) error { return p.pollFor(patience, what, try) }
+
+func (p *plane) pollFor(limit time.Duration, what string, try func() error) error {
+	deadline := time.Now().Add(limit)
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 200*time.Millisecond) {
 		err := try()
 		if err == nil {

@@ -145,7 +145,7 @@ func (p *timedPlane) running() error {
 }
 
 // quiet fails if the programs use more than a fifth of a core.
-func (p *timedPlane) quiet() error {
+func (p *plane) quiet() error {
 	const window = 400 * time.Millisecond
 	before := p.cpu()
 	time.Sleep(window)
@@ -160,7 +160,7 @@ func (p *timedPlane) quiet() error {
 }
 
 // cpu returns the CPU seconds of each program.
-func (p *timedPlane) cpu() map[string]float64 {
+func (p *plane) cpu() map[string]float64 {
 	of := func(pid int) (seconds float64) {
 		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) // The pattern is valid.
 		for _, thread := range threads {
