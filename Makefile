@@ -165,9 +165,19 @@ oracle: tools
 # import, fit and drains against a real etcd, kube-apiserver, controller manager and scheduler, on Linux. Unless REAL_PLANE is a folder
 # with these programs, micromamba installs them from conda-forge.
 REAL_PLANE ?= $(CURDIR)/bin/tools/real-plane/bin
+INSTALL_REAL_PLANE = test -x $(REAL_PLANE)/kube-apiserver || micromamba create -y -p $(dir $(REAL_PLANE)) -c conda-forge kubernetes-server=1.34 etcd
 real-plane:
-	test -x $(REAL_PLANE)/kube-apiserver || micromamba create -y -p $(dir $(REAL_PLANE)) -c conda-forge kubernetes-server=1.34 etcd
+	$(INSTALL_REAL_PLANE)
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h ./cmd/fauxkube/internal/realplane
+
+# The time and memory that those programs and bin/fauxkube take for the same three workloads, as in cmd/fauxkube/docs/accuracy.md. It needs
+# an idle machine for 15 minutes. ONLY is an expression that chooses among pods, roll-out and lost-node.
+.PHONY: bench-peer
+bench-peer: build
+	$(INSTALL_REAL_PLANE)
+	$(GO) build -o bin/tools/ ./cmd/internal/isolate
+	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h -exec $(CURDIR)/bin/tools/isolate \
+	  ./cmd/fauxkube/internal/realplane -run '^TestPeer$$' -program $(CURDIR)/bin/fauxkube -only '$(ONLY)'
 
 # Kubernetes' conformance tests against serve, and controller-runtime's tests against envtest, on Linux. They run in a network namespace with
 # only the loopback interface. The first build takes about 15 minutes of processor time. The logs stay in bin/conformance.

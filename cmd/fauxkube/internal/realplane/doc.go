@@ -8,6 +8,8 @@
 //
 // TestMeasure (`make measure`) times the loads of package accuracy, each cluster on a control plane of its own.
 //
+// TestPeer (`make bench-peer`) measures the time and memory that the real programs and Fauxkube take for the same workloads.
+//
 // # Ties
 //
 // kube-scheduler chooses among nodes with equal scores at random, and controllers race with each other. All comparisons are exact, so
