@@ -1,14 +1,16 @@
 // Package collector adapts Go's garbage collector to the size of a simulation. It changes only host time and memory, never a run.
 //
 // A small heap may grow to five times its live size between two collections, which makes short runs fast. A large heap gets less
-// room, because there memory is what limits users.
+// room, because there memory is what limits users. It also gets huge pages, since a simulation reads all over it.
 package collector
 
 import (
 	"os"
+	"reflect"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"strings"
 	"sync/atomic"
 )
 
@@ -20,6 +22,8 @@ const (
 	modestBytes = 704 << 20
 	// batchBytes takes the place of modestBytes after ExpectBatch.
 	batchBytes = 2560 << 20
+	// hugeFromBytes is the live heap from which huge pages save more time than moving the heap into them takes.
+	hugeFromBytes = 64 << 20
 )
 
 var inBatch atomic.Bool
@@ -29,14 +33,14 @@ func ExpectBatch() { inBatch.Store(true) }
 
 // Start has the collector adjusted after each collection, unless GOGC is set. Call it once.
 func Start() {
-	c := &collector{adjusts: os.Getenv("GOGC") == ""}
+	c := &collector{adjusts: os.Getenv("GOGC") == "", huge: !strings.Contains(os.Getenv("GODEBUG"), "disablethp=1")}
 	if c.adjusts {
 		debug.SetGCPercent(mostPercent)
 	}
 	c.await()
 }
 
-type collector struct{ adjusts bool }
+type collector struct{ adjusts, huge bool }
 
 // await has collected called after the next collection, which finds that nothing refers to the marker.
 func (c *collector) await() { runtime.AddCleanup(new(*byte), (*collector).collected, c) }
@@ -46,8 +50,12 @@ func (c *collector) collected() {
 	if inBatch.Load() {
 		modest = batchBytes
 	}
+	live := read("/gc/heap/live:bytes")
 	if c.adjusts {
-		debug.SetGCPercent(percentFor(read("/gc/heap/live:bytes"), modest))
+		debug.SetGCPercent(percentFor(live, modest))
+	}
+	if c.huge && live >= hugeFromBytes {
+		useHugePages(reflect.ValueOf(c).Pointer()) // The runtime keeps c for this call, so it is on the heap.
 	}
 	c.await()
 }
