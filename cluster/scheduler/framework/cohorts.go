@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/selection"
 )
 
 // Cohort is a set of pods in a snapshot that selectors and affinity terms cannot tell apart: they have the same namespace, labels
@@ -80,6 +79,8 @@ type namespaceIndex struct {
 	Census
 	all     cohortSet
 	byLabel map[label]cohortSet
+	// byTerm has the cohorts by the labels that their affinity terms ask for.
+	byTerm map[label]cohortSet
 }
 
 // podChange is a change of the number of a cohort's pods on a node.
@@ -189,10 +190,11 @@ func (x *podIndex) enter(p *PodInfo) *Cohort {
 	x.cohorts[c.key] = c
 	ns := x.namespaces[p.Pod.Namespace]
 	if ns == nil {
-		ns = &namespaceIndex{all: cohortSet{}, byLabel: map[label]cohortSet{}}
+		ns = &namespaceIndex{all: cohortSet{}, byLabel: map[label]cohortSet{}, byTerm: map[label]cohortSet{}}
 		x.namespaces[p.Pod.Namespace] = ns
 	}
 	ns.all[c] = struct{}{}
+	ns.addTerms(c)
 	if p.reachesOut() {
 		x.reaching[c] = struct{}{}
 	}
@@ -211,6 +213,7 @@ func (x *podIndex) leave(c *Cohort) {
 	ns := x.namespaces[pod.Namespace]
 	delete(x.cohorts, c.key)
 	delete(ns.all, c)
+	ns.removeTerms(c)
 	delete(x.reaching, c)
 	for key, value := range pod.Labels { //sim:unordered empties sets
 		l := label{key, value}
@@ -244,21 +247,6 @@ func (s *Snapshot) EachCohort(visit func(*Cohort)) {
 	}
 }
 
-// EachConcerning is like EachCohort, but may leave out cohorts that the pod's affinity terms cannot match, and whose own terms cannot
-// match the pod.
-func (s *Snapshot) EachConcerning(p *PodInfo, visit func(*Cohort)) {
-	if p.reachesOut() {
-		s.EachCohort(visit)
-		return
-	}
-	s.EachCandidate(p.Pod.Namespace, labels.Everything(), visit)
-	for c := range s.pods.reaching { //sim:unordered callers only add up
-		if c.Example.Pod.Namespace != p.Pod.Namespace {
-			visit(c)
-		}
-	}
-}
-
 // HasPodBelow reports whether any node has a pod with a lower priority.
 func (s *Snapshot) HasPodBelow(priority int32) bool {
 	return len(s.pods.priorities) > 0 && s.pods.priorities[0].priority < priority
@@ -273,18 +261,11 @@ func (s *Snapshot) EachCandidate(namespace string, selector labels.Selector, vis
 	}
 	smallest := ns.all
 	for i := range requirements {
-		r := &requirements[i]
-		op, values := r.Operator(), r.ValuesUnsorted()
-		if len(values) != 1 || op != selection.Equals && op != selection.DoubleEquals && op != selection.In {
-			continue
-		}
-		if set := ns.byLabel[label{r.Key(), values[0]}]; len(set) < len(smallest) {
-			smallest = set
+		if l, one := requiredLabel(&requirements[i]); one && len(ns.byLabel[l]) < len(smallest) {
+			smallest = ns.byLabel[l]
 		}
 	}
-	for c := range smallest { //sim:unordered callers only add up
-		visit(c)
-	}
+	smallest.each(visit)
 }
 
 // PodFollower helps to keep counts of pods up to date.

@@ -43,16 +43,18 @@ var components = []component{
 	{"cluster/metrics", nil},
 	{"cluster/settings", nil},
 	{"cluster/internal/plainjson", nil},
-	{"cluster/client", []string{"cluster/internal/plainjson"}},
+	{"cluster/internal/addresses", nil},
+	{"cluster/internal/labelsets", nil},
+	{"cluster/client", []string{"cluster/internal/labelsets", "cluster/internal/plainjson"}},
 	{"cluster/addons", nil},
 	{"cluster/etcd/check", []string{"cluster/etcd", "cluster/watchcheck"}},
 	{"cluster/etcd", nil},
-	{"cluster/apiserver", []string{"cluster/etcd", "cluster/internal/plainjson", "cluster/watchcheck"}},
-	{"cluster/controller", []string{"cluster/cloud", "cluster/internal/noderules"}},
+	{"cluster/apiserver", []string{"cluster/etcd", "cluster/internal/addresses", "cluster/internal/plainjson", "cluster/watchcheck"}},
+	{"cluster/controller", []string{"cluster/cloud", "cluster/internal/addresses", "cluster/internal/noderules"}},
 	{"cluster/internal/noderules", []string{"cluster/cloud"}},
 	{"cluster/cloud", nil},
 	{"cluster/autoscaler", []string{"cluster/cloud", "cluster/controller"}}, // They are written like controllers.
-	{"cluster/scheduler", nil},
+	{"cluster/scheduler", []string{"cluster/internal/labelsets"}},
 	{"cluster/kubelet", []string{"cluster/runtime", "cluster/volume", "cluster/internal/existing"}},
 	{"cluster/internal/existing", []string{"cluster/kubelet/podstatus", "cluster/runtime", "cluster/volume"}}, // It is what kubelets begin with.
 	{"cluster/runtime", nil},
@@ -60,7 +62,7 @@ var components = []component{
 	{"cluster/dns", nil},
 	{"cluster/coredns", []string{"cluster/dns"}},
 	{"cluster/podnetwork", []string{"cluster/kubeproxy", "cluster/runtime"}},
-	{"cluster/networkpolicy", nil},
+	{"cluster/networkpolicy", []string{"cluster/internal/labelsets"}},
 	{"cluster/ingress", []string{"cluster/podnetwork", "cluster/runtime"}}, // It runs in pods and sends requests from there.
 	{"cluster/keda", []string{"cluster/controller", "cluster/load"}},       // It is written like a controller, and loads feed its triggers.
 	{"cluster/rollouts", []string{"cluster/controller"}},

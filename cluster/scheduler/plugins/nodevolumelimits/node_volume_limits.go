@@ -22,10 +22,16 @@ import (
 type NodeVolumeLimits struct {
 	helper.SignedByVolumes
 	storage framework.Storage
+	key     framework.StateKey
 }
 
+// state is set if the volumes of the pod were found, and has their number.
+type state struct{ volumes int }
+
 // New returns the plugin.
-func New(h *framework.Handle) *NodeVolumeLimits { return &NodeVolumeLimits{storage: h.Storage} }
+func New(h *framework.Handle) *NodeVolumeLimits {
+	return &NodeVolumeLimits{storage: h.Storage, key: h.NewStateKey()}
+}
 
 func (*NodeVolumeLimits) Name() string { return names.NodeVolumeLimits }
 
@@ -35,11 +41,38 @@ var (
 )
 
 // PreFilter skips Filter for pods without claims and without in-tree volumes that may have been migrated to CSI.
-func (*NodeVolumeLimits) PreFilter(c *framework.Cycle) (*framework.PreFilterResult, *framework.Status) {
-	if helper.HasClaims(c.Pod.Pod) || slices.ContainsFunc(c.Pod.Pod.Spec.Volumes, isMigratable) {
-		return nil, nil
+func (p *NodeVolumeLimits) PreFilter(c *framework.Cycle) (*framework.PreFilterResult, *framework.Status) {
+	if !helper.HasClaims(c.Pod.Pod) && !slices.ContainsFunc(c.Pod.Pod.Spec.Volumes, isMigratable) {
+		return nil, skip
 	}
-	return nil, skip
+	wanted := map[volume]bool{}
+	if _, err := p.collect(c.Pod.Pod, true, wanted); err == nil {
+		c.Write(p.key, &state{volumes: len(wanted)})
+	}
+	return nil, nil
+}
+
+// hasAmpleRoom reports whether further volumes fit even if all volumes of a node are different, and have the same driver. It reads no
+// claims, so it returns false if one of them could be an error.
+func (p *NodeVolumeLimits) hasAmpleRoom(node *framework.NodeInfo, volumes int) bool {
+	for _, other := range node.Pods {
+		for i := range other.Pod.Spec.Volumes {
+			switch v := &other.Pod.Spec.Volumes[i]; {
+			case v.Ephemeral != nil, v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == "":
+				return false
+			case v.PersistentVolumeClaim != nil:
+				volumes++
+			}
+		}
+	}
+	csi := p.storage.CSINode(node.Name())
+	if csi == nil {
+		return true
+	}
+	volumes += len(p.storage.VolumeAttachments(node.Name()))
+	return !slices.ContainsFunc(csi.Spec.Drivers, func(d storagev1.CSINodeDriver) bool {
+		return d.Allocatable != nil && d.Allocatable.Count != nil && int(*d.Allocatable.Count) < volumes
+	})
 }
 
 // isMigratable reports whether an in-tree volume has a corresponding CSI driver (k8s.io/csi-translation-lib/plugins).
@@ -53,6 +86,9 @@ type volume struct{ driver, handle string }
 
 // Filter rejects nodes on which the pod's new volumes would exceed a driver's limit.
 func (p *NodeVolumeLimits) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework.Status {
+	if s := framework.StateOf[state](c, p.key); s != nil && p.hasAmpleRoom(node, s.volumes) {
+		return nil
+	}
 	wanted := map[volume]bool{}
 	if missing, err := p.collect(c.Pod.Pod, true, wanted); missing {
 		return framework.Rejection(names.NodeVolumeLimits, framework.UnschedulableAndUnresolvable, err.Error())

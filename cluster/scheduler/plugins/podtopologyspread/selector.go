@@ -8,6 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/internal/labelsets"
 )
 
 // defaultSelector returns a selector for the pods that belong together with the given pod. It combines the selectors of
@@ -37,34 +39,32 @@ func (p *PodTopologySpread) defaultSelector(pod *corev1.Pod) labels.Selector {
 	return set.AsSelector()
 }
 
-// serviceIndex files the selectors of a namespace's Services under one of their labels.
+// serviceIndex files the selectors of a namespace's Services by their labels.
 type serviceIndex struct {
 	services []*corev1.Service
-	byLabel  map[[2]string][]labels.ValidatedSetSelector
+	keys     labelsets.Keys
+	byLabels map[labelsets.Hash][]labels.ValidatedSetSelector
 }
 
 // selectorsOf merges the selectors that match a pod's labels. They cannot contradict each other.
 func (x *serviceIndex) selectorsOf(services []*corev1.Service, pod labels.Set) labels.Set {
 	if !slices.Equal(x.services, services) {
-		x.services, x.byLabel = append(x.services[:0], services...), map[[2]string][]labels.ValidatedSetSelector{}
+		*x = serviceIndex{services: append(x.services[:0], services...), byLabels: map[labelsets.Hash][]labels.ValidatedSetSelector{}}
 		for _, service := range services {
-			for key, value := range service.Spec.Selector { //sim:unordered a matching pod has each of the labels, so any one will do
-				x.byLabel[[2]string{key, value}] = append(x.byLabel[[2]string{key, value}], service.Spec.Selector)
-				break
+			if selector := service.Spec.Selector; len(selector) > 0 {
+				hash := x.keys.Add(selector)
+				x.byLabels[hash] = append(x.byLabels[hash], selector)
 			}
 		}
 	}
 	set := labels.Set{}
-	if len(x.byLabel) == 0 {
-		return set
-	}
-	for key, value := range pod { //sim:unordered fills a set
-		for _, selector := range x.byLabel[[2]string{key, value}] {
+	x.keys.Each(pod, func(hash labelsets.Hash) {
+		for _, selector := range x.byLabels[hash] {
 			if selector.Matches(pod) {
 				maps.Copy(set, selector)
 			}
 		}
-	}
+	})
 	return set
 }
 
