@@ -13,7 +13,7 @@ import (
 var (
 	_ = content.Leave[resource.Quantity]("s")
 	_ = content.Leave[List]("Items")
-	_ = content.Leave[Request]("Cause", "Bounded", "WantsWarnings")
+	_ = content.Leave[bareRequest]("Object", "Cause", "Bounded", "WantsWarnings")
 	_ = content.Leave[Author]("Cause")
 	_ = content.Leave[bare]("Object", "List")
 	_ = content.Map[corev1.ResourceList]()
@@ -21,6 +21,18 @@ var (
 
 // bare is a response without what it shows.
 type bare Response
+
+// bareRequest is a request without its object.
+type bareRequest Request
+
+// Hash is that of the content.
+func (r *Request) Hash() uint64 {
+	h := content.Hash((*bareRequest)(r))
+	if r.ObjectHash != 0 {
+		return h
+	}
+	return content.Mix(h, content.Hash(r.Object))
+}
 
 // Hash is that of the name: there is one Resource per kind.
 func (r *Resource) Hash() uint64 { return r.hash }

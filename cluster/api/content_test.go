@@ -168,6 +168,8 @@ func TestEveryFieldOfARequestCounts(t *testing.T) {
 		"DryRun": func(r *Request) { r.DryRun = true }, "User": func(r *Request) { r.User.Name = "x" },
 		"UserAgent": func(r *Request) { r.UserAgent = "x" }, "FieldValidation": func(r *Request) { r.FieldValidation = "Strict" },
 		"FieldManager": func(r *Request) { r.FieldManager = "x" },
+		"ObjectBytes":  func(r *Request) { r.ObjectBytes = 1 }, "ObjectHash": func(r *Request) { r.ObjectHash = 1 },
+		"Followers": func(r *Request) { r.Followers = 1 }, "Continues": func(r *Request) { r.Continues = true },
 	}
 	for i := range reflect.TypeFor[Request]().NumField() {
 		name := reflect.TypeFor[Request]().Field(i).Name

@@ -130,6 +130,9 @@ type Request struct {
 
 	Object Object     // the body of create and update, and of the subresources binding, eviction, scale and token
 	Patch  *PatchBody // the body of patch
+	// ObjectBytes is SizeOf(Object), and ObjectHash a hash of its content, if the client knows them. Otherwise they are 0.
+	ObjectBytes int
+	ObjectHash  uint64
 
 	ResourceVersion string
 	Match           metav1.ResourceVersionMatch
@@ -142,6 +145,10 @@ type Request struct {
 	AllowBookmarks    bool
 	SendInitialEvents bool
 	TimeoutSeconds    int64
+	// Followers is the number of other clients for which a watch stands too. Continues means that it takes the place of a watch that a real
+	// client would have kept open, so it is not authorized, queued, charged or counted again. See client.Mirrors.
+	Followers int
+	Continues bool
 
 	Delete *metav1.DeleteOptions // the body of delete
 	DryRun bool

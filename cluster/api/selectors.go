@@ -11,6 +11,9 @@ import (
 // Selector converts the selector of an object's spec. nil selects nothing and the empty one selects everything, as
 // metav1.LabelSelectorAsSelector has it. Validation admits no selector that fails to convert, so failing is a bug.
 func Selector(s *metav1.LabelSelector) labels.Selector {
+	if s != nil && len(s.MatchLabels) > 0 && len(s.MatchExpressions) == 0 {
+		return labels.SelectorFromValidatedSet(s.MatchLabels) // Validating it again takes longer than most syncs.
+	}
 	sel, err := metav1.LabelSelectorAsSelector(s)
 	if err != nil {
 		panic(fmt.Sprintf("api: stored label selector does not convert: %v", err))
@@ -35,6 +38,18 @@ func MatchesSet(want, has map[string]string) bool {
 		}
 	}
 	return true
+}
+
+// Selects reports whether a selector matches a set of labels. One that is nil or invalid matches none.
+func Selects(s *metav1.LabelSelector, has map[string]string) bool {
+	if s == nil || !MatchesSet(s.MatchLabels, has) {
+		return false
+	}
+	if len(s.MatchExpressions) == 0 {
+		return true
+	}
+	selector, err := metav1.LabelSelectorAsSelector(s)
+	return err == nil && selector.Matches(labels.Set(has))
 }
 
 // ByField selects objects whose selectable field has the value.

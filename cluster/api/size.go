@@ -45,7 +45,9 @@ const requestOverhead = 96
 // SizeOfRequest is the modelled size of a request on the wire.
 func SizeOfRequest(r *Request) int {
 	n := requestOverhead + len(r.Namespace) + len(r.Name)
-	if r.Object != nil {
+	if r.ObjectBytes > 0 {
+		n += r.ObjectBytes
+	} else if r.Object != nil {
 		n += SizeOf(r.Object)
 	}
 	if r.Patch != nil {

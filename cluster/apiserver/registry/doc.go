@@ -32,7 +32,7 @@
 // # Copying
 //
 // Objects in requests and stored objects are shared, so neither may be modified. For frequent resources (Pod, Event,
-// Lease, Node, EndpointSlice, ReplicaSet), hooks copy only the parts that they change. For all others, Entry.deep
+// Lease, Node, Endpoints, EndpointSlice, ReplicaSet), hooks copy only the parts that they change. For all others, Entry.deep
 // requests a deep copy, which the hooks may modify freely. The versions of a CustomResourceDefinition are the exception: all
 // simulations of a process share them, with their compiled schemas (definition_cache.go).
 //

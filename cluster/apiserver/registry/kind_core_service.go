@@ -45,7 +45,6 @@ func serviceEntries() []*Entry {
 		CreateOnUpdate: true,
 		KeyPrefix:      "/registry/services/endpoints/",
 		Deprecation:    "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
-		deep:           true,
 		name:           subdomainName,
 		defaults:       fill(defaultEndpoints),
 		validateNew:    with(validateEndpoints),
@@ -68,8 +67,11 @@ func withoutUselessPolicy(o api.Object) api.Object {
 	return s
 }
 
+// defaultEndpoints copies everything but the addresses, which the versions of an object share.
 func defaultEndpoints(e *corev1.Endpoints) {
+	e.Subsets = slices.Clone(e.Subsets)
 	for i := range e.Subsets {
+		e.Subsets[i].Ports = slices.Clone(e.Subsets[i].Ports)
 		for j := range e.Subsets[i].Ports {
 			if p := &e.Subsets[i].Ports[j]; p.Protocol == "" {
 				p.Protocol = corev1.ProtocolTCP

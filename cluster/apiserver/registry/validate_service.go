@@ -10,6 +10,7 @@ import (
 	netutils "k8s.io/utils/net"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/addresses"
 )
 
 var (
@@ -149,12 +150,16 @@ func validateServiceStatus(s, old *corev1.Service) (errs field.ErrorList) {
 	return errs
 }
 
-func validateEndpoints(e *corev1.Endpoints) (errs field.ErrorList) {
+func validateEndpoints(e *corev1.Endpoints) field.ErrorList { return validateSubsets(e, true) }
+
+func validateSubsets(e *corev1.Endpoints, withAddresses bool) (errs field.ErrorList) {
 	for i := range e.Subsets {
 		subset, at := &e.Subsets[i], field.NewPath("subsets").Index(i)
 		errs = append(errs, requiredIf(len(subset.Addresses)+len(subset.NotReadyAddresses) == 0, at, "must specify `addresses` or `notReadyAddresses`")...)
-		errs = append(errs, validateEndpointAddresses(subset.Addresses, at, "addresses")...)
-		errs = append(errs, validateEndpointAddresses(subset.NotReadyAddresses, at, "notReadyAddresses")...)
+		if withAddresses {
+			errs = append(errs, validateEndpointAddresses(subset.Addresses, at, "addresses")...)
+			errs = append(errs, validateEndpointAddresses(subset.NotReadyAddresses, at, "notReadyAddresses")...)
+		}
 		for j, p := range subset.Ports {
 			port := at.Child("ports").Index(j)
 			if p.Name != "" || len(subset.Ports) > 1 {
@@ -170,11 +175,10 @@ func validateEndpoints(e *corev1.Endpoints) (errs field.ErrorList) {
 	return errs
 }
 
-func validateEndpointAddresses(addresses []corev1.EndpointAddress, subset *field.Path, list string) (errs field.ErrorList) {
-	for i := range addresses {
-		a := &addresses[i]
-		ip, err := netip.ParseAddr(a.IP)
-		if err == nil && ip.Is4() && ip.IsGlobalUnicast() && (a.Hostname == "" || isLabel(a.Hostname)) && (a.NodeName == nil || isSubdomain(*a.NodeName)) {
+func validateEndpointAddresses(all []corev1.EndpointAddress, subset *field.Path, list string) (errs field.ErrorList) {
+	for i := range all {
+		a := &all[i]
+		if isPlainAddress(a) {
 			continue
 		}
 		at := subset.Child(list).Index(i)
@@ -190,9 +194,29 @@ func validateEndpointAddresses(addresses []corev1.EndpointAddress, subset *field
 	return errs
 }
 
+// isPlainAddress accepts most of the valid addresses that controllers write, without allocating.
+func isPlainAddress(a *corev1.EndpointAddress) bool {
+	ip, err := netip.ParseAddr(a.IP)
+	return err == nil && ip.Is4() && ip.IsGlobalUnicast() &&
+		(a.Hostname == "" || isLabel(a.Hostname)) && (a.NodeName == nil || isSubdomain(*a.NodeName))
+}
+
+// addsPlainAddresses reports whether the Endpoints controller has written both versions, and has added only plain addresses.
+func addsPlainAddresses(e, old *corev1.Endpoints) bool {
+	plain := e.Labels[endpointsManager] == endpointsController && old.Labels[endpointsManager] == endpointsController
+	for n := 0; plain && n < 2*len(e.Subsets); n++ {
+		added := func(a *corev1.EndpointAddress) { plain = plain && isPlainAddress(a) }
+		addresses.EachDifferent(addresses.List(old, n), addresses.List(e, n), func(*corev1.EndpointAddress) {}, added)
+	}
+	return plain
+}
+
+// endpointsManager is the label with which the Endpoints controller marks its objects.
+const endpointsManager, endpointsController = "endpoints.kubernetes.io/managed-by", "endpoint-controller"
+
 // validateEndpointsUpdate accepts invalid subsets that do not change.
 func validateEndpointsUpdate(e, old *corev1.Endpoints) field.ErrorList {
-	errs := validateEndpoints(e)
+	errs := validateSubsets(e, !addsPlainAddresses(e, old))
 	if len(errs) > 0 && api.Equal(&corev1.Endpoints{Subsets: e.Subsets}, &corev1.Endpoints{Subsets: old.Subsets}) {
 		return nil
 	}

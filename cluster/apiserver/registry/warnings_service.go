@@ -47,7 +47,7 @@ func serviceStatusWarnings(s *corev1.Service) []string {
 }
 
 func endpointsWarnings(e *corev1.Endpoints) []string {
-	if e.Labels["endpoints.kubernetes.io/managed-by"] == "endpoint-controller" {
+	if e.Labels[endpointsManager] == endpointsController {
 		return nil
 	}
 	var w warnings

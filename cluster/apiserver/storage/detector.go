@@ -40,7 +40,5 @@ func (d *Detector) Verify() {
 
 // hashOf returns the object's hash without its resource version, which is set later.
 func hashOf(obj api.Object) uint64 {
-	c := api.ShallowCopy(obj)
-	api.Meta(c).ResourceVersion = ""
-	return measure(c, nil).hash
+	return newStored(api.ShallowCopy(obj), nil, nil).hash
 }

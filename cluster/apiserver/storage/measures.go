@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/addresses"
 	"github.com/fauxkube/fauxkube/sim/content"
 )
 
@@ -85,3 +86,16 @@ func framed(length int32) int32 { return 1 + int32(bits.Len32(uint32(length)|1)+
 
 // growth is by how much a message grows if an empty string in it is set. Kubernetes' types encode empty strings too.
 func growth(text string) int32 { return framed(int32(len(text))) - framed(0) }
+
+// measureEndpoints takes over what is known about the addresses that an earlier version has too. earlier may be nil.
+func (s *Stored) measureEndpoints(e *corev1.Endpoints, earlier *Stored) {
+	var known addresses.Measure
+	if earlier != nil && earlier.rare != nil {
+		known = earlier.rare.addresses
+	}
+	known = known.Next(e)
+	s.rare = &rare{addresses: known}
+	s.hash = known.Hash(e)
+	s.length, s.metaLength = int32(known.Length(e)), int32(e.ObjectMeta.Size())
+	s.size = int32(api.SizeInEnvelope(api.Endpoints, int(s.length)))
+}

@@ -1,9 +1,13 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/addresses"
 )
 
 // Stored is an object as stored in etcd. It must not be modified.
@@ -21,6 +25,7 @@ type rare struct {
 	again         api.Object
 	againRevision int64
 	detector      *Detector
+	addresses     addresses.Measure // of Endpoints
 }
 
 // NewStored takes ownership of obj. Nobody else may use it afterwards, because its resource version is set later.
@@ -29,9 +34,15 @@ func NewStored(obj api.Object, d *Detector) *Stored { return newStored(obj, nil,
 // newStored is NewStored for an object that may share its spec with an earlier one, which may be nil.
 func newStored(obj api.Object, earlier *Stored, d *Detector) *Stored {
 	api.Meta(obj).ResourceVersion = ""
-	s := &Stored{object: obj, measures: measure(obj, earlier)}
+	s := &Stored{object: obj}
+	if e, is := obj.(*corev1.Endpoints); is {
+		s.measureEndpoints(e, earlier)
+	} else {
+		s.measures = measure(obj, earlier)
+	}
 	if d != nil {
-		s.rare = &rare{detector: d}
+		s.rare = cmp.Or(s.rare, &rare{})
+		s.rare.detector = d
 		d.stored = append(d.stored, s)
 	}
 	return s

@@ -113,7 +113,8 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	}
 	pods := api.Items[*corev1.Pod](c.pods.List(service.Namespace, api.SelectorOf(service.Spec.Selector)))
 	trigger := c.triggers.Compute(service, pods)
-	subsets := c.membersOf(key, service, pods).subsets()
+	known := c.membersOf(key, service, pods)
+	subsets := known.subsets()
 	var current *corev1.Endpoints
 	if o, ok := c.endpoints.Get(service.Namespace, service.Name); ok {
 		current = o.(*corev1.Endpoints)
@@ -126,7 +127,7 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	if current != nil && isCurrent(current, service, subsets) {
 		return nil
 	}
-	return c.write(t, service, current, build(service, current, subsets, trigger))
+	return c.write(t, known, current, build(service, current, subsets, trigger))
 }
 
 // serviceGone deletes the Endpoints of a Service that does not exist, without looking whether there are any.
@@ -199,7 +200,8 @@ func build(service *corev1.Service, current *corev1.Endpoints, subsets []corev1.
 	return next
 }
 
-func (c *Controller) write(t *sim.Task, service *corev1.Service, current, next *corev1.Endpoints) error {
+func (c *Controller) write(t *sim.Task, known *members, current, next *corev1.Endpoints) error {
+	service := known.service
 	if current == nil {
 		_, err := client.Create(t, c.client, api.Endpoints, next)
 		if controller.IsNamespaceTerminating(err) {
@@ -213,13 +215,13 @@ func (c *Controller) write(t *sim.Task, service *corev1.Service, current, next *
 		}
 		return err
 	}
-	updated, err := client.Update(t, c.client, api.Endpoints, next)
+	updated, err := c.client.Do(t, known.updateTo(next))
 	if err != nil {
 		c.recorder.Eventf(next, corev1.EventTypeWarning, "FailedToUpdateEndpoint", "Failed to update endpoint %v/%v: %v",
 			service.Namespace, service.Name, err)
 		return err
 	}
-	if updated.ResourceVersion != current.ResourceVersion {
+	if updated.Object.GetResourceVersion() != current.ResourceVersion {
 		c.stale[api.KeyOf(service)] = current.ResourceVersion
 	}
 	return nil

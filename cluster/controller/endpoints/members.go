@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
+	"github.com/fauxkube/fauxkube/cluster/internal/addresses"
 )
 
 // members are the pods that have an address in a Service's Endpoints. They are kept from one sync to the next, so that a sync only has to
@@ -17,6 +18,13 @@ type members struct {
 	service *corev1.Service
 	pods    []*corev1.Pod
 	list    []*member // in order of their keys
+	// ready and notReady are the addresses of the members, which stored objects share. Each is nil after a change.
+	ready, notReady []corev1.EndpointAddress
+	// readyCount is the number of ready members, and portCounts that of the members with each set of ports.
+	readyCount int
+	portCounts map[*portSet]int
+	// written is the measure of the object that was written last.
+	written addresses.Measure
 }
 
 // member is what a pod contributes.
@@ -36,36 +44,63 @@ type portSet struct {
 // update takes over the present pods, which must be in order of name.
 func (m *members) update(service *corev1.Service, pods []*corev1.Pod) {
 	if m.service != service {
-		*m = members{service: service}
+		*m = members{service: service, portCounts: map[*portSet]int{}}
 	}
 	endpointutil.EachChange(m.pods, pods, func(old, cur *corev1.Pod) {
-		if old != nil {
-			m.remove(old)
+		was, is := m.memberOf(old), m.memberOf(cur)
+		if was != nil && is != nil && was.equals(is) {
+			return
 		}
-		if cur != nil {
-			m.add(cur)
+		if was != nil {
+			m.remove(was.key)
+		}
+		if is != nil {
+			m.add(is)
 		}
 	})
 	m.pods = pods
 }
 
-func (m *members) add(pod *corev1.Pod) {
-	address, ok := addressOf(m.service, pod)
-	if !ok || !endpointutil.Includes(pod, m.service.Spec.PublishNotReadyAddresses) {
-		return
+// memberOf returns nil if there is no pod, or it has no address in the Endpoints.
+func (m *members) memberOf(pod *corev1.Pod) *member {
+	if pod == nil || !endpointutil.Includes(pod, m.service.Spec.PublishNotReadyAddresses) {
+		return nil
 	}
-	key := addressKey{address.IP, pod.UID}
-	at, _ := m.find(key)
-	m.list = slices.Insert(m.list, at, &member{
-		key: key, address: address, ready: m.service.Spec.PublishNotReadyAddresses || api.IsPodReady(pod), ports: m.portsOf(pod),
-	})
+	address, ok := addressOf(m.service, pod)
+	if !ok {
+		return nil
+	}
+	ready := m.service.Spec.PublishNotReadyAddresses || api.IsPodReady(pod)
+	return &member{key: addressKey{address.IP, pod.UID}, address: address, ready: ready, ports: m.portsOf(pod)}
 }
 
-func (m *members) remove(pod *corev1.Pod) {
-	if address, ok := addressOf(m.service, pod); ok {
-		if at, found := m.find(addressKey{address.IP, pod.UID}); found {
-			m.list = slices.Delete(m.list, at, at+1)
-		}
+func (a *member) equals(b *member) bool {
+	return a.ready == b.ready && sameAddress(a.address, b.address) && slices.EqualFunc(a.ports.offered, b.ports.offered, samePort)
+}
+
+func (m *members) add(added *member) {
+	at, _ := m.find(added.key)
+	m.list = slices.Insert(m.list, at, added)
+	m.count(added, 1)
+}
+
+func (m *members) remove(key addressKey) {
+	if at, found := m.find(key); found {
+		m.count(m.list[at], -1)
+		m.list = slices.Delete(m.list, at, at+1)
+	}
+}
+
+// count records that a member has come or gone.
+func (m *members) count(changed *member, n int) {
+	if m.portCounts[changed.ports] += n; m.portCounts[changed.ports] == 0 {
+		delete(m.portCounts, changed.ports)
+	}
+	if changed.ready {
+		m.readyCount += n
+		m.ready = nil
+	} else {
+		m.notReady = nil
 	}
 }
 
@@ -96,41 +131,55 @@ func (m *members) subsets() []corev1.EndpointSubset {
 	if len(m.list) == 0 {
 		return nil
 	}
-	ports, ready := m.list[0].ports, 0
-	for _, member := range m.list {
-		if member.ports != ports {
-			return subsetsOf(m.list)
-		}
-		if member.ready {
-			ready++
-		}
+	if len(m.portCounts) > 1 {
+		return subsetsOf(m.list)
 	}
+	ports := m.list[0].ports
 	if len(ports.offered) == 0 {
 		return nil
 	}
-	s := corev1.EndpointSubset{Ports: ports.sorted}
-	if ready > 0 {
-		s.Addresses = make([]corev1.EndpointAddress, 0, ready)
+	if m.ready == nil {
+		m.ready = m.addresses(true, m.readyCount)
 	}
-	if notReady := len(m.list) - ready; notReady > 0 {
-		s.NotReadyAddresses = make([]corev1.EndpointAddress, 0, notReady)
+	if m.notReady == nil {
+		m.notReady = m.addresses(false, len(m.list)-m.readyCount)
 	}
+	return []corev1.EndpointSubset{{Addresses: m.ready, NotReadyAddresses: m.notReady, Ports: ports.sorted}}
+}
+
+// addresses returns those of the members with a readiness, of which there are count.
+func (m *members) addresses(ready bool, count int) []corev1.EndpointAddress {
+	if count == 0 {
+		return nil
+	}
+	all := make([]corev1.EndpointAddress, 0, count)
 	for _, member := range m.list {
-		if member.ready {
-			s.Addresses = append(s.Addresses, member.address)
-		} else {
-			s.NotReadyAddresses = append(s.NotReadyAddresses, member.address)
+		if member.ready == ready {
+			all = append(all, member.address)
 		}
 	}
-	return []corev1.EndpointSubset{s}
+	return all
+}
+
+// updateTo returns the request that replaces the object, with the size and hash of its body.
+func (m *members) updateTo(next *corev1.Endpoints) *api.Request {
+	m.written = m.written.Next(next)
+	return &api.Request{
+		Verb: api.VerbUpdate, Resource: api.Endpoints, Namespace: next.Namespace, Name: next.Name, Object: next,
+		ObjectBytes: api.SizeInEnvelope(api.Endpoints, m.written.Length(next)), ObjectHash: m.written.Hash(next),
+	}
 }
 
 // sameSubsets compares subsets. Addresses that were stored unchanged still have the same references.
 func sameSubsets(a, b []corev1.EndpointSubset) bool {
 	return slices.EqualFunc(a, b, func(x, y corev1.EndpointSubset) bool {
-		return slices.EqualFunc(x.Addresses, y.Addresses, sameAddress) &&
-			slices.EqualFunc(x.NotReadyAddresses, y.NotReadyAddresses, sameAddress) && equality.Semantic.DeepEqual(x.Ports, y.Ports)
+		return sameAddresses(x.NotReadyAddresses, y.NotReadyAddresses) && sameAddresses(x.Addresses, y.Addresses) &&
+			equality.Semantic.DeepEqual(x.Ports, y.Ports)
 	})
+}
+
+func sameAddresses(a, b []corev1.EndpointAddress) bool {
+	return addresses.IsShared(a, b) || slices.EqualFunc(a, b, sameAddress)
 }
 
 func sameAddress(a, b corev1.EndpointAddress) bool {
