@@ -45,6 +45,7 @@ func (n *Node) start(c *Cluster, p NodePool) {
 		n.machine = c.hosts[i].machine
 	} else {
 		n.machine = host.NewMachine(c.simulation, host.Config{Name: n.Name, Zone: n.zone, Region: p.region(), Cores: int(max(cores.Value(), 1))})
+		n.machine.DisturbWhileSaturated()
 	}
 	ip := c.ipOf(n.Name)
 	instance := machineInstance(n.machine, ip, p.Labels, capacity)

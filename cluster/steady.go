@@ -8,6 +8,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
@@ -60,7 +61,8 @@ type steadiness struct {
 // SkipHeartbeats lets the cluster leave out periodic traffic while it is healthy and no object changes: renewals of Leases, etcd's
 // heartbeats and progress notifications, and background work. All timers go on, and any fault, change or slow request brings the traffic
 // back, so failures are noticed at the same times as without this. Metrics of the API servers and of etcd, revisions and CPU times lack
-// what was left out, and Store.OnCommit does not report it. Kubelets also leave out the probes and periodic syncs of idle pods.
+// what was left out, and Store.OnCommit does not report it. Kubelets also leave out the probes and periodic syncs of idle pods,
+// and in large clusters one kube-proxy works for several while there is no fault; see client.Mirrors.
 //
 // While tolerant returns true, changes of objects do not end a steady period; their latencies are then slightly too low. Call
 // SkipHeartbeats before the first step of the simulation. To get every heartbeat for a time, use Simulation.DisturbUntil.
@@ -106,15 +108,24 @@ func (c *Cluster) OnSkippedRenewal(f func()) {
 func (s *steadiness) check() {
 	simulation := s.cluster.simulation
 	if simulation.World().After(steadyCheck, s.check); s.isBusy() || s.mayFillStore() {
-		simulation.Disturb()
+		simulation.Unsettle()
 	}
 	s.beginIfCalm()
+	if simulation.Mode() != sim.Hunt && simulation.SinceFault() >= steadyCheck && s.isHealthy() {
+		client.MirrorsOf(simulation.World()).Join(simulation, s.cluster.ControlPlane())
+	}
+}
+
+// isHealthy reports whether no fault affects the network, a clock or the control plane.
+func (s *steadiness) isHealthy() bool {
+	c := s.cluster
+	return c.network.Healthy() && !c.store.checks.ClocksOff() && !slices.ContainsFunc(c.hosts, (*controlPlaneHost).isAiling)
 }
 
 func (s *steadiness) beginIfCalm() {
 	switch simulation := s.cluster.simulation; {
 	case simulation.Steady(), simulation.Undisturbed() < calmPeriod:
-	case !s.cluster.network.Healthy() || s.cluster.store.checks.ClocksOff() || slices.ContainsFunc(s.cluster.hosts, (*controlPlaneHost).isAiling):
+	case !s.isHealthy():
 		simulation.Disturb() // The calm period begins when the fault ends.
 	case simulation.Now().Sub(s.changed) >= restPeriod:
 		s.begin()
@@ -249,17 +260,35 @@ func (s *steadiness) count(write bool) {
 func (s *steadiness) commit(c Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
+		if mayRefuseWatches(change) {
+			client.MirrorsOf(s.cluster.simulation.World()).Forbid(s.cluster.simulation)
+		}
 		switch s.cluster.admission.noteParameters(change.New); {
 		case isHeartbeat(change):
 		case s.decidesHeartbeats(change):
-			s.cluster.simulation.Disturb()
+			s.cluster.simulation.Unsettle()
 		case s.tolerant():
 		case isOfWorkloads(change.Resource):
 			s.interrupt()
 		default:
-			s.cluster.simulation.Disturb()
+			s.cluster.simulation.Unsettle()
 		}
 	}
+}
+
+// mayRefuseWatches reports whether an API server may refuse a watch of all namespaces after a change. An aggregated role changes only
+// after another one has.
+func mayRefuseWatches(c *Change) bool {
+	switch c.Resource {
+	case api.ClusterRoles:
+		old, _ := c.Old.(*rbacv1.ClusterRole)
+		return old != nil && (old.AggregationRule == nil || c.New == nil)
+	case api.ClusterRoleBindings:
+		return c.Old != nil
+	case api.FlowSchemas, api.PriorityLevelConfigurations:
+		return c.Old == nil || c.New == nil || c.Old.GetGeneration() != c.New.GetGeneration()
+	}
+	return false
 }
 
 // interrupt ends a steady period until the workloads are at rest.

@@ -40,7 +40,7 @@ func (w *webhooks) Observe(r *webhook.Result, took time.Duration) {
 		if w.seesLeases = true; !predictable {
 			w.cluster.noteJudged(r.Resource)
 		} else if r.Verdict != webhook.Allowed || took >= slowWebhook {
-			w.cluster.simulation.Disturb()
+			w.cluster.simulation.Unsettle()
 		}
 	}
 	// Controllers must cope with new pods that are changed or refused, as by a quota.

@@ -32,7 +32,7 @@ func (r *run) operator() *host.Process { return r.cluster.Operator() }
 // begin is step time 0.
 func (r *run) begin() {
 	r.origin, r.started = r.simulation.Now(), true
-	r.simulation.Disturb() // The first steps meet all heartbeats.
+	r.simulation.Unsettle() // The first steps meet all heartbeats.
 	if r.options.Begun != nil {
 		r.options.Begun(r.origin)
 	}

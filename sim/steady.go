@@ -9,6 +9,9 @@ type steadiness struct {
 	disturbed Time
 	lasting   int
 	atEnd     []func()
+	// faulted is the time of the last disturbance that may have been a fault.
+	faulted Time
+	atFault []func()
 }
 
 // Steady reports whether periodic work may be left out, because it is known to succeed and to change nothing. A simulation is steady
@@ -20,8 +23,29 @@ func (s *Simulation) BeginSteady() { s.steady.on = true }
 
 // Disturb ends a steady period. Code that injects a fault calls it before the fault has any effect.
 func (s *Simulation) Disturb() {
+	s.Unsettle()
+	atFault := s.steady.atFault
+	s.steady.faulted, s.steady.atFault = s.now, nil
+	for _, f := range atFault {
+		f()
+	}
+}
+
+// Unsettle is Disturb for what is no fault, such as load or a change of the configuration.
+func (s *Simulation) Unsettle() {
 	s.steady.disturbed = s.now
 	s.EndSteady()
+}
+
+// AtFault calls f at the next Disturb, before the fault has any effect.
+func (s *Simulation) AtFault(f func()) { s.steady.atFault = append(s.steady.atFault, f) }
+
+// SinceFault is like Undisturbed, but does not count Unsettle.
+func (s *Simulation) SinceFault() time.Duration {
+	if s.steady.lasting > 0 {
+		return 0
+	}
+	return s.now.Sub(s.steady.faulted)
 }
 
 // EndSteady ends a steady period although periodic work is still known to succeed. Undisturbed goes on counting.
@@ -63,6 +87,12 @@ func (p *Process) Steady() bool { return p.simulation.steady.on }
 
 // Disturb ends a steady period; see Simulation.Disturb.
 func (p *Process) Disturb() { p.simulation.Disturb() }
+
+// Unsettle ends a steady period; see Simulation.Unsettle.
+func (p *Process) Unsettle() { p.simulation.Unsettle() }
+
+// SinceFault returns the time since the last fault.
+func (p *Process) SinceFault() time.Duration { return p.simulation.SinceFault() }
 
 // DisturbUntil begins a disturbance that lasts; see Simulation.DisturbUntil.
 func (p *Process) DisturbUntil() (end func()) { return p.simulation.DisturbUntil() }

@@ -86,6 +86,10 @@ func (w *watching) arrive() {
 	w.cacher = s.cacherOf(w.entry)
 	w.stream.OnClosed(func(error) { w.stop(nil) })
 	w.stream.OnWritable(w.writable)
+	if r.Continues {
+		w.begin()
+		return
+	}
 	d := digestOf(r)
 	width := s.fairness.Classify(&w.fair, d)
 	w.fair.Owner = w
@@ -122,7 +126,7 @@ func (w *watching) begin() {
 		return
 	}
 	r, s := w.request, w.server
-	if err := s.authorize(r); err != nil {
+	if err := w.authorize(); err != nil {
 		w.close(err)
 		return
 	}
@@ -162,6 +166,13 @@ func (w *watching) begin() {
 	default:
 		w.register(revision)
 	}
+}
+
+func (w *watching) authorize() error {
+	if w.request.Continues {
+		return nil
+	}
+	return w.server.authorize(w.request)
 }
 
 // whenFresh registers a WatchList once the cache has reached a revision.
@@ -228,9 +239,9 @@ func (w *watching) register(revision uint64) {
 	}
 	w.check = w.beginCheck(w.watcher.Began())
 	if w.scope, w.counted = scopeOfWatch(w.entry.Storage, w.selector); w.counted {
-		w.server.watchCounts.add(w.scope, 1)
+		w.server.watchCounts.add(w.scope, 1+r.Followers)
 	}
-	w.server.metrics.longRunning(w.entry.Resource).Inc()
+	w.server.metrics.longRunning(w.entry.Resource).Add(int64(1 + r.Followers))
 	c.armBookmarks()
 	w.pump()
 }
@@ -346,10 +357,17 @@ type single struct {
 const eventFrameBytes = 16
 
 func (w *watching) encoded() {
-	if !w.closed {
-		s := w.server
-		w.charge(s.ops.watchSend, int64(len(w.batch.Events)), s.kinds.watchSent)
+	if w.closed {
+		return
 	}
+	s, events, followers := w.server, int64(len(w.batch.Events)), w.request.Followers
+	if followers == 0 {
+		w.charge(s.ops.watchSend, events, s.kinds.watchSent)
+		return
+	}
+	s.process.SpendTimes(s.ops.watchSend, events, followers/2) // The watch has its turn in the middle of those that it stands for.
+	s.process.Charge(s.ops.watchSend, events, 0, s.kinds.watchSent, 0, w)
+	s.process.SpendTimes(s.ops.watchSend, events, followers-followers/2)
 }
 
 // charge charges the CPU time of sending events. The first watch woken by a change continues on the core that decoded
@@ -428,7 +446,9 @@ func (w *watching) stop(err error) {
 	w.closed = true
 	s, r := w.server, w.request
 	series := requestKey{durationKey{r.Verb, r.Resource, "", scopeOf(r)}, r.UserAgent, codeOf(r, err)}
-	s.metrics.count(s.metrics.requestsOf(series), series.code)
+	for range w.requests() {
+		s.metrics.count(s.metrics.requestsOf(series), series.code)
+	}
 	s.process.Cancel(w.end)
 	switch {
 	case w.seated:
@@ -441,10 +461,19 @@ func (w *watching) stop(err error) {
 	}
 	w.watcher.End()
 	w.check.End()
-	s.metrics.longRunning(w.entry.Resource).Dec()
+	s.metrics.longRunning(w.entry.Resource).Add(-int64(1 + r.Followers))
 	if w.counted {
-		s.watchCounts.add(w.scope, -1)
+		s.watchCounts.add(w.scope, -1-r.Followers)
 	}
+}
+
+// requests returns for how many completed requests the end of the watch counts. Before its deadline, one that continues another ends only
+// because its client has joined or left a group, or because of a fault.
+func (w *watching) requests() int {
+	if w.request.Continues && w.server.now() < w.deadline {
+		return 0
+	}
+	return 1 + w.request.Followers
 }
 
 func (w *watching) String() string {

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/internal/labelsets"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
@@ -43,6 +44,8 @@ type Informer struct {
 	reflector reflector
 	synced    sim.Signal
 	observer  InformerObserver // nil is none
+	// selectorKeys belong to the index of AddSelectorIndex.
+	selectorKeys labelsets.Keys
 }
 
 // handler is a registered Handler.

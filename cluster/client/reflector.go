@@ -63,6 +63,12 @@ type reflector struct {
 	retries int       // of the present open, after Retry-After
 	list    *listing  // the list that is under way, nil if none is
 	paged   bool      // the server has no cache and answers lists in pages
+
+	// heard is when a watch has last received something. followers is the number of others for which its watches stand.
+	heard     sim.Monotonic
+	followers int
+	// ends is when the server will end the last watch.
+	ends sim.Monotonic
 }
 
 func (r *reflector) init(c *Client, i *Informer, what string) {
@@ -140,7 +146,7 @@ func (r *reflector) watchRequest() *api.Request {
 		Verb: api.VerbWatch, Resource: r.informer.resource, Namespace: o.Namespace,
 		LabelSelector: o.LabelSelector, FieldSelector: o.FieldSelector, AllowBookmarks: true,
 		TimeoutSeconds: minWatchSeconds + r.draws.Int63n(purposeWatchTimeout, maxWatchSeconds-minWatchSeconds),
-		User:           r.client.config.User, UserAgent: r.client.config.UserAgent,
+		User:           r.client.config.User, UserAgent: r.client.config.UserAgent, Followers: r.followers,
 	}
 }
 
@@ -240,7 +246,10 @@ func (r *reflector) afterBackoff(next func()) {
 
 // after does next when d has passed, unless the reflector is stopped meanwhile.
 func (r *reflector) after(d time.Duration, next func()) {
-	r.client.process.Disturb()
+	if r.followers > 0 {
+		r.client.process.Disturb() // Each of them has its own back-off.
+	}
+	r.client.process.Unsettle()
 	r.next = next
 	r.timer = r.client.process.At(d, 0, r.delay, 0, r)
 }

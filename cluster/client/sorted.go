@@ -28,8 +28,9 @@ const sliceLimit = 512
 // sortedItems is a set of items in order of their keys. Most sets are the pods of one node or one ReplicaSet: a
 // short slice. A few hold everything: a tree.
 type sortedItems struct {
-	few  []*item
-	many *btree.BTreeG[*item]
+	few   []*item
+	many  *btree.BTreeG[*item]
+	dense *dense // nil until the set is large
 }
 
 func itemLess(a, b *item) bool { return compareKeys(a.key, b.key) < 0 }
@@ -43,8 +44,18 @@ func (s *sortedItems) len() int {
 	return len(s.few)
 }
 
+// middle returns the item in the middle of a set that is not empty.
+func (s *sortedItems) middle() *item {
+	if s.many == nil {
+		return s.few[len(s.few)/2]
+	}
+	it, _ := s.many.GetAt(s.many.Len() / 2)
+	return it
+}
+
 // insert adds an item that is not in the set.
 func (s *sortedItems) insert(it *item) {
+	s.dense.outdate(it)
 	if s.many != nil {
 		s.many.Set(it)
 		return
@@ -67,6 +78,7 @@ func (s *sortedItems) grow() {
 
 // remove takes an item out.
 func (s *sortedItems) remove(it *item) {
+	s.dense.outdate(it)
 	if s.many != nil {
 		s.many.Delete(it)
 		return
@@ -88,4 +100,16 @@ func (s *sortedItems) from(k key, visit func(*item) bool) {
 			return
 		}
 	}
+}
+
+// walk visits all items in order, several at a time.
+func (s *sortedItems) walk(visit func([]*item)) {
+	if s.many == nil {
+		visit(s.few)
+		return
+	}
+	s.many.Walk(func(items []*item) bool {
+		visit(items)
+		return true
+	})
 }

@@ -242,7 +242,7 @@ func (s *call) conclude(response *api.Response, err error) *api.Response {
 	took := c.process.Monotonic().Sub(sent)
 	switch {
 	case took > slowAnswer, err != nil && (!IsStatus(err) || mayHaveHappened(err) || apierrors.IsTooManyRequests(err)):
-		c.process.Disturb()
+		c.process.Unsettle()
 	case err == nil && isHeartbeat(r):
 		c.pulse = pulse{sent, took}
 	}

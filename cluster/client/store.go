@@ -28,6 +28,8 @@ type stored struct {
 type item struct {
 	key    key
 	object api.Object
+	labels labels.Set // of the object, which a list then need not read
+	places []densePlace
 	values [][]string // by index, the values under which the item is filed
 }
 
@@ -74,7 +76,7 @@ func (s *store) warm(events []api.WatchEvent) {
 func (s *store) item(place keyed.Place) *item {
 	e := s.items.Value(place)
 	if e.item == nil {
-		e.item = &item{key: s.items.Key(place), object: e.object}
+		e.item = &item{key: s.items.Key(place), object: e.object, labels: api.Meta(e.object).Labels}
 	}
 	return e.item
 }
@@ -86,7 +88,7 @@ func (s *store) put(k key, o api.Object) (old api.Object) {
 	if ok {
 		e := s.items.Value(place)
 		if old, e.object = e.object, o; e.item != nil {
-			e.item.object = o
+			e.item.set(o)
 		}
 	} else if place = s.items.Insert(hash, k, stored{object: o}); s.keepsOrder() {
 		s.ordered.insert(s.item(place))
@@ -127,6 +129,7 @@ func (s *store) remove(k key) api.Object {
 // keepsOrder is called for each change of the order, and reports whether it is still kept.
 func (s *store) keepsOrder() bool {
 	if s.ordered != nil && !s.upkeep.Change() {
+		s.ordered.forgetCopy()
 		s.ordered = nil
 	}
 	return s.ordered != nil
@@ -135,6 +138,9 @@ func (s *store) keepsOrder() bool {
 // isKept is called for each change, and reports whether the index is still kept.
 func (x *index) isKept() bool {
 	if x.buckets != nil && !x.upkeep.Change() {
+		for _, bucket := range x.buckets { //sim:unordered each by itself
+			bucket.forgetCopy()
+		}
 		x.buckets = nil
 	}
 	return x.buckets != nil
@@ -231,36 +237,28 @@ func (s *store) list(namespace string, selector labels.Selector) []api.Object {
 	} else {
 		among, requirements = s.narrow(selector)
 	}
-	var objects []api.Object
-	if namespace == "" && len(requirements) == 0 {
-		objects = make([]api.Object, 0, among.len())
-	}
-	among.from(key{namespace: namespace}, func(it *item) bool {
-		if namespace != "" && it.key.namespace != namespace {
-			return false
-		}
-		if matches(requirements, it.object) {
-			objects = append(objects, it.object)
-		}
-		return true
-	})
-	return objects
+	return among.selected(namespace, requirements)
 }
 
-func matches(requirements labels.Requirements, o api.Object) bool {
-	for i := range requirements {
-		if !requirements[i].Matches(labels.Set(api.Meta(o).Labels)) {
+// hasObjectsOf reports whether two stores have the same versions of the same objects.
+func (s *store) hasObjectsOf(other *store) bool {
+	if s.items.Len() != other.items.Len() {
+		return false
+	}
+	for place, e := range s.items.All() {
+		if o, _ := other.get(s.items.Key(place)); o != e.object {
 			return false
 		}
 	}
 	return true
 }
 
-func (b *sortedItems) objects() []api.Object {
-	objects := make([]api.Object, 0, b.len())
-	b.from(key{}, func(it *item) bool {
-		objects = append(objects, it.object)
-		return true
-	})
-	return objects
+// clear forgets all objects.
+func (s *store) clear() {
+	for _, x := range s.indices {
+		x.buckets = nil
+	}
+	*s = store{indices: s.indices}
 }
+
+func (b *sortedItems) objects() []api.Object { return b.selected("", nil) }

@@ -42,7 +42,7 @@ func (r *reflector) open(request *api.Request) {
 	if r.state == stateInitial {
 		w.initial = &initialState{}
 	}
-	r.stream = w
+	r.stream, r.ends = w, w.opened.Add(time.Duration(request.TimeoutSeconds)*time.Second)
 	c := r.client
 	w.stream = c.conn.Stream(c.watch, request, api.SizeOfRequest(request), w)
 }
@@ -66,6 +66,7 @@ func (w *watching) Receive(msg any, sizeBytes int) {
 	if w.abandoned {
 		return
 	}
+	w.reflector.heard = w.reflector.now()
 	m := message{batch: msg.(*api.WatchBatch), sizeBytes: sizeBytes}
 	if !w.holdBack(heldMessage{message: m}) {
 		w.accept(m)

@@ -9,6 +9,7 @@
 //	categorize.go selects the endpoints for a port: ready ones, with the traffic policy Local only those on the node, and
 //	              terminating ones if there are no others
 //	lookup.go     selects the endpoint for a connection, by session affinity, at random, or in turn in the mode ipvs
+//	mirror.go     lets one proxy of a large cluster do the first two steps for several, while there is no fault
 //
 // A table depends only on the versions of the Services and EndpointSlices. The proxies of a simulation therefore share
 // a cache of tables, whose key is a fingerprint of these versions. A thousand proxies that have seen the same objects

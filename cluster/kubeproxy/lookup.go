@@ -99,6 +99,9 @@ type choice struct {
 
 // choose caches Port.route until the next sync.
 func (p *Proxy) choose(k choiceKey) ([]Endpoint, Verdict) {
+	if table := p.Table(); table != p.chosenFrom {
+		p.choices, p.chosenFrom = nil, table
+	}
 	c, known := p.choices[k]
 	if !known {
 		if p.choices == nil {

@@ -1,6 +1,7 @@
 package kubeproxy
 
 import (
+	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -55,10 +56,15 @@ type Proxy struct {
 	fresh   []time.Time // when the endpoints changed that the next sync applies
 	changes int64
 	planned bool
+	timer   sim.Timer // of the planned sync
 	last    sim.Monotonic
 	synced  bool
 
-	choices    map[choiceKey]choice // of the applied table
+	// leader, if not nil, is the proxy whose table this one uses; see mirror.go.
+	leader *Proxy
+
+	choices    map[choiceKey]choice
+	chosenFrom *Table // the table for which the choices hold
 	affinities map[affinityKey]*affinity
 	turns      map[servicePort]int // connections so far, in the mode ipvs
 	duration   *metrics.Histogram
@@ -118,6 +124,8 @@ func (p *Proxy) watch(c *client.Client) {
 		informers.WaitForSync(t)
 		p.synced = true
 		p.request()
+		kind := fmt.Sprint("kube-proxy ", p.config.Settings.minSyncPeriod())
+		client.MirrorsOf(p.process.Process).Add(kind, (*mirror)(p), p.services, p.slices)
 	})
 }
 
@@ -160,7 +168,7 @@ func (p *Proxy) request() {
 	if p.applied != nil {
 		wait = max(p.config.Settings.minSyncPeriod()-p.process.Monotonic().Sub(p.last), 0)
 	}
-	p.process.After(wait, p.run)
+	p.timer = p.process.After(wait, p.run)
 }
 
 // run starts a sync. The new table is applied when its CPU time has passed.
@@ -170,11 +178,12 @@ func (p *Proxy) run() {
 	v, fresh, changes := p.newVersion(), p.fresh, p.changes
 	p.fresh, p.changes = nil, 0
 	p.process.ChargeFunc(p.sync, changes, func() {
-		p.applied, p.choices = v, nil
-		p.duration.Observe(p.process.Monotonic().Sub(began))
+		p.applied = v
+		proxies := int64(1 + p.process.StandsFor())
+		p.duration.ObserveTimes(p.process.Monotonic().Sub(began), proxies)
 		now := p.process.Wall().Time()
 		for _, t := range fresh {
-			p.latency.Observe(max(now.Sub(t), 0))
+			p.latency.ObserveTimes(max(now.Sub(t), 0), proxies)
 		}
 	})
 }

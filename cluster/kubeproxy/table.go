@@ -154,6 +154,7 @@ const affinityTimeout = 10800 * time.Second
 // when it moves, the last one in which it is not terminating takes precedence.
 func endpoints(port *corev1.ServicePort, parts []*discoveryv1.EndpointSlice) []Endpoint {
 	var out []Endpoint
+	places := map[address]int{}
 	for _, slice := range parts {
 		number := portNumber(port, slice)
 		if number == 0 || slice.AddressType != discoveryv1.AddressTypeIPv4 {
@@ -161,7 +162,9 @@ func endpoints(port *corev1.ServicePort, parts []*discoveryv1.EndpointSlice) []E
 		}
 		for i := range slice.Endpoints {
 			e := endpoint(&slice.Endpoints[i], number)
-			if at := slices.IndexFunc(out, func(x Endpoint) bool { return x.IP == e.IP && x.Port == e.Port }); at < 0 {
+			to := address{ip: e.IP, port: e.Port}
+			if at, known := places[to]; !known {
+				places[to] = len(out)
 				out = append(out, e)
 			} else if !e.Terminating {
 				out[at] = e

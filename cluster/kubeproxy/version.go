@@ -33,6 +33,9 @@ func (p *Proxy) newVersion() *version {
 
 // Table returns the applied table, or nil before the first sync.
 func (p *Proxy) Table() *Table {
+	if p.leader != nil {
+		return p.leader.Table()
+	}
 	v := p.applied
 	if v == nil {
 		return nil

@@ -42,6 +42,25 @@ func newHistogram(l *layout) *Histogram {
 // Observe records a duration. The metric must contain durations.
 func (h *Histogram) Observe(d time.Duration) { h.record(int64(d)) }
 
+// ObserveTimes records the same duration several times.
+func (h *Histogram) ObserveTimes(d time.Duration, times int64) {
+	for ; times > 0 && (h.many == nil || times == 1 || d < 0); times-- {
+		h.record(int64(d))
+	}
+	if times <= 0 {
+		return
+	}
+	v := int64(d)
+	h.buckets[h.layout.bucket(v)] += times
+	h.count += times
+	h.sum += times * v
+	h.min = min(h.min, v)
+	h.max = max(h.max, v)
+	if err := h.many.RecordValues(min(v, maxNanos), times); err != nil {
+		panic(fmt.Sprintf("metrics: %d: %v", v, err))
+	}
+}
+
 // ObserveCount records a count. The metric must contain counts.
 func (h *Histogram) ObserveCount(n int64) { h.record(n) }
 

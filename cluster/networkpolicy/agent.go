@@ -3,7 +3,6 @@ package networkpolicy
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/internal/labelsets"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -43,6 +43,13 @@ type flow struct {
 
 // Agent has the rules of a node.
 type Agent struct {
+	process *host.Process
+	delay   time.Duration
+	pending []change
+	timer   sim.Timer
+	// leader, if not nil, is the agent whose rules this one uses.
+	leader *Agent
+
 	// replaced are earlier versions of policies. Only a run with a log keeps them.
 	replaced   []*networkingv1.NetworkPolicy
 	policies   map[string]*networkingv1.NetworkPolicy
@@ -50,36 +57,45 @@ type Agent struct {
 	pods       map[types.UID]*corev1.Pod
 	byAddress  map[string]*corev1.Pod
 	verdicts   map[flow]error // since the last change
+	// bySelector has the keys of the policies by the labels that their pod selectors require. Its lists are never modified.
+	bySelector   map[requirement][]string
+	selectorKeys labelsets.Keys
+}
+
+type requirement struct {
+	namespace string
+	labels    labelsets.Hash
+}
+
+func (a *Agent) requirementOf(p *networkingv1.NetworkPolicy) requirement {
+	return requirement{p.Namespace, a.selectorKeys.Add(p.Spec.PodSelector.MatchLabels)}
+}
+
+// mayIsolate returns sorted keys, among which are those of all policies that select a pod.
+func (a *Agent) mayIsolate(pod *corev1.Pod) (keys []string) {
+	a.selectorKeys.Each(pod.Labels, func(h labelsets.Hash) { keys = append(keys, a.bySelector[requirement{pod.Namespace, h}]...) })
+	slices.Sort(keys)
+	return slices.Compact(keys)
 }
 
 func newAgent() *Agent {
 	return &Agent{
 		policies: map[string]*networkingv1.NetworkPolicy{}, namespaces: map[string]labels.Set{}, pods: map[types.UID]*corev1.Pod{},
-		byAddress: map[string]*corev1.Pod{}, verdicts: map[flow]error{},
+		byAddress: map[string]*corev1.Pod{}, verdicts: map[flow]error{}, bySelector: map[requirement][]string{},
 	}
 }
 
 // Start starts an agent in the current incarnation of p.
 func Start(p *host.Process, c Config) *Agent {
 	a := newAgent()
+	a.process, a.delay = p, c.Delay
 	informers := client.NewInformers(client.New(p, client.Config{
 		Network: c.Network, Server: c.Server, UserAgent: "network-policy-agent",
 		User: api.NewUser("system:serviceaccount:kube-system:network-policy-agent", "system:serviceaccounts", "system:authenticated"),
 	}))
-	var pending [][2]api.Object // Timers of one instant may fire in any order, but changes must keep theirs.
-	changed := func(old, o api.Object) {
-		pending = append(pending, [2]api.Object{old, o})
-		p.After(c.Delay, func() {
-			if policy, is := pending[0][0].(*networkingv1.NetworkPolicy); is && p.Log() != nil {
-				a.replaced = append(a.replaced, policy)
-			}
-			a.apply(pending[0][0], pending[0][1])
-			pending = pending[1:]
-		})
-	}
 	watch := func(r *api.Resource) {
 		informers.For(r, client.Options{}).OnEvent(client.Handler{
-			Add: func(o api.Object) { changed(nil, o) }, Update: changed, Delete: func(o api.Object) { changed(o, nil) },
+			Add: func(o api.Object) { a.changed(nil, o) }, Update: a.changed, Delete: func(o api.Object) { a.changed(o, nil) },
 		})
 		informers.Start()
 	}
@@ -88,6 +104,7 @@ func Start(p *host.Process, c Config) *Agent {
 	p.Go("networkpolicy.start", func(t *sim.Task) {
 		informers.WaitForSync(t) // Without the pods, a policy would deny what it allows.
 		watch(api.NetworkPolicies)
+		client.MirrorsOf(p.Process).Add(fmt.Sprint("network policies ", c.Delay), (*mirror)(a), informers.All()...)
 	})
 	return a
 }
@@ -97,7 +114,9 @@ func (a *Agent) apply(old, o api.Object) {
 	clear(a.verdicts)
 	switch old := old.(type) {
 	case *networkingv1.NetworkPolicy:
-		delete(a.policies, api.KeyOf(old))
+		key, at := api.KeyOf(old), a.requirementOf(old)
+		delete(a.policies, key)
+		a.bySelector[at] = slices.DeleteFunc(slices.Clone(a.bySelector[at]), func(other string) bool { return other == key })
 	case *corev1.Namespace:
 		delete(a.namespaces, old.Name)
 	case *corev1.Pod:
@@ -109,6 +128,8 @@ func (a *Agent) apply(old, o api.Object) {
 	switch o := o.(type) {
 	case *networkingv1.NetworkPolicy:
 		a.policies[api.KeyOf(o)] = o
+		at := a.requirementOf(o)
+		a.bySelector[at] = append(slices.Clip(a.bySelector[at]), api.KeyOf(o))
 	case *corev1.Namespace:
 		a.namespaces[o.Name] = o.Labels
 	case *corev1.Pod:
@@ -121,6 +142,9 @@ func (a *Agent) apply(old, o api.Object) {
 
 // Check returns nil if a flow is allowed, and otherwise an error that names the policies.
 func (a *Agent) Check(direction networkingv1.PolicyType, pod types.UID, peer string, port int32, protocol corev1.Protocol) error {
+	if a.leader != nil {
+		return a.leader.Check(direction, pod, peer, port, protocol)
+	}
 	if len(a.policies) == 0 {
 		return nil
 	}
@@ -143,7 +167,7 @@ func (a *Agent) evaluate(f flow) error {
 		peer, s.peerNamespace = "pod "+api.KeyOf(s.peer), a.namespaces[s.peer.Namespace]
 	}
 	var isolating []string
-	for _, key := range slices.Sorted(maps.Keys(a.policies)) {
+	for _, key := range a.mayIsolate(s.pod) {
 		if p := a.policies[key]; s.isolatedBy(p) {
 			if s.allowedBy(p) {
 				return nil

@@ -26,7 +26,8 @@ type subject struct {
 
 // isolatedBy reports whether a policy applies to the pod in the flow's direction.
 func (s *subject) isolatedBy(p *networkingv1.NetworkPolicy) bool {
-	return p.Namespace == s.pod.Namespace && slices.Contains(p.Spec.PolicyTypes, s.Direction) && selects(&p.Spec.PodSelector, s.pod.Labels)
+	return p.Namespace == s.pod.Namespace && slices.Contains(p.Spec.PolicyTypes, s.Direction) &&
+		api.Selects(&p.Spec.PodSelector, s.pod.Labels)
 }
 
 func (s *subject) allowedBy(p *networkingv1.NetworkPolicy) bool {
@@ -44,12 +45,12 @@ func (s *subject) matchesPeer(p networkingv1.NetworkPolicyPeer) bool {
 	switch {
 	case p.IPBlock != nil:
 		return s.inRange(p.IPBlock.CIDR) && !slices.ContainsFunc(p.IPBlock.Except, s.inRange)
-	case s.peer == nil, p.PodSelector != nil && !selects(p.PodSelector, s.peer.Labels):
+	case s.peer == nil, p.PodSelector != nil && !api.Selects(p.PodSelector, s.peer.Labels):
 		return false
 	case p.NamespaceSelector == nil:
 		return s.peer.Namespace == s.pod.Namespace
 	}
-	return selects(p.NamespaceSelector, s.peerNamespace)
+	return api.Selects(p.NamespaceSelector, s.peerNamespace)
 }
 
 func (s *subject) inRange(cidr string) bool {
@@ -76,11 +77,6 @@ func (s *subject) matchesPort(p networkingv1.NetworkPolicyPort) bool {
 			return named.Name == p.Port.StrVal && named.ContainerPort == s.Port && named.Protocol == s.Protocol
 		})
 	})
-}
-
-func selects(s *metav1.LabelSelector, set labels.Set) bool {
-	selector, err := metav1.LabelSelectorAsSelector(s)
-	return err == nil && selector.Matches(set)
 }
 
 // Validate returns an error if a policy's types, selectors or address ranges cannot be evaluated.

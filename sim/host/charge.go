@@ -31,6 +31,29 @@ func (p *Process) Spend(op Op, units int64) {
 	}
 }
 
+// SpendTimes is like several calls of Spend that all have the same cost. It divides them among the cores.
+func (p *Process) SpendTimes(op Op, units int64, times int) {
+	if !p.Process.Alive() || times <= 0 {
+		return
+	}
+	row := &p.machine.world.costs.rows[op]
+	each := p.bill(op, units)
+	rest := int64(times - 1)
+	row.count += rest
+	p.accountMore(row, rest*units, time.Duration(rest)*each)
+	for cores := min(times, p.machine.Cores()); cores > 0 && each > 0; cores-- {
+		share := times / cores
+		times -= share
+		p.work(&work{process: p, cost: time.Duration(share) * each, silent: true})
+	}
+}
+
+// StandFor makes the cost table count each further operation for a number of other processes too, which leave it out.
+func (p *Process) StandFor(others int) { p.others = int64(others) }
+
+// StandsFor returns that number.
+func (p *Process) StandsFor() int { return int(p.others) }
+
 // Continue is like Charge, but for work that directly follows work of this process that has just finished, like a
 // goroutine that runs next on the same core. It does not wait in the queue, so the event fires after the work's own
 // cost. To keep the queue's schedule valid, the core is charged for this time at the end of the queue.
@@ -84,9 +107,14 @@ func (p *Process) bill(op Op, units int64) time.Duration {
 }
 
 func (p *Process) account(row *costRow, units int64, cost time.Duration) {
-	row.count++
-	row.units += units
-	row.cpu += cost
+	row.count += 1 + p.others
+	p.accountMore(row, units, cost)
+}
+
+// accountMore adds to the statistics without counting an operation.
+func (p *Process) accountMore(row *costRow, units int64, cost time.Duration) {
+	row.units += (1 + p.others) * units
+	row.cpu += time.Duration(1+p.others) * cost
 	p.charged += cost
 	p.machine.cpu.charged += cost
 }

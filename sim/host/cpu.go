@@ -34,6 +34,9 @@ type cpu struct {
 	charged     time.Duration
 	// planned is the time for which cores have worked or will, by the current schedule.
 	planned time.Duration
+	// watched is nil unless the machine's saturation is a disturbance.
+	watched   *Machine
+	saturated bool
 }
 
 func (c *cpu) init(s *sim.Simulation, cores int) {
@@ -67,6 +70,7 @@ func (c *cpu) submit(w *work) {
 		w.timer = w.process.AtTime(w.end, w.lane, w.kind, w.num, w.ref)
 	}
 	c.push(w, now)
+	c.noteLoad(w.end)
 }
 
 // duration returns how long work takes at the current speed. It rounds up, so that no work takes zero time.

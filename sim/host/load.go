@@ -25,3 +25,29 @@ func (c *cpu) ahead(now sim.Time) (sum time.Duration) {
 	}
 	return sum
 }
+
+// longWait is the wait for a core from which a machine counts as saturated.
+const longWait = 100 * time.Millisecond
+
+// DisturbWhileSaturated makes it a disturbance of the simulation if work has to wait long for the machine's cores. Work that is left out
+// would have to wait too.
+func (m *Machine) DisturbWhileSaturated() { m.cpu.watched = m }
+
+// noteLoad is called when work has been queued that ends at a time.
+func (c *cpu) noteLoad(end sim.Time) {
+	if c.watched == nil || c.saturated || end.Sub(c.simulation.Now()) <= longWait || c.watched.Backlog() <= longWait {
+		return
+	}
+	c.saturated = true
+	// The disturbance makes programs resume their work, which must not happen within a call of theirs.
+	c.simulation.World().After(0, func() { c.awaitRelief(c.simulation.DisturbUntil()) })
+}
+
+func (c *cpu) awaitRelief(endDisturbance func()) {
+	if wait := c.watched.Backlog(); wait > longWait {
+		c.simulation.World().After(wait, func() { c.awaitRelief(endDisturbance) })
+		return
+	}
+	c.saturated = false
+	endDisturbance()
+}

@@ -14,6 +14,8 @@ type Process struct {
 	start   func(p *Process)
 	draws   *sim.Stream
 	charged time.Duration
+	// others is the number of processes for which this one works too.
+	others int64
 	// paused is set by Pause. The machine may be frozen independently.
 	paused bool
 	// shelved is the unfinished work of a paused process.
