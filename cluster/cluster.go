@@ -28,19 +28,20 @@ import (
 
 // Cluster is a running Kubernetes.
 type Cluster struct {
-	simulation *sim.Simulation
-	topology   Topology
-	network    *network.Network
-	store      *Store
-	metrics    *metrics.Registry
-	catalogue  *runtime.Catalogue
-	autoscaled autoscaledPods
-	loads      *load.Loads
-	keda       *keda.Operator
-	rollouts   *rollouts.Controller
-	disks      []*volume.Disks // by CSI driver
-	detector   *storage.Detector
-	violated   func(error)
+	simulation      *sim.Simulation
+	topology        Topology
+	network         *network.Network
+	store           *Store
+	metrics         *metrics.Registry
+	catalogue       *runtime.Catalogue
+	autoscaled      autoscaledPods
+	scaledResources scaledResources
+	loads           *load.Loads
+	keda            *keda.Operator
+	rollouts        *rollouts.Controller
+	disks           []*volume.Disks // by CSI driver
+	detector        *storage.Detector
+	violated        func(error)
 
 	hosts       []*controlPlaneHost
 	beside      []*host.Machine

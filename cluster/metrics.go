@@ -176,9 +176,31 @@ func (m *measured) DependOn(r *api.Request, pod *corev1.Pod) {
 	}
 }
 
+// scaledResources has the results of scaledBy.
+type scaledResources map[string]map[corev1.ResourceName]bool
+
+// commit forgets them if the spec of an autoscaler may have changed.
+func (s scaledResources) commit(c Commit) {
+	for i := range c.Changes {
+		old, _ := c.Changes[i].Old.(*autoscalingv2.HorizontalPodAutoscaler)
+		now, _ := c.Changes[i].New.(*autoscalingv2.HorizontalPodAutoscaler)
+		if old != now && (old == nil || now == nil || !api.Same(&old.Spec, &now.Spec)) {
+			clear(s)
+		}
+	}
+}
+
 // scaledBy returns the resources by which the autoscalers of a namespace scale.
 func (m *measured) scaledBy(namespace string) map[corev1.ResourceName]bool {
+	if m.scaledResources == nil {
+		m.scaledResources = scaledResources{}
+		m.store.OnCommit(m.scaledResources.commit)
+	}
+	if known := m.scaledResources[namespace]; known != nil {
+		return known
+	}
 	wanted := map[corev1.ResourceName]bool{}
+	m.scaledResources[namespace] = wanted
 	for _, o := range m.store.List(api.HorizontalPodAutoscalers, namespace, nil) {
 		for _, metric := range o.(*autoscalingv2.HorizontalPodAutoscaler).Spec.Metrics {
 			if metric.Resource != nil {

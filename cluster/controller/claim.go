@@ -30,6 +30,8 @@ type Claimer struct {
 	// Before the first adoption, the owner is read again from the API server, without a cache.
 	rechecked    bool
 	recheckError error
+	// matched are the last labels that the selector has matched. The pods of a workload share theirs.
+	matched map[string]string
 }
 
 // claim is what to do with one object.
@@ -89,7 +91,12 @@ func Claim[T api.Object](t *sim.Task, m *Claimer, objects []T) ([]T, error) {
 }
 
 func (m *Claimer) matches(o api.Object) bool {
-	return m.Selector.Matches(labels.Set(api.Meta(o).Labels)) && (m.Accepts == nil || m.Accepts(o))
+	has := api.Meta(o).Labels
+	if known := has != nil && api.SharedMap(has, m.matched); !known && !m.Selector.Matches(labels.Set(has)) {
+		return false
+	}
+	m.matched = has
+	return m.Accepts == nil || m.Accepts(o)
 }
 
 func (m *Claimer) adopt(t *sim.Task, o api.Object) error {

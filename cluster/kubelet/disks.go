@@ -27,6 +27,8 @@ type disks struct {
 	kubelet *Kubelet
 	users   map[corev1.UniqueVolumeName]map[types.UID]bool // the pods that use a volume
 	csiNode types.UID                                      // the node whose CSINode was created
+	// awaited are the syncs that wait for a change of the node's volumes.
+	awaited []*mounting
 }
 
 func newDisks(k *Kubelet) disks {

@@ -394,6 +394,7 @@ func (k *Kubelet) nodeSeen(node *corev1.Node) {
 		k.mirrorAll()
 	}
 	k.disks.register(node)
+	k.resumeMounts()
 	k.publishDevices(node)
 	if cidr := podCIDR(node); cidr != "" {
 		k.setPodCIDR(cidr)

@@ -3,6 +3,7 @@ package kubelet
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,6 +62,8 @@ type mounting struct {
 	done   func(error)
 	limit  sim.Timer
 	ended  bool
+	// polled is when the last check ended.
+	polled moment
 }
 
 // mount calls done when all volumes are mounted, after a timeout, or when the pod is terminated.
@@ -239,7 +242,31 @@ func (m *mounting) finish() {
 		m.end(nil)
 		return
 	}
-	m.worker.kubelet.process.After(mountPoll, m.poll)
+	k := m.worker.kubelet
+	if m.polled = k.now(); m.waitsOnlyForDisks() {
+		k.disks.awaited = append(slices.DeleteFunc(k.disks.awaited, func(other *mounting) bool { return other.ended }), m)
+		return
+	}
+	k.process.After(mountPoll, m.poll)
+}
+
+// waitsOnlyForDisks reports whether further checks can do nothing until the node changes.
+func (m *mounting) waitsOnlyForDisks() bool {
+	w := m.worker
+	return !slices.ContainsFunc(m.missing(), func(name string) bool {
+		a := w.volumes.attempts[name]
+		return a == nil || a.disk == "" || w.kubelet.disks.isAttached(a.disk)
+	})
+}
+
+// resumeMounts schedules the next check of each sync that waits for disks, as if it had made those before.
+func (k *Kubelet) resumeMounts() {
+	for _, m := range k.disks.awaited {
+		if !m.ended {
+			k.process.After(mountPoll-k.now().Sub(m.polled)%mountPoll, m.poll)
+		}
+	}
+	k.disks.awaited = nil
 }
 
 // needs returns the objects that a volume refers to.

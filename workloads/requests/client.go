@@ -263,12 +263,15 @@ func (c *Client) nextLink() *link {
 }
 
 func (c *Client) findSenders() {
-	on, old := c.traffic.cluster, c.links
+	on, old := c.traffic.cluster, make(map[string][]*link, len(c.links))
+	for _, l := range c.links {
+		old[l.request.Client] = append(old[l.request.Client], l)
+	}
 	c.links = nil
 	add := func(s sender, address string) {
-		i := slices.IndexFunc(old, func(l *link) bool { return l.request.Client == address && (l.pod == nil || l.pod.UID == s.pod.UID) })
+		i := slices.IndexFunc(old[address], func(l *link) bool { return l.pod == nil || l.pod.UID == s.pod.UID })
 		if i >= 0 {
-			c.links = append(c.links, old[i])
+			c.links = append(c.links, old[address][i])
 			return
 		}
 		l := s.link(address, &c.config.Target)

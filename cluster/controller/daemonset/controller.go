@@ -163,36 +163,33 @@ func (s *pass) update() error {
 	return s.truncateHistory()
 }
 
-func (s *pass) nodes() []*corev1.Node { return api.Items[*corev1.Node](s.nodeInformer.List("", nil)) }
+func (s *pass) nodes() []fittedNode { return s.rule().fitAll(s.nodeInformer) }
 
 func (s *pass) rule() *rule { return s.rules.of(s.ds) }
 
-// podsByNode adopts and releases pods, and returns those that the DaemonSet has now by the node that they are on or for. Pods that
-// have ended and are being deleted are left out: nothing more is to be done about them.
+// podsByNode adopts and releases pods, and returns those that the DaemonSet has now by node; see placement.
 func (s *pass) podsByNode() (map[string][]*corev1.Pod, error) {
 	now := s.podInformer.ResourceVersion()
 	if s.byNode != nil && s.seen == now {
 		return s.byNode, nil
 	}
-	m := &controller.Claimer{
-		Client: s.client, Owner: s.ds, Selector: api.Selector(s.ds.Spec.Selector), Resource: api.Pods,
-		Wrote: func(o api.Object) { s.wrotePod(o.(*corev1.Pod), api.ControllerOf(api.Meta(o))) },
-	}
-	pods, err := controller.Claim(s.t, m, controller.PodsOf(s.podInformer, &s.ds.ObjectMeta, api.DaemonSets.Kind, true))
-	if err != nil {
-		return nil, err
-	}
-	s.pods, s.seen, s.byNode = pods, now, make(map[string][]*corev1.Pod, len(pods))
-	for i, pod := range pods {
-		node := api.TargetNode(pod)
-		switch known := s.byNode[node]; {
-		case node == "" || api.IsPodTerminal(pod) && pod.DeletionTimestamp != nil:
-		case known == nil:
-			s.byNode[node] = pods[i : i+1 : i+1] // Most nodes have one pod, which takes no slice of its own.
-		default:
-			s.byNode[node] = append(known, pod)
+	candidates := controller.PodsOf(s.podInformer, &s.ds.ObjectMeta, api.DaemonSets.Kind, true)
+	rule := s.rule()
+	placed := rule.placed
+	rule.placed = nil
+	if placed == nil || controller.HasOrphans(s.podInformer, s.ds.Namespace) || !placed.update(s.ds, candidates) {
+		m := &controller.Claimer{
+			Client: s.client, Owner: s.ds, Selector: api.Selector(s.ds.Spec.Selector), Resource: api.Pods,
+			Wrote: func(o api.Object) { s.wrotePod(o.(*corev1.Pod), api.ControllerOf(api.Meta(o))) },
 		}
+		pods, err := controller.Claim(s.t, m, candidates)
+		if err != nil {
+			return nil, err
+		}
+		placed = newPlacement(pods)
 	}
+	rule.placed = placed
+	s.pods, s.seen, s.byNode = placed.pods, now, placed.byNode
 	return s.byNode, nil
 }
 

@@ -38,16 +38,15 @@ func (s *pass) manage() error {
 	}
 	var create []string
 	var remove []*corev1.Pod
-	rule := s.rule()
 	for _, node := range s.nodes() {
-		f, onNode := rule.fit(node), pods[node.Name]
+		f, onNode := node.fit, pods[node.name]
 		switch {
 		case f.run && len(onNode) == 0:
-			create = append(create, node.Name)
+			create = append(create, node.name)
 		case f.stay:
-			running, ended := s.sortOutEnded(node.Name, onNode)
+			running, ended := s.sortOutEnded(node.name, onNode)
 			if f.run && len(running) == 0 && allowsSurge(s.ds) {
-				create = append(create, node.Name) // As upstream, without a back-off.
+				create = append(create, node.name) // As upstream, without a back-off.
 				s.markFlood(onNode)
 			}
 			remove = append(append(remove, ended...), excess(s.ds, running, s.hash, s.env.Clock())...)

@@ -7,6 +7,9 @@ import (
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 )
 
 // fit says what a node is to a DaemonSet.
@@ -22,6 +25,26 @@ type rule struct {
 	affinity    nodeaffinity.RequiredNodeAffinity
 	tolerations []corev1.Toleration
 	known       map[string]fit // by node, until its labels or taints change
+	// nodes are all nodes in order of name, or nil after any of them has come, gone, or changed in these fields.
+	nodes []fittedNode
+	// placed is nil until the pods have been claimed.
+	placed *placement
+}
+
+// fittedNode is a node as it was when its labels or taints changed last.
+type fittedNode struct {
+	fit
+	name string
+	node *corev1.Node
+}
+
+func (r *rule) fitAll(nodes *client.Informer) []fittedNode {
+	if r.nodes == nil {
+		for _, node := range api.Items[*corev1.Node](nodes.List("", nil)) {
+			r.nodes = append(r.nodes, fittedNode{fit: r.fit(node), name: node.Name, node: node})
+		}
+	}
+	return r.nodes
 }
 
 func newRule(ds *appsv1.DaemonSet) *rule {
@@ -76,5 +99,6 @@ func (all rules) of(ds *appsv1.DaemonSet) *rule {
 func (all rules) forget(node string) {
 	for _, r := range all { //sim:unordered each forgets by itself
 		delete(r.known, node)
+		r.nodes = nil
 	}
 }

@@ -88,17 +88,24 @@ func (s *pass) roll() error {
 
 // places are the nodes that have or should have a pod, and the number of the latter. Nodes that are gone come last.
 func (s *pass) places(pods map[string][]*corev1.Pod) (places []place, wanted int) {
-	rule := s.rule()
-	for _, node := range s.nodes() {
-		run := rule.fit(node).run
+	nodes := s.nodes()
+	places = make([]place, 0, len(nodes))
+	present := 0
+	for _, node := range nodes {
+		run := node.run
 		if run {
 			wanted++
 		}
-		if onNode := pods[node.Name]; run || len(onNode) > 0 {
-			p := newPlace(s.ds, node.Name, onNode, s.hash)
+		onNode := pods[node.name]
+		present += len(onNode)
+		if run || len(onNode) > 0 {
+			p := newPlace(s.ds, node.name, onNode, s.hash)
 			p.run = run
 			places = append(places, p)
 		}
+	}
+	if present == len(s.pods) {
+		return places, wanted
 	}
 	for _, node := range s.lostNodes(s.pods) {
 		p := newPlace(s.ds, node, pods[node], s.hash)

@@ -47,13 +47,13 @@ func (s *pass) count() (appsv1.DaemonSetStatus, error) {
 	var leftOut []*corev1.Node
 	defer func() { s.recordHolds(rule, leftOut) }()
 	for _, node := range s.nodes() {
-		onNode := pods[node.Name]
-		switch run := rule.fit(node).run; {
+		onNode := pods[node.name]
+		switch run := node.run; {
 		case !run && len(onNode) > 0:
 			n.NumberMisscheduled++
 			continue
 		case !run:
-			leftOut = s.noteLeftOut(leftOut, node)
+			leftOut = s.noteLeftOut(leftOut, node.node)
 			continue
 		}
 		n.DesiredNumberScheduled++

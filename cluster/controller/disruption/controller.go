@@ -7,7 +7,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -32,12 +31,17 @@ type Controller struct {
 	// does not come.
 	queue, recheck, stale *client.WorkQueue[string]
 
+	// summaries are kept by budget.
+	summaries map[string]*controller.Summaries[summary]
+
 	// Planted bugs.
 	allowsOneMore, overwritesEvictions bool
 }
 
 // New returns a controller that has not been started.
-func New() controller.Controller { return &Controller{} }
+func New() controller.Controller {
+	return &Controller{summaries: map[string]*controller.Summaries[summary]{}}
+}
 
 // Start implements controller.Controller.
 func (c *Controller) Start(env *controller.Env) {
@@ -55,6 +59,7 @@ func (c *Controller) Start(env *controller.Env) {
 	c.replicaSets = env.Informers.For(api.ReplicaSets, client.Options{})
 	c.deployments = env.Informers.For(api.Deployments, client.Options{})
 	c.statefulSets = env.Informers.For(api.StatefulSets, client.Options{})
+	c.budgets.AddSelectorIndex(requiredLabels)
 	c.watch()
 	synced := env.Synced(c.pods, c.budgets, c.replicationControllers, c.replicaSets, c.deployments, c.statefulSets)
 	// One worker for each queue, as upstream.
@@ -65,6 +70,13 @@ func (c *Controller) Start(env *controller.Env) {
 	} {
 		w.Run(env.Process, synced)
 	}
+}
+
+func requiredLabels(budget api.Object) (set map[string]string, selects bool) {
+	if s := budget.(*policyv1.PodDisruptionBudget).Spec.Selector; s != nil {
+		return s.MatchLabels, true
+	}
+	return nil, false
 }
 
 func (c *Controller) watch() {
@@ -90,9 +102,8 @@ func (c *Controller) enqueueBudget(pod *corev1.Pod) {
 		return
 	}
 	var matching []api.Object
-	for _, o := range c.budgets.List(pod.Namespace, nil) {
-		s := o.(*policyv1.PodDisruptionBudget).Spec.Selector
-		if s != nil && api.MatchesSet(s.MatchLabels, pod.Labels) && (len(s.MatchExpressions) == 0 || api.Selector(s).Matches(labels.Set(pod.Labels))) {
+	for _, o := range c.budgets.MaySelect(pod.Namespace, pod.Labels) {
+		if api.Selects(o.(*policyv1.PodDisruptionBudget).Spec.Selector, pod.Labels) {
 			matching = append(matching, o)
 		}
 	}
@@ -109,6 +120,7 @@ func (c *Controller) enqueueBudget(pod *corev1.Pod) {
 func (c *Controller) sync(t *sim.Task, key string) error {
 	found, ok := c.budgets.Get(api.SplitKey(key))
 	if !ok {
+		delete(c.summaries, key)
 		return nil
 	}
 	b := found.(*policyv1.PodDisruptionBudget)
@@ -126,7 +138,8 @@ func (c *Controller) trySync(t *sim.Task, key string, b *policyv1.PodDisruptionB
 	if len(pods) == 0 {
 		c.recorder.Event(b, corev1.EventTypeNormal, "NoPods", "No matching pods found")
 	}
-	expected, err := c.expected(t, b, pods)
+	selected := c.selectionOf(key, pods)
+	expected, err := c.expected(t, b, selected)
 	if err != nil {
 		return err
 	}
@@ -135,14 +148,16 @@ func (c *Controller) trySync(t *sim.Task, key string, b *policyv1.PodDisruptionB
 		return c.miscalculated(b, err)
 	}
 	now := c.env.Clock()
-	marked, due, overdue := stillDisrupted(b, pods, now)
+	disrupted := selected.named(api.SortedKeys(b.Status.DisruptedPods))
+	marked, due, overdue := stillDisrupted(b, disrupted, now)
 	for _, pod := range overdue {
 		notDeleted.Reach(c.env.Process)
 		// The namespace twice, where the budget's name was meant, is upstream's.
 		c.recorder.Eventf(pod, corev1.EventTypeWarning, "NotDeleted", "Pod was expected by PDB %s/%s to be deleted but it wasn't",
 			b.Namespace, b.Namespace)
 	}
-	next, changed := withStatus(b, healthy(pods, marked, now), wanted, expected, marked, c.env.Now())
+	current := selected.serving() - healthy(disrupted, nil, now) + healthy(disrupted, marked, now)
+	next, changed := withStatus(b, current, wanted, expected, marked, c.env.Now())
 	if c.allowsOneMore && changed {
 		next.Status.DisruptionsAllowed++
 	}
@@ -174,14 +189,14 @@ func (c *Controller) overwrite(t *sim.Task, b *policyv1.PodDisruptionBudget) err
 }
 
 // expected is how many pods there should be.
-func (c *Controller) expected(t *sim.Task, b *policyv1.PodDisruptionBudget, pods []*corev1.Pod) (int32, error) {
+func (c *Controller) expected(t *sim.Task, b *policyv1.PodDisruptionBudget, selected selection) (int32, error) {
 	if !needsScale(b) {
 		if b.Spec.MinAvailable == nil {
 			return 0, nil
 		}
-		return int32(len(pods)), nil
+		return int32(len(selected.pods)), nil
 	}
-	expected, unmanaged, err := c.expectedScale(t, pods)
+	expected, unmanaged, err := c.expectedScale(t, selected.representatives())
 	if err != nil {
 		return 0, c.miscalculated(b, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"hash/fnv"
 	"io"
 	"maps"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/dump"
@@ -15,21 +14,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 )
 
-// bySelector is the name of the index of Services with a selector. It has each under its namespace, and under namespace/value for a value
-// that the selector asks for.
-const bySelector = "endpointutil.selector"
-
 // IndexServices prepares an informer for AffectedServices.
 func IndexServices(services *client.Informer) {
-	services.AddIndex(bySelector, func(o api.Object) []string {
+	services.AddSelectorIndex(func(o api.Object) (map[string]string, bool) {
 		selector := o.(*corev1.Service).Spec.Selector
-		switch {
-		case selector == nil: // It selects nothing; its endpoints are somebody else's.
-			return nil
-		case len(selector) == 0:
-			return []string{o.GetNamespace(), o.GetNamespace() + "/"}
-		}
-		return []string{o.GetNamespace(), o.GetNamespace() + "/" + selector[slices.Min(slices.Collect(maps.Keys(selector)))]} //sim:unordered finds the minimum
+		return selector, selector != nil // Without one, its endpoints are somebody else's.
 	})
 }
 
@@ -59,25 +48,13 @@ func AffectedServices(services *client.Informer, old, cur *corev1.Pod) []string 
 
 // selecting returns the Services whose selector matches. Only those are considered that ask for a value in one of the sets of labels.
 func selecting(services *client.Informer, namespace string, match func(selector map[string]string) bool, sets ...map[string]string) []string {
-	if services.CountByIndex(bySelector, namespace) == 0 {
-		return nil
-	}
 	var keys []string
-	consider := func(value string) {
-		for _, o := range services.ByIndex(bySelector, namespace+"/"+value) {
-			if match(o.(*corev1.Service).Spec.Selector) {
-				keys = append(keys, api.KeyOf(o))
-			}
+	for _, o := range services.MaySelect(namespace, sets...) {
+		if match(o.(*corev1.Service).Spec.Selector) {
+			keys = append(keys, api.KeyOf(o))
 		}
 	}
-	consider("")
-	for _, set := range sets {
-		for _, value := range set { //sim:unordered sorted below
-			consider(value)
-		}
-	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
+	return keys
 }
 
 // podChanged: what an endpoint says about the pod differs. Every update of a pod that is being deleted counts, as upstream

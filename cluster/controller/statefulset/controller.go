@@ -29,12 +29,16 @@ type Controller struct {
 
 	sets, podInformer, claimInformer, revisions *client.Informer
 
+	wantedBySet map[string]*wantedPods
+
 	// Planted bugs.
 	killsAtOnce, ignoresOrder, collidesWithItself, usesDyingClaims bool
 }
 
 // New returns a controller with a number of workers. It has not been started.
-func New(workers int) controller.Controller { return &Controller{workers: workers} }
+func New(workers int) controller.Controller {
+	return &Controller{workers: workers, wantedBySet: map[string]*wantedPods{}}
+}
 
 // Start implements controller.Controller.
 func (c *Controller) Start(env *controller.Env) {
@@ -85,6 +89,7 @@ type pass struct {
 	pods              []*corev1.Pod
 	replicas, surplus []*corev1.Pod // by ordinal, and from the highest ordinal down; some replicas are still to be created
 	firstUnavailable  *corev1.Pod
+	wanted            *wantedPods
 
 	all              []*appsv1.ControllerRevision // from old to new
 	current, updated *appsv1.ControllerRevision
@@ -100,10 +105,12 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	found, ok := c.sets.Get(api.SplitKey(key))
 	if !ok {
 		c.written.Clear(key, "")
+		delete(c.wantedBySet, key)
 		return nil
 	}
 	s := &pass{Controller: c, t: t, set: found.(*appsv1.StatefulSet)}
 	candidates := controller.PodsOf(c.podInformer, &s.set.ObjectMeta, api.StatefulSets.Kind, true)
+	s.wanted = s.wantedPodsOf(key, len(candidates))
 	c.env.Process.Compute(t, c.syncCost, int64(len(candidates)))
 	return s.run(candidates)
 }

@@ -115,10 +115,6 @@ func (s *pass) isSettled(pod *corev1.Pod) bool {
 	return s.isAsWanted(pod)
 }
 
-func (s *pass) isAsWanted(pod *corev1.Pod) bool {
-	return hasIdentity(s.set, pod) && hasStorage(s.set, pod) && s.claimOwnersAreCurrent(pod)
-}
-
 // syncReplica creates, replaces or repairs one replica. It says stop where the next one has to wait.
 func (s *pass) syncReplica(t *sim.Task, pod *corev1.Pod) (stop bool, err error) {
 	switch {
