@@ -31,5 +31,5 @@ func resizeReason(c *corev1.PodCondition) string {
 // isExpanding reports whether a claim that a pod uses still has to get the size that it asks for. Without a pod, the file system does
 // not grow, and nobody needs it to: see claimDoubts.
 func (t *Tracker) isExpanding(claim *corev1.PersistentVolumeClaim) bool {
-	return reasons.IsSmaller(claim) && reasons.IsMounted(t.cluster.Store(), claim)
+	return reasons.IsSmaller(claim) && t.isMounted(claim)
 }

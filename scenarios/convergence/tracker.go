@@ -59,6 +59,7 @@ type Tracker struct {
 	turnover map[types.UID]*shortLived
 	// departed has the removed objects of turnover, oldest first. A controller that is behind may still create dependents for them.
 	departed []departure
+	mounts   mounts
 	// baseline is nil unless the cluster is imported.
 	baseline *baseline.Baseline
 	// readiness judges custom objects.
@@ -75,6 +76,7 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]bool{}, changed: changed, watched: map[string]bool{},
 		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
+	t.mounts = mounts{}
 	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)
@@ -126,9 +128,13 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 // Progress returns when a pod last got further in its life.
 func (t *Tracker) Progress() sim.Time { return t.health.Progress() }
 
-// follow notes new taints, and leaders that renew their Leases.
+// follow notes new taints, the claims of new pods, and leaders that renew their Leases.
 func (t *Tracker) follow(change *cluster.Change) {
 	switch new := change.New.(type) {
+	case *corev1.Pod:
+		if change.Old == nil {
+			t.mounts.note(new)
+		}
 	case *coordinationv1.Lease:
 		if new.Namespace != corev1.NamespaceNodeLease {
 			t.renewed[change.Key] = t.simulation.Now()
@@ -258,7 +264,7 @@ func (t *Tracker) waitsForConsumer(claim *corev1.PersistentVolumeClaim) bool {
 	if !ok || api.Deref(o.(*storagev1.StorageClass).VolumeBindingMode, "") != storagev1.VolumeBindingWaitForFirstConsumer {
 		return false
 	}
-	return !reasons.IsMounted(store, claim)
+	return !t.isMounted(claim)
 }
 
 // startTime is how long a pod may take to start before that is a finding where others come and go.

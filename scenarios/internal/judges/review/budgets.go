@@ -38,16 +38,18 @@ func (s *selectors) budgetDoubts(b *policyv1.PodDisruptionBudget) (doubts []repo
 	if err != nil {
 		return doubts
 	}
-	selected := s.selected(b.Namespace, selector)
-	for _, o := range s.store.List(api.PodDisruptionBudgets, b.Namespace, nil) {
-		other, err := metav1.LabelSelectorAsSelector(o.(*policyv1.PodDisruptionBudget).Spec.Selector)
-		if err != nil || o.GetName() <= b.Name { // Each pair once.
-			continue
+	shared := map[string]candidate{} // the first one that each other budget covers too
+	for _, c := range s.selected(b.Namespace, selector) {
+		for _, other := range s.budgetsOf(b.Namespace, c) {
+			if _, known := shared[other]; !known && other > b.Name { // Each pair once.
+				shared[other] = c
+			}
 		}
-		if i := slices.IndexFunc(selected, func(c candidate) bool { return SelectsPodsOf(other, c.object) }); i >= 0 {
-			doubts = append(doubts, remark("budgets-overlap", o.GetName(),
-				"the budget %s covers the pods of %s as well, and pods with more than one budget cannot be evicted", o.GetName(), selected[i].name()))
-		}
+	}
+	for _, other := range api.SortedKeys(shared) {
+		c := shared[other]
+		doubts = append(doubts, remark("budgets-overlap", other,
+			"the budget %s covers the pods of %s as well, and pods with more than one budget cannot be evicted", other, c.name()))
 	}
 	return doubts
 }

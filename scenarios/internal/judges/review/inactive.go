@@ -66,7 +66,7 @@ func (i *inactive) addIdle(r *api.Resource, o api.Object, reason string) {
 // NewInactive follows a cluster. Objects of the kinds accepted may be inactive; objects of the kinds skipped were left out.
 func NewInactive(c *cluster.Cluster, now func() time.Time, accepted []*api.Resource, skipped []string) *Inactive {
 	i := &Inactive{cluster: c, traffic: c.Topology().Traffic}
-	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}, nil, c}
+	i.selectors = selectors{c.Store(), i.isHandledKind, now, accepted, skipped, map[string]labels.Set{}, nil, c, map[string]*inventory{}}
 	return i
 }
 

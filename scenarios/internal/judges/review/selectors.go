@@ -48,6 +48,8 @@ type selectors struct {
 	isObsolete func(api.Object) bool
 	// running knows the ports of built programs.
 	running *cluster.Cluster
+	// inventories are kept by namespace.
+	inventories map[string]*inventory
 }
 
 // candidate is a pod, or a workload whose template says what its pods are.
@@ -67,25 +69,6 @@ func isSpokenFor(o api.Object) bool {
 	}
 	r := api.ForKind(owner.APIVersion, owner.Kind)
 	return r != nil && !r.Custom
-}
-
-// candidates are the workloads and the pods of a namespace. ReplicaSets of a Deployment are left out: it speaks for them.
-func (s *selectors) candidates(namespace string) []candidate {
-	var all []candidate
-	for _, r := range api.Resources() {
-		if !r.HasPodTemplate() {
-			continue
-		}
-		for _, o := range s.store.List(r, namespace, nil) {
-			if t := api.PodTemplate(o); !isSpokenFor(o) && !s.isHistory(o) {
-				all = append(all, candidate{o, t.Labels, &t.Spec})
-			}
-		}
-	}
-	for _, o := range s.store.List(api.Pods, namespace, nil) {
-		all = append(all, candidate{o, o.GetLabels(), &o.(*corev1.Pod).Spec})
-	}
-	return all
 }
 
 // reason says why an object has no effect.
@@ -168,17 +151,14 @@ func (s *selectors) serviceReason(service *corev1.Service) cause {
 
 // balancerReason says why the load balancer of a Service leads nowhere, or "".
 func (s *selectors) balancerReason(service *corev1.Service) string {
+	if service.Spec.Type != corev1.ServiceTypeLoadBalancer {
+		return ""
+	}
 	nodes := s.store.List(api.Nodes, "", nil)
-	if service.Spec.Type != corev1.ServiceTypeLoadBalancer || len(nodes) == 0 ||
-		slices.ContainsFunc(nodes, func(o api.Object) bool { return api.TakesBalancedTraffic(o.(*corev1.Node)) }) {
+	if len(nodes) == 0 || slices.ContainsFunc(nodes, func(o api.Object) bool { return api.TakesBalancedTraffic(o.(*corev1.Node)) }) {
 		return ""
 	}
 	return "its load balancer leads to no node: all are excluded by the label " + corev1.LabelNodeExcludeBalancers + ", or are about to be deleted"
-}
-
-// selected are the candidates of a namespace whose labels match.
-func (s *selectors) selected(namespace string, selector labels.Selector) []candidate {
-	return slices.DeleteFunc(s.candidates(namespace), func(c candidate) bool { return !SelectsPodsOf(selector, c.object) })
 }
 
 // matchesGone reports whether a selector matches pods whose workload was deleted.

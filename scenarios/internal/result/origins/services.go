@@ -26,7 +26,10 @@ func (t *Tracer) producers(namespace string, selector labels.Selector, at sim.Ti
 			if template := api.PodTemplate(o); template != nil {
 				set = template.Labels
 			}
-			if top := t.top(o, at); (selector == nil || selector.Matches(labels.Set(set))) && !slices.Contains(all, top) {
+			if selector != nil && !selector.Matches(labels.Set(set)) {
+				continue
+			}
+			if top := t.top(o, at); !slices.Contains(all, top) {
 				all = append(all, top)
 			}
 		}
