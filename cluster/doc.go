@@ -21,7 +21,8 @@
 // what API servers and the store's members say to each other. Every commit of the store, whatever its keys and values. Every
 // decision of the scheduler, and every call of a container runtime. An object of the API is hashed once when it is written:
 // from then on name and resource version say which one a message carries. Entries of raft's log are known by index and term
-// in the same way. Not covered, since only its effects can be seen, is what a component keeps in its memory.
+// in the same way. Not covered, since only its effects can be seen, is what a component keeps in its memory. Nor is the order of
+// the addresses in a stored Endpoints object, or in an update of its controller.
 //
 // # Compatibility
 //
@@ -37,11 +38,17 @@
 //
 //   - a fault that can affect heartbeats, a process that ends, or a change of etcd's leader or members;
 //   - a request that takes more than 250 ms, gets no answer, or is rejected for load;
-//   - a change of an object. During the boot, in hunts and in drills of imported clusters, where nobody measures latencies, only changes
-//     count that can make a heartbeat fail or wait: those of Leases, namespaces, permissions, admission and flow control;
+//   - a change of an object, unless changes are tolerated. Then only those count that can make a heartbeat fail or wait: those of Leases,
+//     namespaces, permissions, admission and flow control;
 //   - a control-plane host that uses half of its cores (a quarter, while heartbeats are left out). An overloaded control plane therefore
 //     gets every heartbeat;
+//   - a node on which work waits more than 100 ms for a core, as while a single core unpacks an image;
 //   - etcd being so full that ten minutes of renewals could bring it to half of its quota.
+//
+// Changes are tolerated during the boot, in hunts and in drills of imported clusters, where nobody measures latencies. They are also
+// tolerated with 24 to 500 nodes, if the renewals take less than a twentieth of the time of etcd's disks, and the scenario has no fault
+// and no measure of the API servers or of etcd. Few requests would wait for a heartbeat there. Smaller clusters are cheap with all their
+// heartbeats.
 //
 // After a change of a workload, 2 s are enough, because it cannot make a heartbeat fail. Workloads are pods, Events, endpoints, disruption
 // budgets, horizontal autoscalers, custom objects, and the objects of the groups apps and batch. The 12 s still apply to the parameters of
@@ -69,6 +76,7 @@
 //   - an expression or measure of a metric apiserver_*, etcd_*, rest_client_* or store_*, or of a metric whose name is computed. Objectives
 //     change nothing. Nor do measures of the two latencies that are estimated, except in hunts and drills of imported clusters, and for API
 //     calls if the scenario begins with more than 100 nodes, or sets the network's latency or a distribution of CPU times;
+//   - a restore of etcd, whose effect depends on the revision;
 //   - a planted bug.
 //
 // There are also no steady periods if the scenario:
@@ -93,6 +101,20 @@
 //   - etcd's logs lack the revisions of renewals, so a watch cache can be current where it would have had to ask etcd for progress. After a
 //     fault of a control-plane host, an API server can then notice a broken connection later (29 s in one case), a leader can be elected
 //     later, and checks can pause for longer.
+//
+// # Programs that share watches
+//
+// Each node's kube-proxy, and its agent for NetworkPolicies, gets every change of the objects that it watches. From 24 equal programs on,
+// those of one zone that use the same API server follow one of them, as long as there is no fault (client.Mirrors). The API server and the
+// cost table count the leader's watch and work once for each follower. A follower still selects endpoints by itself.
+//
+// Before any fault has an effect, and when a node's cores are saturated, each follower takes over its leader's state and opens its own
+// watches. It can follow again 3 s later, if no fault affects the network, a clock or the control plane, its connection has worked
+// since, and it has the leader's objects. Nothing is shared in hunts, on control-plane hosts, on slowed machines, or if no steady periods
+// are possible. Sharing ends for good when flow control changes, or when a ClusterRole or a ClusterRoleBinding is changed or deleted.
+//
+// A follower's rules change in the same instant as its leader's, and not up to a few milliseconds apart. Its syncs do not occupy the cores
+// of its machine, and its messages take no bandwidth.
 //
 // # Costs
 //

@@ -194,7 +194,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 			at = farFuture
 			e.simulation.StopWhen(func() bool { _, known := find(); return known })
 		}
-		e.reportState(e.describeState)
+		e.reportState(func() string { return describeState(e.run) })
 		e.simulation.StopAt(e.simulation.Steps() + sliceSteps)
 		if err := e.simulation.Run(at); err != nil {
 			return fmt.Errorf("%s with seed %d, after %v: %w", e.plan.scenario.Metadata.Name, e.options.Seed, e.now(), err)

@@ -59,11 +59,19 @@ func TestABoundOnLatencyIsJudgedWithAllHeartbeatsWhereTheEstimateIsLow(t *testin
 }
 
 func TestFiguresAgreeWithAllHeartbeats(t *testing.T) {
-	for _, step := range []string{webStep, slowDiskStep} {
+	const (
+		manyNodes = "{nodePools: [{name: node, count: 30}]}"
+		// slowRollOut changes a pod about once a second, until shortly before the end.
+		slowRollOut = `{kubectl: [create deployment web --image=w:1 --replicas=40, rollout status deployment/web,
+    'patch deployment web -p "{spec: {strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}}}"', rollout restart deployment/web]}`
+	)
+	for _, c := range []struct{ cluster, step string }{{"{}", webStep}, {"{}", slowDiskStep}, {manyNodes, slowRollOut}} {
+		step := c.step
 		overSeeds := func(all bool) map[string][]float64 {
 			values := map[string][]float64{}
 			for seed := range uint64(5) {
-				r := runHeartbeats(t, fmt.Sprintf("  allHeartbeats: %t\n  steps: [%s, {at: 2m, wait: 'true'}]\n", all, step), scenarios.Options{Seed: seed + 1})
+				spec := fmt.Sprintf("  allHeartbeats: %t\n  cluster: %s\n  steps: [%s, {at: 2m, wait: 'true'}]\n", all, c.cluster, step)
+				r := runHeartbeats(t, spec, scenarios.Options{Seed: seed + 1})
 				if !all && r.Store.SteadySeconds < 100 {
 					t.Fatalf("heartbeats were left out for only %v s", r.Store.SteadySeconds)
 				}
@@ -83,6 +91,32 @@ func TestFiguresAgreeWithAllHeartbeats(t *testing.T) {
 			if !(math.Abs(got-want) <= max(want/10, slices.Max(exact)-slices.Min(exact))) {
 				t.Errorf("%s: %s is %.4g, and %.4g with all heartbeats", step, name, estimated[name], exact)
 			}
+		}
+	}
+}
+
+func TestChangesBringBackHeartbeatsThatWouldDelayOtherRequests(t *testing.T) {
+	var steps []string
+	for i := range 30 {
+		steps = append(steps, fmt.Sprintf("{at: %ds, kubectl: create configmap c%d}", 2*i, i))
+	}
+	for _, c := range []struct {
+		name, cluster, measure, first string
+		nodes                         int
+		skips                         bool
+	}{
+		{name: "light", nodes: 30, skips: true},
+		{name: "few nodes", nodes: 10},
+		{name: "slower disk", nodes: 70, cluster: "costs: {etcd.fsync: {fixed: 8ms}}"},
+		{name: "a fault", nodes: 30, first: "{chaos: {kind: NodeChaos, spec: {action: reboot, mode: one}}}, "},
+		{name: "measured", nodes: 30, measure: "{metric: " + apiLatency + ", percentile: 99, max: 1s}"},
+	} {
+		spec := fmt.Sprintf("  cluster: {nodePools: [{name: node, count: %d}], %s}\n  steps: [%s]\n  measure: [%s]\n",
+			c.nodes, c.cluster, c.first+strings.Join(steps, ", "), c.measure)
+		r := runHeartbeats(t, spec, scenarios.Options{})
+		afterLastStep := r.SimulatedSeconds - r.Boot.Seconds - 58
+		if skips := r.Store.SteadySeconds > afterLastStep; skips != c.skips {
+			t.Errorf("%s: %.0f s were steady, and %.0f s follow the last step", c.name, r.Store.SteadySeconds, afterLastStep)
 		}
 	}
 }

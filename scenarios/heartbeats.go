@@ -23,16 +23,46 @@ func (r *run) skipHeartbeats() {
 	})
 	switch {
 	case spec.AllHeartbeats, len(r.options.Bugs) > 0:
-	case measured, r.plan.readsHeartbeats:
+	case measured, r.plan.readsHeartbeats, slices.ContainsFunc(r.plan.steps, isRestore):
 		kubelet.SkipIdleWork(r.simulation) // It makes no requests, and its CPU time must not depend on what is measured.
 	default:
-		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured })
+		light := lightHeartbeats(r)
+		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured || light() })
 		r.cluster.OnSkippedRenewal(func() {
 			if r.started {
 				r.judge.RenewalSkipped()
 			}
 		})
 	}
+}
+
+// leastLightNodes is the size below which changes of objects always bring the heartbeats back, since that costs little.
+const leastLightNodes = 24
+
+// lightHeartbeats returns a function that reports whether the heartbeats are many, and yet too few to delay other requests noticeably.
+// Otherwise a slow roll-out would cost its duration times the number of nodes. The effect of a fault can depend on how much etcd has
+// written, so they never count as light in a scenario with one.
+func lightHeartbeats(r *run) func() bool {
+	most := ledger.MostLightNodes(r.cluster)
+	measured := slices.ContainsFunc(r.plan.scenario.Spec.Measure, func(m format.Measure) bool { return countsHeartbeats(m.Metric) })
+	if measured || slices.ContainsFunc(r.plan.steps, isFault) {
+		most = 0
+	}
+	return func() bool {
+		nodes := r.cluster.Store().Count(api.Nodes)
+		return leastLightNodes <= nodes && nodes <= most
+	}
+}
+
+func isFault(s *plannedStep) bool {
+	_, is := s.Do.(Chaos)
+	return is
+}
+
+// isRestore reports whether a step restores etcd. Watches then wait for the revision that they had reached, which renewals have raised.
+func isRestore(s *plannedStep) bool {
+	e, _ := s.Do.(Etcd)
+	return e.Restore != ""
 }
 
 // readsHeartbeats reports whether an expression may read Leases or a metric that heartbeats change.

@@ -61,6 +61,21 @@ func TestHeartbeatsAreLeftOutOnlyIfNothingCanNotice(t *testing.T) {
 	}
 }
 
+// With every renewal, the revision after the restore is so far behind that the controllers miss the roll-out.
+func TestARestoreAfterIdleTimeLeavesWatchesBehind(t *testing.T) {
+	t.Chdir(t.TempDir())
+	report := runHeartbeats(t, `  cluster: {nodePools: [{name: node, count: 12}]}
+  steps:
+  - kubectl: create deployment web --image=web
+  - {at: 35s, etcd: {snapshotSave: s.db}}
+  - {name: restore, at: 280s, etcd: {restore: s.db}}
+  - {name: roll, after: restore+100s, kubectl: [set image deployment/web web=web:2, rollout status deployment/web], within: 30s}
+`, scenarios.Options{Seed: 1})
+	if got := stepOf(t, report, "roll").Verdict; got != reports.Failed || report.Store.SkippedRequests > 0 {
+		t.Errorf("the roll-out has %s, with %d requests left out", got, report.Store.SkippedRequests)
+	}
+}
+
 func TestExpressionsOfTimeAreEvaluatedInSteadyPeriods(t *testing.T) {
 	report := runHeartbeats(t, `  steps:
   - {name: begin, wait: "true"}

@@ -10,16 +10,16 @@ import (
 )
 
 // describeState tells a batch.Observer how far the run has come. What says most about the rest comes first, because a terminal cuts it.
-func (r *run) describeState() string {
+func describeState(r *run) string {
 	name := fmt.Sprintf("seed %d", r.options.Seed)
 	if r.options.writesNothing {
 		name += " again, for the causes"
 	}
 	parts := []string{name}
 	if r.current != nil {
-		parts = append(parts, r.describeStep())
+		parts = append(parts, describeRunningStep(r))
 	}
-	parts = append(parts, r.describeTime())
+	parts = append(parts, describeTime(r))
 	var pods []string
 	for _, phase := range r.phases.Counts() {
 		pods = append(pods, layout.Grouped(int64(phase.Count))+" "+phase.Phase)
@@ -30,7 +30,7 @@ func (r *run) describeState() string {
 	return strings.Join(parts, ", ")
 }
 
-func (r *run) describeStep() string {
+func describeRunningStep(r *run) string {
 	if replay, ok := r.current.operation.(*replayedJobs); ok && replay.player != nil {
 		return fmt.Sprintf("%d of %s ended", replay.player.EndedJobs(), layout.Count(len(replay.Table.Jobs), "job"))
 	}
@@ -43,7 +43,7 @@ func (r *run) describeStep() string {
 	return fmt.Sprintf("%d of %s done", ended, layout.Count(len(r.steps), "step"))
 }
 
-func (r *run) describeTime() string {
+func describeTime(r *run) string {
 	now := r.now().Round(time.Second)
 	limit := r.options.Duration
 	if limit == 0 {

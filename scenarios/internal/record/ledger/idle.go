@@ -143,28 +143,40 @@ func (l *Ledger) idleFlushes() []sample {
 	if l.flushes != nil || l.Skipping().Time == 0 {
 		return l.flushes
 	}
-	topology := l.cluster.Topology()
-	cost, set := topology.Costs[fsyncRow]
-	if !set {
-		if cost.Dist = topology.Disk.SyncLatency; cost.Dist == nil {
-			cost.Dist = disk.CloudSSD()
-		}
-	}
 	var members []*metrics.Series
 	l.cluster.Metrics().EachOf(Fsyncs, func(s *metrics.Series) { members = append(members, s) })
-	if cost.Dist == nil {
-		cost.Dist = sim.Fixed(cost.Fixed)
-	}
+	latency := flushLatency(l.cluster)
 	const bits, stride = 13, 8 // The 99th percentile needs more draws than are worth keeping.
 	draws := make([]time.Duration, 1<<bits)
 	for i := range draws {
-		draws[i] = cost.Dist.Sample(uint64(i)<<(64-bits) | sim.Mix(uint64(i), 0)>>bits) // one from each of equal parts
+		draws[i] = latency.Sample(uint64(i)<<(64-bits) | sim.Mix(uint64(i), 0)>>bits) // one from each of equal parts
 	}
 	slices.Sort(draws)
 	for i := stride / 2; i < len(draws) && len(members) > 0; i += stride {
 		l.flushes = append(l.flushes, sample{of: members[i/stride%len(members)], nanos: int64(draws[i])})
 	}
 	return l.flushes
+}
+
+func flushLatency(c *cluster.Cluster) sim.Distribution {
+	topology := c.Topology()
+	cost, set := topology.Costs[fsyncRow]
+	switch {
+	case set && cost.Dist == nil:
+		return sim.Fixed(cost.Fixed)
+	case set:
+		return cost.Dist
+	case topology.Disk.SyncLatency != nil:
+		return topology.Disk.SyncLatency
+	}
+	return disk.CloudSSD()
+}
+
+// MostLightNodes returns the number of nodes up to which the renewals of their Leases keep etcd's disks busy for less than a twentieth
+// of the time, so that few other requests wait for them.
+func MostLightNodes(c *cluster.Cluster) int {
+	const renewalPeriod, busyPart, most = 10 * time.Second, 20, 500
+	return int(min(renewalPeriod/busyPart/max(mean(flushLatency(c)), 1), most))
 }
 
 // spread divides count values evenly among samples, and returns those of the series with the labels.
