@@ -147,6 +147,10 @@ bench: build
 long-growth:
 	$(VERBOSE_TEST) ./scenarios/compare -run '^$$' -bench Growth -benchtime 1x
 
+# Fails if ten times an ordinary input takes more than 13 times the time or memory. SHAPES chooses among those of cmd/internal/speed/README.md.
+long-shapes: build
+	GO=$(GO) $(GO) run ./cmd/internal/speed -growth $(SHAPES)
+
 # Go's benchmarks of single parts, on one core.
 bench-go:
 	$(GO) test -run '^$$' -bench . -benchtime 2s -benchmem -cpu 1 -timeout 30m ./...
@@ -295,9 +299,9 @@ fuzz:
 
 # What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
 LONG = long-cluster long-commands long-scenarios long-library long-seeds long-generated long-silence long-hunts long-operators long-growth \
-  long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages installed workflows real-plane \
-  conformance-kubernetes conformance-controller-runtime lint-conformance check-controllers race-controllers lint-controllers \
-  lint-kubernetes
+  long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages \
+  installed workflows real-plane conformance-kubernetes conformance-controller-runtime lint-conformance \
+  check-controllers race-controllers lint-controllers lint-kubernetes
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
 check-long:

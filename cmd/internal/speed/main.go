@@ -1,12 +1,16 @@
 // Command speed measures the rows that README.md lists. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
 // the release 18a5da09, and compares their processor time. `make bench` runs it in the root of the repository.
+// With -growth, it compares the build's time and memory for two sizes of each shape instead.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]
+//	speed [-program FILE] -growth [SHAPE...]
 //
-// The exit status is 1 if a row is beyond the limit, a run did not come to its expected verdict, or the release cannot be built.
-// It is 2 for bad arguments.
+// The exit status is 1 if a row or shape is beyond its limit, a run did not come to its expected verdict, or the release cannot be
+// built. It is 2 for bad arguments.
 //
-//	rows.go     the work and the limit
+//	rows.go     the work and the limits
+//	shapes.go   ordinary inputs in two sizes, from the templates in shapes/
+//	growth.go   compares these sizes
 //	measure.go  runs a program, and checks its verdict
 //	release.go  builds the release from the git history
 //	copies.go   copies both programs
@@ -24,8 +28,9 @@ import (
 func main() {
 	program := flag.String("program", "bin/fauxkube", "the `FILE` of the program to measure")
 	release := flag.String("release", "", "the `FILE` of the release "+releaseName+" (default: built from the git history)")
+	grow := flag.Bool("growth", false, "measure shapes in two sizes, and not rows")
 	flag.Parse()
-	chosen, err := choose(flag.Args())
+	measure, err := plan(*grow, flag.Args(), *program, *release)
 	if err == nil {
 		err = checkFiles(*program, *release)
 	}
@@ -33,10 +38,20 @@ func main() {
 		fmt.Fprintln(os.Stderr, "speed:", err)
 		os.Exit(2)
 	}
-	if err := compare(os.Stdout, chosen, *program, *release); err != nil {
+	if err := measure(os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, "speed:", err)
 		os.Exit(1)
 	}
+}
+
+// plan returns the function that measures the rows or shapes with some names.
+func plan(grow bool, names []string, program, release string) (func(io.Writer) error, error) {
+	if grow {
+		chosen, err := chooseShapes(names)
+		return func(out io.Writer) error { return measureGrowth(out, chosen, program) }, err
+	}
+	chosen, err := choose(names)
+	return func(out io.Writer) error { return compare(out, chosen, program, release) }, err
 }
 
 func checkFiles(program, release string) error {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -56,6 +57,7 @@ const maxAttempts = 3
 
 // measure makes attempts until one is within the limit.
 func (r row) measure(program, release string) result {
+	r.limit = cmp.Or(r.limit, usualLimit)
 	measured := result{row: r}
 	for range maxAttempts {
 		a, err := r.compare(program, release)
@@ -63,11 +65,11 @@ func (r row) measure(program, release string) result {
 			return result{row: r, err: err}
 		}
 		measured.attempts = append(measured.attempts, a)
-		if a.ratio() <= limit {
+		if a.ratio() <= r.limit {
 			return measured
 		}
 	}
-	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", limit, releaseName, maxAttempts)
+	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", r.limit, releaseName, maxAttempts)
 	return measured
 }
 

@@ -9,13 +9,15 @@ import (
 // inputs is the folder of the scenarios.
 const inputs = "scenarios/speed/"
 
-// limit is the most that the program's processor time may be in each row, as a multiple of the release's.
-const limit = 1.15
+// usualLimit is the most that the program's processor time may be, as a multiple of the release's, unless a row has its own limit.
+const usualLimit = 1.15
 
 // row is a piece of work that both programs do.
 type row struct {
 	name string
 	work work
+	// limit, if not 0, takes the place of usualLimit.
+	limit float64
 	// repeats is the number of further runs of short work in an attempt. The one with the least processor time counts.
 	repeats int
 	// onRequest rows are measured only if they are named.
@@ -25,13 +27,13 @@ type row struct {
 var rows = []row{
 	{name: "version", work: holds("version"), repeats: 19},
 	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), repeats: 4},
-	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml")},
+	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml"), limit: 1},
 	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), repeats: 2},
 	{name: "pods-3k", work: withStages("pods-3k.yaml"), repeats: 4},
 	{name: "hunt", work: hunt},
-	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run},
+	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: 1},
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
-	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
+	{name: "pods-150k", work: withStages("pods-150k.yaml"), limit: 1, onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},
 	{name: "drill-500", work: drill{nodes: 500, shard: "1/10", leastTrials: 50}.run, onRequest: true},
 	{name: "drill-shop", work: drillShop("--no-fixes"), repeats: 4, onRequest: true},
@@ -45,16 +47,23 @@ func withStages(scenario string) work { return holds("run", "--allow-files", "."
 
 // choose returns the rows with these names, or the usual ones if there are no names.
 func choose(names []string) ([]row, error) {
-	var known []string
-	for _, r := range rows {
-		known = append(known, r.name)
-	}
-	for _, name := range names {
-		if !slices.Contains(known, name) {
-			return nil, fmt.Errorf("there is no row %q: want one of %s", name, strings.Join(known, ", "))
-		}
+	if err := checkNames("row", names, rows, func(r row) string { return r.name }); err != nil {
+		return nil, err
 	}
 	return slices.DeleteFunc(slices.Clone(rows), func(r row) bool {
 		return !slices.Contains(names, r.name) && (len(names) > 0 || r.onRequest)
 	}), nil
+}
+
+func checkNames[T row | shape](kind string, names []string, all []T, nameOf func(T) string) error {
+	var known []string
+	for _, one := range all {
+		known = append(known, nameOf(one))
+	}
+	for _, name := range names {
+		if !slices.Contains(known, name) {
+			return fmt.Errorf("there is no %s %q: want one of %s", kind, name, strings.Join(known, ", "))
+		}
+	}
+	return nil
 }
