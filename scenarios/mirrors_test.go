@@ -119,7 +119,7 @@ func TestNodesThatShareWatchesKnowWhatTheyWouldKnowWithout(t *testing.T) {
 				t.Errorf("there are %v followers, and %v with all heartbeats", shared.followers, alone.followers)
 			}
 			if shared.report.Verdict() != reports.Held || alone.report.Verdict() != reports.Held {
-				t.Errorf("the findings are %v, and %v with all heartbeats", shared.report.Findings, alone.report.Findings)
+				t.Errorf("the findings are %v, and %v with all heartbeats", shared.report.Findings(), alone.report.Findings())
 			}
 			compareProxyCosts(t, shared.report, alone.report)
 		})
