@@ -34,7 +34,12 @@ type Execution struct {
 	// decides the open expectations, so it is not made twice.
 	final      *reports.Report
 	finalSteps uint64
-	// reportState tells the observer of the first context how far the run has come.
+	// observer is the observer of the first context. It is a pointer, because the released Execution is comparable.
+	observer *runObserver
+}
+
+// runObserver is told how far a run has come.
+type runObserver struct {
 	reportState func(describe func() string)
 }
 
@@ -173,8 +178,8 @@ const farFuture = sim.Time(100 * 365 * 24 * time.Hour)
 // every step of the kernel.
 func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) error {
 	e.plan.until(ctx)
-	if e.reportState == nil {
-		e.reportState = batch.ObserverOf(ctx).Run()
+	if e.observer == nil {
+		e.observer = &runObserver{reportState: batch.ObserverOf(ctx).Run()}
 	}
 	defer context.AfterFunc(ctx, e.simulation.Interrupt)()
 	defer e.simulation.StopWhen(nil)
@@ -194,7 +199,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 			at = farFuture
 			e.simulation.StopWhen(func() bool { _, known := find(); return known })
 		}
-		e.reportState(func() string { return describeState(e.run) })
+		e.observer.reportState(func() string { return describeState(e.run) })
 		e.simulation.StopAt(e.simulation.Steps() + sliceSteps)
 		if err := e.simulation.Run(at); err != nil {
 			return fmt.Errorf("%s with seed %d, after %v: %w", e.plan.scenario.Metadata.Name, e.options.Seed, e.now(), err)

@@ -31,17 +31,15 @@ type Controller struct {
 	// does not come.
 	queue, recheck, stale *client.WorkQueue[string]
 
-	// summaries are kept by budget.
-	summaries map[string]*controller.Summaries[summary]
+	// summaries is a pointer, because the released Controller is comparable.
+	summaries *summariesByBudget
 
 	// Planted bugs.
 	allowsOneMore, overwritesEvictions bool
 }
 
 // New returns a controller that has not been started.
-func New() controller.Controller {
-	return &Controller{summaries: map[string]*controller.Summaries[summary]{}}
-}
+func New() controller.Controller { return &Controller{} }
 
 // Start implements controller.Controller.
 func (c *Controller) Start(env *controller.Env) {
@@ -60,6 +58,7 @@ func (c *Controller) Start(env *controller.Env) {
 	c.deployments = env.Informers.For(api.Deployments, client.Options{})
 	c.statefulSets = env.Informers.For(api.StatefulSets, client.Options{})
 	c.budgets.AddSelectorIndex(requiredLabels)
+	c.summaries = &summariesByBudget{}
 	c.watch()
 	synced := env.Synced(c.pods, c.budgets, c.replicationControllers, c.replicaSets, c.deployments, c.statefulSets)
 	// One worker for each queue, as upstream.
@@ -120,7 +119,7 @@ func (c *Controller) enqueueBudget(pod *corev1.Pod) {
 func (c *Controller) sync(t *sim.Task, key string) error {
 	found, ok := c.budgets.Get(api.SplitKey(key))
 	if !ok {
-		delete(c.summaries, key)
+		delete(*c.summaries, key)
 		return nil
 	}
 	b := found.(*policyv1.PodDisruptionBudget)
@@ -138,7 +137,7 @@ func (c *Controller) trySync(t *sim.Task, key string, b *policyv1.PodDisruptionB
 	if len(pods) == 0 {
 		c.recorder.Event(b, corev1.EventTypeNormal, "NoPods", "No matching pods found")
 	}
-	selected := c.selectionOf(key, pods)
+	selected := c.summaries.selectionOf(key, pods)
 	expected, err := c.expected(t, b, selected)
 	if err != nil {
 		return err

@@ -31,11 +31,14 @@ type selection struct {
 	summaries []summary
 }
 
-func (c *Controller) selectionOf(key string, pods []*corev1.Pod) selection {
-	if c.summaries[key] == nil {
-		c.summaries[key] = &controller.Summaries[summary]{}
+// summariesByBudget keeps the summaries of each budget's pods between syncs.
+type summariesByBudget map[string]*controller.Summaries[summary]
+
+func (b summariesByBudget) selectionOf(key string, pods []*corev1.Pod) selection {
+	if b[key] == nil {
+		b[key] = &controller.Summaries[summary]{}
 	}
-	return selection{pods: pods, summaries: c.summaries[key].Of(pods, summarize)}
+	return selection{pods: pods, summaries: b[key].Of(pods, summarize)}
 }
 
 // named returns the pods with some names, which must be in order.
