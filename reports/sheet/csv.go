@@ -18,7 +18,7 @@ func (s *Sheet) WriteCSV(w io.Writer) error {
 		rows = append(rows, []string{layout.TextCell(section), layout.TextCell(row), layout.TextCell(column), value})
 	}
 	add("result", s.Subject, "verdict", string(s.Status))
-	add("result", s.Subject, "reason", s.reason())
+	add("result", s.Subject, "reason", s.Heading())
 	for i := range s.Findings {
 		add("findings", strconv.Itoa(i+1), "finding", s.Findings[i].Text)
 		for _, f := range s.Findings[i].facts() {

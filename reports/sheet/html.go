@@ -48,7 +48,7 @@ var page = sync.OnceValue(func() *template.Template {
 		"exact":    layout.Printable,
 		"count":    layout.Count,
 		"headline": (*Sheet).headline,
-		"reason":   (*Sheet).reason,
+		"reason":   (*Sheet).Heading,
 		"extent":   (*Sheet).extent,
 		"defects":  (*Sheet).defects,
 		"warnings": (*Sheet).warnings,
@@ -66,7 +66,7 @@ var page = sync.OnceValue(func() *template.Template {
 	}).Parse(pageText))
 })
 
-var classes = map[Status]string{Held: "held", Done: "held", Failed: "failed", Undecided: "undecided"}
+var classes = map[Status]string{Held: "held", Done: "held", Failed: "failed", Undecided: "undecided", Harmed: "harmed"}
 
 // columnClasses marks the columns that have figures.
 func columnClasses(table [][]Cell) map[int]string {

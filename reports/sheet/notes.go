@@ -52,22 +52,6 @@ func (s *Sheet) withRole(roles ...Role) (all []Note) {
 	return all
 }
 
-// reason is Reason, with the worst defect unless the sheet is about a failure.
-func (s *Sheet) reason() string {
-	defects := s.withRole(Defect)
-	if len(defects) == 0 || s.Status == Failed {
-		return s.Reason
-	}
-	text := cmp.Or(defects[0].Brief, defects[0].Text)
-	if len(defects) > 1 {
-		text += fmt.Sprintf(" (1 of %d defects)", len(defects))
-	}
-	if s.Reason == "" {
-		return text
-	}
-	return s.Reason + ", but " + text
-}
-
 // extent is Extent, with the number of known defects.
 func (s *Sheet) extent() string {
 	if n := len(s.withRole(KnownDefect)); n > 0 {

@@ -8,7 +8,6 @@
 package sheet
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 	"strings"
@@ -19,6 +18,8 @@ type Sheet struct {
 	// The first line has the Status, the Subject that was tried, and the Reason for the status.
 	Status          Status
 	Subject, Reason string
+	// Harms are the bad things that have happened, in any order. The first line names the worst after the Reason.
+	Harms []Harm
 	// Question is what the user wanted to know, such as the description of a scenario.
 	Question string
 	// Findings has one entry for each cause, the most harmful first.
@@ -147,15 +148,6 @@ func Lines(texts ...string) (lines []Line) {
 }
 
 func (s *Section) hasText() bool { return len(s.Lines)+len(s.Table)+len(s.Code) > 0 }
-
-// headline is the first line without the status.
-func (s *Sheet) headline() string {
-	reason := s.reason()
-	if s.Subject == "" || reason == "" {
-		return cmp.Or(s.Subject, reason)
-	}
-	return s.Subject + ": " + reason
-}
 
 // facts returns the facts that have a text, after one with everything that the finding affects.
 func (f *Finding) facts() []Fact {

@@ -129,7 +129,7 @@ func (t *terminal) verdict(s *Sheet) {
 	}
 	t.wrap(cmp.Or(short.headline(), "no result"), word+"  ", "  ", t.first)
 	if t.Color {
-		t.out[0] = "\x1b[" + cmp.Or(colors[s.Status], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(t.out[0], word)
+		t.out[0] = "\x1b[" + cmp.Or(colors[s.Tone()], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(t.out[0], word)
 	}
 	if t.Verbose || !t.Quiet && len(s.Findings) == 0 {
 		t.wrap(s.Question, "", "", t.lines)
