@@ -48,20 +48,21 @@ func Cut(line string, width int) string {
 // others. Words that are longer than a line are broken.
 func Wrap(text, first, others string, width int) []string {
 	var lines []string
-	line, empty := first, true
+	line, used, empty := first, Width(first), true
 	end := func() {
 		lines = append(lines, line)
-		line, empty = others, true
+		line, used, empty = others, Width(others), true
 	}
 	for _, word := range strings.Fields(Printable(text)) {
-		if !empty && Width(line)+1+Width(word) > width {
+		needed := Width(word)
+		if !empty && used+1+needed > width {
 			end()
 		}
 		if !empty {
-			line += " "
+			line, used = line+" ", used+1
 		}
-		for Width(line)+Width(word) > width {
-			head := columns.Truncate(word, max(width-Width(line), 2), "")
+		for ; used+needed > width; needed = Width(word) {
+			head := columns.Truncate(word, max(width-used, 2), "")
 			if head == "" || head == word {
 				break // There is not enough room for a single character.
 			}
@@ -69,7 +70,7 @@ func Wrap(text, first, others string, width int) []string {
 			word = word[len(head):]
 			end()
 		}
-		line, empty = line+word, false
+		line, used, empty = line+word, used+needed, false
 	}
 	return append(lines, line)
 }
