@@ -16,7 +16,8 @@ const minColumn = 10
 const gap = "  "
 
 // Table aligns rows in columns. If the table is wider than width, the widest columns are truncated, but not below a
-// minimum width. Columns are left-aligned unless right returns true for them. A header is simply the first row.
+// minimum width. Cells that differ keep what tells them apart. Columns are left-aligned unless right returns true for them.
+// A header is simply the first row.
 func Table(rows [][]string, right func(column int) bool, width int) []string {
 	var widths []int
 	for _, row := range rows {
@@ -28,13 +29,26 @@ func Table(rows [][]string, right func(column int) bool, width int) []string {
 		}
 	}
 	shrink(widths, width)
+	return render(fitCells(rows, widths), widths, right)
+}
+
+// fitCells shortens each cell to the width of its column.
+func fitCells(rows [][]string, widths []int) [][]string {
 	cells := make([][]string, len(rows))
-	for k, row := range rows {
-		for i, cell := range row {
-			cells[k] = append(cells[k], Cut(OneLine(cell), widths[i]))
+	for i, width := range widths {
+		column := make([]string, len(rows))
+		for k, row := range rows {
+			if i < len(row) {
+				column[k] = OneLine(row[i])
+			}
+		}
+		for k, cell := range fitColumn(column, width) {
+			if i < len(rows[k]) {
+				cells[k] = append(cells[k], cell)
+			}
 		}
 	}
-	return render(cells, widths, right)
+	return cells
 }
 
 // render formats the columns with tablewriter, without borders.
