@@ -7,36 +7,47 @@ import (
 	"strings"
 )
 
-// Heading is the first line without the status and the subject: the Reason, the worst harm, and the worst defect unless the sheet is
+// Heading is the first line without the status and the subject: the Reason, the worst harms, and the worst defect unless the sheet is
 // about a failure.
-func (s *Sheet) Heading() string { return s.headingAfter(s.Reason) }
-
-// headingAfter is Heading with another text for the reason.
-func (s *Sheet) headingAfter(reason string) string {
-	worst := strings.Join(s.worst(), ", and ")
-	switch {
-	case reason == "" || worst == "":
-		return cmp.Or(reason, worst)
-	case s.Status == Failed || slices.ContainsFunc(s.Harms, func(h Harm) bool { return h.InReason }):
-		return reason + "; also, " + worst
-	}
-	return reason + ", but " + worst
+func (s *Sheet) Heading() string {
+	return s.continued(s.Reason, append(s.harmClauses(), s.defectClause()))
 }
 
-// worst returns the clauses that the heading adds to the reason.
-func (s *Sheet) worst() (texts []string) {
-	if harm, found := s.WorstHarm(); found && !harm.InReason {
-		texts = append(texts, harm.Text)
+// continued returns a reason, followed by the clauses that are not empty.
+func (s *Sheet) continued(reason string, clauses []string) string {
+	rest := strings.Join(slices.DeleteFunc(clauses, func(text string) bool { return text == "" }), ", and ")
+	hasBut := strings.Contains(reason, ", but ") //wording:allow It only chooses a conjunction.
+	switch {
+	case reason == "" || rest == "":
+		return cmp.Or(reason, rest)
+	case s.Status == Failed, hasBut, slices.ContainsFunc(s.Harms, func(h Harm) bool { return h.InReason }):
+		return reason + "; also, " + rest
 	}
+	return reason + ", but " + rest
+}
+
+// harmClauses returns the texts of the harms that the heading adds to the reason.
+func (s *Sheet) harmClauses() (texts []string) {
+	said := s.Reason + "\n" + s.defectClause()
+	for _, h := range s.headingHarms() {
+		if !h.InReason && !strings.Contains(said, h.Text) { //wording:allow It only avoids saying the same twice.
+			texts = append(texts, h.Text)
+		}
+	}
+	return texts
+}
+
+// defectClause names the worst defect. It is empty if there is none, or if the sheet is about a failure.
+func (s *Sheet) defectClause() string {
 	defects := s.withRole(Defect)
 	if len(defects) == 0 || s.Status == Failed {
-		return texts
+		return ""
 	}
 	text := cmp.Or(defects[0].Brief, defects[0].Text)
 	if len(defects) > 1 {
 		text += fmt.Sprintf(" (1 of %d defects)", len(defects))
 	}
-	return append(texts, text)
+	return text
 }
 
 // headline is the first line without the status.

@@ -10,13 +10,15 @@ type limits struct {
 	title, facts, lines int
 	// rows are those of each section, and warning the lines of each warning.
 	rows, warning int
+	// harmful is the number of rows that show harm, which a section keeps even if it has no room for others.
+	harmful int
 	// defects is the number of defects of each code.
 	defects int
 	// spaced puts an empty line between findings.
 	spaced bool
 }
 
-var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, true}
+var whole = limits{unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, unlimited, true}
 
 // roomiest begins with the tightest limits, and raises them in order of importance, as far as the sheet still fits.
 func roomiest(fits func(limits) bool) limits {
@@ -25,8 +27,8 @@ func roomiest(fits func(limits) bool) limits {
 		limit *int
 		to    int
 	}{
-		{&l.title, 2}, {&l.warning, 2}, {&l.facts, 1}, {&l.first, 3}, {&l.lines, 2}, {&l.rows, 3}, {&l.warning, 3}, {&l.title, 3}, {&l.facts, 2},
-		{&l.defects, 3},
+		{&l.harmful, 1}, {&l.title, 2}, {&l.warning, 2}, {&l.facts, 1}, {&l.first, 3}, {&l.lines, 2}, {&l.harmful, 3},
+		{&l.rows, 3}, {&l.warning, 3}, {&l.title, 3}, {&l.facts, 2}, {&l.defects, 3}, {&l.harmful, 6},
 		{&l.first, 4}, {&l.lines, 3}, {&l.rows, 6}, {&l.facts, 4}, {&l.warning, 6}, {&l.rows, 12}, {&l.lines, 4}, {&l.title, 4}, {&l.rows, 24},
 		{&l.lead, 8}, {&l.lead, 16},
 	} {

@@ -3,7 +3,8 @@
 //
 // Every sheet has the same order: the verdict with its reason, the findings by harm, further sections, the defects, the other
 // warnings, and what to do next.
-// Builders pass whole texts and all rows. The terminal shortens them until they fit one screen, and the other formats keep everything.
+// Builders pass whole texts and all rows. The terminal shortens them until they fit one screen, and leaves out the least harmful
+// first. The other formats keep everything.
 // All strings are plain text, which each rendering escapes.
 package sheet
 
@@ -18,7 +19,7 @@ type Sheet struct {
 	// The first line has the Status, the Subject that was tried, and the Reason for the status.
 	Status          Status
 	Subject, Reason string
-	// Harms are the bad things that have happened, in any order. The first line names the worst after the Reason.
+	// Harms are the bad things that have happened, in any order. The first line names the worst ones after the Reason.
 	Harms []Harm
 	// Question is what the user wanted to know, such as the description of a scenario.
 	Question string
@@ -114,7 +115,7 @@ type Line struct {
 	Command string
 }
 
-// Cell is a cell of a table. Only pages show its status and its link.
+// Cell is a cell of a table. Only pages show its status and its link. A terminal leaves out rows that are Failed, Undecided or Harmed last.
 type Cell struct {
 	Text, Link string
 	Status     Status

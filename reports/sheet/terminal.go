@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -127,7 +128,15 @@ func (t *terminal) verdict(s *Sheet) {
 	if !t.Verbose {
 		short.Subject = layout.Shorten(layout.OneLine(s.Subject), t.text/2)
 	}
-	t.wrap(cmp.Or(short.headline(), "no result"), word+"  ", "  ", t.first)
+	lines := t.first
+	if worst, harmed := s.WorstHarm(); harmed && !t.Verbose { // The reason gives way to the harms, which are never cut.
+		if !worst.InReason {
+			short.Reason = layout.Cut(layout.OneLine(s.Reason), t.first*t.text*2/3)
+		}
+		needed := labelled(short.Subject, short.continued(short.Reason, short.harmClauses()))
+		lines = max(lines, len(layout.Wrap(needed+" …", word+"  ", "  ", t.text))+min(len(short.defectClause()), 1))
+	}
+	t.wrap(cmp.Or(short.headline(), "no result"), word+"  ", "  ", lines)
 	if t.Color {
 		t.out[0] = "\x1b[" + cmp.Or(colors[s.Tone()], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(t.out[0], word)
 	}
@@ -211,14 +220,14 @@ func (t *terminal) section(s *Section) {
 		t.limits = whole
 	}
 	defer func(rows int) { t.rows = rows }(t.rows)
-	t.rows = max(t.rows, s.LeastRows)
+	t.rows = max(t.rows, s.LeastRows, min(t.harmful, s.harmfulRows()))
 	if t.rows == 0 || !t.Verbose && (s.Shown == Folded || s.Shown == Verbose) {
 		t.omitted = true
 		return
 	}
 	t.apart = true
 	t.wrap(s.Title, "", "", t.lines)
-	for _, l := range s.Lines[:t.shown(len(s.Lines))] {
+	for _, l := range heaviest(s.Lines, t.shown(len(s.Lines)), lineWeight) {
 		t.wrap(l.Text, "  ", "    ", t.lines)
 		for _, detail := range l.Details[:min(len(l.Details), t.facts)] {
 			t.wrap(detail, "    ", "      ", t.lines)
@@ -229,7 +238,7 @@ func (t *terminal) section(s *Section) {
 	}
 	t.countRest(len(s.Lines))
 	if len(s.Table) > 0 {
-		table := s.Table[:1+t.shown(len(s.Table)-1)]
+		table := slices.Concat(s.Table[:1], heaviest(s.Table[1:], t.shown(len(s.Table)-1), rowWeight))
 		t.indented(layout.Table(texts(table), func(column int) bool { return hasFigures(table, column) }, t.Width-2))
 		t.countRest(len(s.Table) - 1)
 	}
