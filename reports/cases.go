@@ -39,7 +39,10 @@ func (g *group) hostSeconds() (sum float64) {
 
 // remarks returns the notes of all runs without duplicates, except those about saturation, and what became of their requests.
 func (g *group) remarks() []string {
-	all := g.traffic()
+	var all []string
+	for _, line := range g.traffic("") {
+		all = append(all, line.Text)
+	}
 	for _, n := range g.notes(func(n Note) bool { return n.Code != CodeRequestsSent && !isSaturation(n) }, true) {
 		all = append(all, n.Message)
 	}

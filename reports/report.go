@@ -94,6 +94,8 @@ type Report struct {
 	Breakdowns []Breakdown `json:"breakdowns,omitempty"`
 	// BreakdownsLeftOut is the number of further workloads, nodes and zones that changed.
 	BreakdownsLeftOut int `json:"breakdownsLeftOut,omitempty"`
+	// Outages are those of up to 16 workloads, the longest first. Reports of older versions lack them.
+	Outages []Outage `json:"outages,omitempty"`
 	// Distributions has an entry for each of Latencies and of Traffic. Reports of older versions lack it.
 	Distributions []Distribution `json:"distributions,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.

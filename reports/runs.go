@@ -40,7 +40,8 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
 	}
 	var rows [][]string
-	var traffic, controllers []string
+	var traffic []sheet.Line
+	var controllers []string
 	for _, g := range all {
 		prefix, n := "", countRuns(g.runs)
 		if len(all) > 1 {
@@ -60,16 +61,15 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 			finding = len(findings)
 		}
 		addNotesOfRuns(s, finding, g.basis(), notes)
-		for _, text := range g.traffic() {
-			traffic = append(traffic, prefix+text)
-		}
+		traffic = append(traffic, g.traffic(prefix)...)
 		for _, text := range controllerSentences(g.controllers()) {
 			controllers = append(controllers, prefix+text)
 		}
 	}
 	var t tables
 	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated"}, rows)
-	t.sentences("Requests", sheet.Everywhere, traffic...)
+	t.addHarms(s, all)
+	t.lines("Requests", traffic)
 	t.sentences("Controllers", sheet.Everywhere, controllers...)
 	t.sentences("Cost table", sheet.Verbose, costTables(runs)...)
 	s.Sections = t.sections

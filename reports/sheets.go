@@ -16,6 +16,7 @@ func (r *Report) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{
 		Status: r.Verdict().Status(), Subject: fmt.Sprintf("%s, seed %d", r.Scenario.Name, r.Seed), Reason: r.reason(),
 		Question: r.Scenario.Description, Findings: r.SheetFindings(r.Findings()), Extent: r.extent(), Digest: r.Digest,
+		Harms: r.Harms(),
 	}
 	if n := len(s.Findings); n > 2 { // Two are seen at a glance.
 		s.Reason = fmt.Sprintf("%d causes; %s", n, s.Reason)
@@ -26,7 +27,8 @@ func (r *Report) Sheet() *sheet.Sheet {
 	addNotesOfRuns(s, 0, g.basis(), g.sheetNotes())
 	var t tables
 	t.whatHeld(r)
-	t.sentences("Requests", sheet.Everywhere, g.traffic()...)
+	t.outages(r)
+	t.lines("Requests", g.traffic(""))
 	t.sentences("Jobs", sheet.Everywhere, jobSentences(r.Jobs)...)
 	t.sentences("Controllers", sheet.Everywhere, controllerSentences(r.Controllers)...)
 	t.decisions(r.Decisions)
@@ -71,7 +73,7 @@ func (r *Report) checked() string {
 	if n := len(r.NotMeasured()); n > 0 {
 		parts = append(parts, fmt.Sprintf("%d not measured", n))
 	}
-	if len(Defects(r.NoteValues)) > 0 { // The sheet goes on with the worst of them.
+	if len(Defects(r.NoteValues))+len(r.Harms()) > 0 { // The sheet goes on with the worst of them.
 		return strings.Join(parts, ", ")
 	}
 	return strings.Join(parts, ", ") + ", and no built-in check failed"

@@ -122,8 +122,8 @@ type trafficOverSeeds struct {
 	worst        uint64
 }
 
-// traffic has a sentence for each step with requests.
-func (g *group) traffic() (sentences []string) {
+// traffic has a sentence for each step with requests, after a prefix.
+func (g *group) traffic(prefix string) (lines []sheet.Line) {
 	var all []*trafficOverSeeds
 	for _, r := range g.runs {
 		for i := range r.Traffic {
@@ -144,9 +144,13 @@ func (g *group) traffic() (sentences []string) {
 		if o.fewest < o.most {
 			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", layout.Grouped(o.fewest), layout.Grouped(o.most), o.worst)
 		}
-		sentences = append(sentences, text)
+		line := sheet.Line{Text: prefix + text}
+		if o.sum.Failed+o.sum.Unsent > 0 {
+			line.Status = sheet.Harmed
+		}
+		lines = append(lines, line)
 	}
-	return sentences
+	return lines
 }
 
 func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 	"github.com/fauxkube/fauxkube/sim"
@@ -128,6 +129,7 @@ func (r *run) explanations(findings []reports.Finding) explain.Run {
 func (r *run) reportCauses(report *reports.Report) {
 	if r.store == nil {
 		report.Breakdowns, report.BreakdownsLeftOut = r.history.Breakdowns(r.origin, r.exhibits.Concerned(report))
+		report.Outages = health.Of(r.cluster).Outages(r.origin)
 	}
 	if report.Held() {
 		return

@@ -80,6 +80,7 @@ type outage struct {
 	expected       int
 	since          sim.Time
 	missing, short ReplicaTime
+	down           downtime
 }
 
 // Outage returns the replicas that were lacking, times how long. missing leaves out replicas that start for the first time, and short
@@ -97,6 +98,7 @@ func (w *Workload) setCounts(now sim.Time, serving, desired int) {
 	if o := w.outage; o != nil {
 		o.missing, o.short = w.Outage(now)
 		o.since, o.expected = now, min(desired, max(o.expected, serving))
+		o.down.set(now, serving, o.expected)
 	}
 	w.Serving, w.Desired = serving, desired
 }

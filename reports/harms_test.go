@@ -1,0 +1,76 @@
+package reports
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+var web = Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}
+
+func TestARunNamesItsWorstHarm(t *testing.T) {
+	for want, change := range map[string]func(*Report){
+		"1 expectation met, and no built-in check failed": func(r *Report) { r.Traffic = []Traffic{{Sent: 10, Succeeded: 10}} },
+		"1 expectation met, but 1,200 of 4,800 requests were lost": func(r *Report) {
+			r.Traffic = []Traffic{{Step: "a", Sent: 4000, Failed: 1000}, {Step: "b", Sent: 600, Unsent: 200}}
+		},
+		"1 expectation met, but deployment/shop/web had no serving replica for 37s, and 1 of 10 requests was lost": func(r *Report) {
+			r.Outages, r.Traffic = []Outage{{Workload: web, Seconds: 37}}, []Traffic{{Sent: 10, Failed: 1}}
+		},
+		"1 expectation met, but 3 of 20 jobs did not finish": func(r *Report) {
+			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 20, "jobs_never_fit": 1, "jobs_unfinished": 2}}}
+		},
+		"90 % succeeded; all were wanted": func(r *Report) {
+			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Sent: 10, Failed: 1}}
+			r.Expectations[0].Reading = &Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: TopicLost}
+		},
+		"p99 was 2s; 1s was wanted; also, 5 of 10 requests were lost": func(r *Report) {
+			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Sent: 10, Failed: 5}}
+			r.Expectations[0].Reading = &Reading{Seen: "p99 was 2s", Wanted: "1s was wanted", Subject: "a", Topic: TopicSlow}
+		},
+	} {
+		r := sample(1, Held)
+		change(r)
+		if got := r.Sheet().Heading(); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestRunsAndSuitesNeverHideTheirWorstHarm(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var runs []*Report
+		mostLost, longest := int64(0), 0
+		for seed := range rapid.IntRange(1, 6).Draw(t, "runs") {
+			r, _ := anyReport(t, uint64(seed))
+			lost, down := max(0, rapid.Int64Range(-5000, 5000).Draw(t, "lost")), max(0, rapid.IntRange(-99, 50).Draw(t, "down"))
+			r.Traffic = []Traffic{{Step: "customers", Sent: 5000, Failed: lost, Succeeded: 5000 - lost}}
+			if down > 0 {
+				r.Outages = []Outage{{Workload: web, Seconds: float64(down)}}
+			}
+			runs, mostLost, longest = append(runs, r), max(mostLost, lost), max(longest, down)
+		}
+		s := SuiteSheet(runs)
+		if len(runs) == 1 {
+			s = runs[0].Sheet()
+		}
+		var b strings.Builder
+		if err := s.WriteTerminal(&b, sheet.Screen{Width: rapid.IntRange(80, 200).Draw(t, "width")}); err != nil {
+			t.Fatal(err)
+		}
+		heading, _, _ := strings.Cut(b.String(), "\n\n")
+		heading = layout.OneLine(heading)
+		if mostLost > 0 && !strings.Contains(heading, " "+layout.Grouped(mostLost)+" of 5,000 requests") ||
+			longest > 0 && !strings.Contains(heading, fmt.Sprintf("no serving replica for %ds", longest)) {
+			t.Fatalf("%d were lost, and the longest outage took %ds:\n%s", mostLost, longest, &b)
+		}
+		if isGreen := s.Status == sheet.Held && mostLost == 0 && longest == 0; (s.Tone() == sheet.Held) != isGreen {
+			t.Fatalf("it is %s:\n%s", s.Tone(), &b)
+		}
+	})
+}

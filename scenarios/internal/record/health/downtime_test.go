@@ -1,0 +1,34 @@
+package health_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestReportHasTheLongestTimeWithoutAReplica(t *testing.T) {
+	const crash = "{at: %s, chaos: {kind: NodeChaos, spec: {action: crash, mode: %s, duration: %s}}}"
+	fill := func(at, mode, duration string) string { return fmt.Sprintf(crash, at, mode, duration) }
+	inShop := "{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Namespace, metadata: {name: shop}}, " +
+		strings.Replace(workload("Deployment", 2, ""), "{name: web}", "{name: web, namespace: shop}", 1) + "]}"
+	for name, c := range map[string]struct {
+		steps []string
+		// from is when the outage begins, and least its shortest duration, in seconds. Both are 0 if there is none.
+		from, least float64
+	}{
+		"the first start":      {},
+		"one of two replicas":  {steps: []string{fill("1m", "one", "20s")}},
+		"scaled to zero":       {steps: []string{"{at: 1m, kubectl: scale deployment web -n shop --replicas=0}"}},
+		"a deleted namespace":  {steps: []string{"{at: 1m, kubectl: delete namespace shop}"}},
+		"the longer of two":    {steps: []string{fill("1m", "all", "5s"), fill("3m", "all", "30s")}, from: 180, least: 30},
+		"the first of the two": {steps: []string{fill("1m", "all", "30s"), fill("3m", "all", "5s")}, from: 60, least: 30},
+	} {
+		got := trial{object: inShop, steps: c.steps}.run(t).Outages
+		switch {
+		case c.least == 0 && len(got) == 0:
+		case len(got) != 1, got[0].Workload.Name != "web", got[0].Lasts,
+			got[0].From < c.from, got[0].From > c.from+1, got[0].Seconds < c.least, got[0].Seconds > c.least+20:
+			t.Errorf("%s: the outages are %+v", name, got)
+		}
+	}
+}
