@@ -99,6 +99,7 @@ func (d *drill) addGap(gap transition.Gap) {
 	name, text := nameOf(gap.Service), "the change leaves it "+describeGap(gap)
 	why := fmt.Sprintf("%s %s", name, explainGap(gap))
 	field, advice := adviseGap(gap)
+	d.result.courses[courseID{workload: name}] = courseOfGap(gap)
 	d.excuse(&found, true)
 	d.addWeakness(found, reports.Finding{
 		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Message: text,

@@ -144,8 +144,12 @@ func (d *drill) count(planned *trial, r *trialResult) {
 		w, o := d.inventory.workloads[h.Workload], h.Outcome
 		o.watched, o.obstacle, o.avoidable = h.Watched, h.Cause, h.Avoidable
 		o.MajorityLost = o.Lowest < w.Replicas && w.quorum.losesMajority(t.Kind, t.Kind == PoolLoss && d.pools[t.Target].Spot, t.Lost)
+		simulated := o
 		if t.Kind.loses() && !t.Total && !t.ControlPlaneDown { // Otherwise the pods are not evicted, or not all at once.
 			w.gate.correct(&o, w.Replicas)
+		}
+		if o == simulated { // Otherwise a chart would contradict the outcome.
+			d.result.courses[courseOf(&o, w.Name)] = h.Course
 		}
 		harms := harmsOf(o, w.Replicas)
 		t.Victims = append(t.Victims, Victim{Workload: w.Name, Replicas: w.Replicas, Outcome: o, Harm: slices.MaxFunc(harms, compareHarms), Moves: h.Moves})

@@ -43,6 +43,8 @@ type Cause struct {
 	// weaknesses begin with the one that the texts describe.
 	weaknesses []weakness
 	weight     float64
+	// measured is nil unless there are Fixes.
+	measured *measuredFix
 }
 
 // CauseKind says what is wrong.

@@ -25,4 +25,5 @@
 //	remedies.go, fixes.go                         the changes, and their trials
 //	result.go, cluster.go, conclusions.go         the result and its JSON format
 //	sheet.go, causesheet.go, ranking.go, page.go  the result for people
+//	worst.go, course.go, coursecharts.go          its worst harm, and its trials over time
 package drill

@@ -157,6 +157,7 @@ func newDrill(s *scenarios.Scenario, o Options) (*drill, error) {
 		result: &Result{
 			Version: Version, name: s.Metadata.Name, repeat: o.Repeat, partial: o.Batch.Shard.Of > 1, places: s.Places,
 			trials: map[*reports.Tallied][]TrialKind{}, reasons: map[*reports.Tallied]string{}, briefly: map[string]string{},
+			courses: map[courseID]*course{},
 		},
 		tally: reports.Tally{Findings: []*reports.Tallied{}}, used: map[*acceptance]bool{},
 	}

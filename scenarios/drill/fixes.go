@@ -266,6 +266,9 @@ func (r *round) measure(m *remedy) {
 		return
 	}
 	worst := slices.MaxFunc(victims, compareVictims)
+	if m.cause.measured == nil {
+		m.cause.measured = &measuredFix{weakness: w, after: r.after.result.courses[courseOf(&worst.Outcome, worst.Workload)]}
+	}
 	m.cause.Fixes = append(m.cause.Fixes, Fix{
 		Workload: w.workload.Name, Object: p.Target, Field: p.Field, Text: p.Text, Patch: p.YAML(), Caveat: p.Caveat, Remains: remains,
 		Trial: trial, Before: figureOf(w.kind, w.outcome, w.workload.Replicas), After: figureOf(w.kind, &worst.Outcome, worst.Replicas),

@@ -22,6 +22,7 @@ func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool)
 			continue
 		}
 		h.Workload, h.Watched, h.Trial, h.Target, h.Trials = i, t.now()-t.began, a.Name, target, 1
+		h.Course = a.course(i, h.LostRequests)
 		h.Lowest, h.DownSeconds = s.lowest, s.down.longestUntil(t.now()).Seconds()
 		h.Recovered = (!s.short.open || withNodes && !s.down.open) && (a.Kind != RollOut || !also[i] || a.hasRolledOut(i))
 		if a.Kind != RollOut {

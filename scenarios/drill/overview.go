@@ -9,9 +9,12 @@ import (
 
 // overview arranges the outcomes by workload and kind of trial, for the tables and the drawings.
 type overview struct {
-	Compared  bool
-	Cards     []*card
-	Workloads []*workloadRow
+	Compared bool
+	// Failed says that the drill has failed. ChangeHarms counts what a change has harmed while it was deployed.
+	Failed      bool
+	ChangeHarms int
+	Cards       []*card
+	Workloads   []*workloadRow
 	// Map and Taken, which says when the cluster was read, are set only for a page.
 	Map   *clusterMap
 	Taken string
@@ -25,7 +28,12 @@ type trialID struct{ name, target string }
 
 func newOverview(r *Result) *overview {
 	v := &overview{result: r, links: map[trialID]string{}}
-	v.Compared = r.isCompared()
+	v.Compared, v.Failed = r.isCompared(), r.Failed()
+	for _, f := range r.failing() {
+		if isHarmOfChange(f) {
+			v.ChangeHarms++
+		}
+	}
 	if c := r.Cluster; c != nil {
 		for i, t := range c.Trials {
 			v.links[trialID{t.Name, t.Target}] = fmt.Sprint("#trial-", i)
@@ -43,8 +51,13 @@ type card struct {
 	Harms                []harmCount
 	// Harmed are those that do not survive. The harm to NotCounted of them could not be avoided.
 	Harmed, NotCounted int
+	// Short is the number of those that only lack replicas for a time. Lost is the most requests that one has lost, and Loser its name.
+	Short, Lost int
+	Loser       string
 	// Worse is the number of workloads that a change makes worse.
 	Worse int
+	// Fails says that such a trial fails the drill.
+	Fails bool
 	// Warning is a harm to the cluster rather than to a workload.
 	Warning string
 }
@@ -138,7 +151,8 @@ func (v *overview) addWorkloads() {
 			})
 			harm = worseHarm(harm, gravest[trialID{c.Trial, w.Name}]) // The outcome that fails the drill need not be the worst.
 			row.gravest = worseHarm(row.gravest, harm)
-			c.add(*o, harm)
+			c.Fails = c.Fails || row.Cells[i].fails
+			c.add(w.Name, *o, harm)
 		}
 		v.Workloads = append(v.Workloads, row)
 	}
@@ -156,8 +170,14 @@ func (w *workloadRow) add(column int, c *cell) {
 	}
 }
 
-func (c *card) add(o Outcome, harm Harm) {
+func (c *card) add(workload string, o Outcome, harm Harm) {
 	c.Workloads++
+	if o.LostRequests > c.Lost {
+		c.Lost, c.Loser = o.LostRequests, workload
+	}
+	if harm == HarmInterrupted {
+		c.Short++
+	}
 	if o.Worse {
 		c.Worse++
 	}

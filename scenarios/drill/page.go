@@ -2,11 +2,13 @@ package drill
 
 import (
 	_ "embed"
+	"errors"
 	"html/template"
 	"io"
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -28,13 +30,15 @@ func (r *Result) WriteHTML(w io.Writer) error {
 	return s.WriteHTML(w)
 }
 
-// Page returns the sheet with its drawings: the harm by kind of trial and, for an imported cluster, a map of the nodes that shows each trial.
+// Page returns the sheet with its drawings: the harm by kind of trial, the worst trial of each finding over time and, for an imported
+// cluster, a map of the nodes that shows each trial.
 func (r *Result) Page() (*sheet.Sheet, error) {
 	s := r.Sheet()
 	if r.NotReady != nil || r.Trials == 0 {
 		return s, nil
 	}
-	t, err := template.New("drill").Funcs(template.FuncMap{"harm": Harm.words}).Parse(drawingsText)
+	functions := template.FuncMap{"harm": Harm.words, "requests": requestCount, "count": layout.Count}
+	t, err := template.New("drill").Funcs(functions).Parse(drawingsText)
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +49,11 @@ func (r *Result) Page() (*sheet.Sheet, error) {
 			v.Taken = strings.TrimSpace(c.ServerVersion + " as of " + c.Time.UTC().Format("2006-01-02 15:04 MST"))
 		}
 	}
-	var b strings.Builder
-	err = t.Execute(&b, v)
-	s.Style, s.Sections = pageStyle, slices.Insert(s.Sections, 0, sheet.Section{Shown: sheet.InPage, HTML: template.HTML(b.String())})
+	var cards, nodes strings.Builder
+	err = errors.Join(t.ExecuteTemplate(&cards, "cards", v), t.ExecuteTemplate(&nodes, "map", v))
+	drawn := func(b *strings.Builder) []sheet.Section {
+		return []sheet.Section{{Shown: sheet.InPage, HTML: template.HTML(b.String())}} //nolint:gosec // The template has escaped all text.
+	}
+	s.Style, s.Sections = pageStyle, slices.Concat(drawn(&cards), r.courseSections(), drawn(&nodes), s.Sections)
 	return s, err
 }

@@ -72,13 +72,8 @@ func (r *Result) aboutBudgets() []string {
 
 // warnings are sentences about serious outcomes that the verdict does not count.
 func (r *Result) warnings() (sentences []string) {
-	var stopping, unhealthy []string
-	for _, p := range r.Cluster.SinglePoints {
-		if p.ControlPlaneDown && !p.Total && p.Kind != PoolLoss {
-			stopping = append(stopping, p.place())
-		}
-	}
-	if len(stopping) > 0 {
+	var unhealthy []string
+	if stopping := r.stopsControlPlane(); len(stopping) > 0 {
 		sentences = append(sentences, "The control plane stops, and no lost pod is replaced, with the loss of: "+abridge(stopping)+".")
 	}
 	inPool := 0
@@ -136,6 +131,12 @@ func (v *overview) tables() []sheet.Section {
 func (c *cell) cells(w *Workload) []sheet.Cell {
 	row := sheet.Cells(append(c.row(w.Name, w.Replicas), cmp.Or(c.Before, layout.Grouped(int64(c.LostRequests))))...)
 	row[1].Link = c.Link
+	if c.Harm.isSerious() {
+		row[3].Status = sheet.Harmed
+	}
+	if c.Before == "" && c.LostRequests > 0 {
+		row[4].Status = sheet.Harmed
+	}
 	switch recovery := &row[3]; {
 	case c.fails:
 		recovery.Text, recovery.Status = recovery.Text+" (fails)", sheet.Failed

@@ -53,6 +53,8 @@ type Result struct {
 	places reports.Places
 	// tried is Cluster, also if the nodes are invented. It is nil after Parse.
 	tried *Cluster
+	// courses has those of the trials, and those of Services that a change has cut off. It is nil after Parse.
+	courses map[courseID]*course
 	// briefly has short forms of the subjects of notes about what was not tried.
 	briefly map[string]string
 	// routine has the subjects of those that every drill leaves out.

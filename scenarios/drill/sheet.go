@@ -25,7 +25,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	v := newOverview(r)
 	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.sheetFindings(), Extent: r.extent()}
-	s.Reason = v.reason()
+	s.Reason, s.Harms = v.reason(), r.harms()
 	r.withFirstRun(s)
 	if r.unfinished {
 		s.Reason = "the drill did not finish; " + s.Reason
@@ -210,8 +210,13 @@ func (v *overview) reason() string {
 
 func (r *Result) hasNote(is func(reports.Note) bool) bool { return slices.ContainsFunc(r.Notes, is) }
 
+// failing returns the findings that have no excuse.
+func (r *Result) failing() []*reports.Tallied {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f *reports.Tallied) bool { return f.Excuse != "" })
+}
+
 func (r *Result) whyFailed() string {
-	failing := slices.DeleteFunc(slices.Clone(r.Findings), func(f *reports.Tallied) bool { return f.Excuse != "" })
+	failing := r.failing()
 	if len(failing) == 0 {
 		return "not every workload survives"
 	}
@@ -261,5 +266,9 @@ func (r *Result) uncounted() sheet.Section {
 	if r.Cluster != nil {
 		texts = append(r.warnings(), texts...)
 	}
-	return sheet.Section{Title: "Other harm", Lines: sheet.Lines(texts...)}
+	s := sheet.Section{Title: "Other harm"}
+	for _, text := range texts {
+		s.Lines = append(s.Lines, sheet.Line{Text: text, Status: sheet.Harmed})
+	}
+	return s
 }

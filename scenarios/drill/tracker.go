@@ -39,6 +39,8 @@ type standing struct {
 	lowest    int
 	// short is open while fewer pods serve than are wanted, and down while none does.
 	short, down spell
+	// serving has each change of the number of pods that serve.
+	serving []sample
 }
 
 // spell measures the periods in which something is the case.
@@ -172,6 +174,9 @@ func (t *tracker) look(i int) {
 		s.lowest = min(s.lowest, serving)
 	}
 	s.down.set(s.short.open && serving == 0, t.now())
+	if n := len(s.serving); n == 0 || s.serving[n-1].Count != float64(serving) {
+		s.serving = append(s.serving, newSample(t.now()-t.began, float64(serving)))
+	}
 }
 
 // missing counts the replicas that a workload lacks now.

@@ -82,6 +82,8 @@ type hit struct {
 	Cause     obstacle      `json:"cause"`
 	Avoidable avoidable     `json:"avoidable,omitzero"`
 	Moves     []Move        `json:"moves,omitempty"`
+	// Course is nil in the parts of older releases.
+	Course *course `json:"course,omitempty"`
 }
 
 // avoidable counts the requests that were lost although other replicas served.

@@ -22,6 +22,7 @@ type part struct {
 func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 	parts, err := r.parts(withDrawings)
 	s := &sheet.Sheet{Status: r.Verdict.Status(), Reason: r.reason(parts), Findings: findingsOf(parts), Notes: notesOf(parts)}
+	s.Harms = harmsOf(parts)
 	r.leveling.Mention(s)
 	reports.AddNotes(s, r.Notes...)
 	s.Sections = []sheet.Section{r.table(parts)}
@@ -148,6 +149,19 @@ func findingsOf(parts []part) []sheet.Finding {
 	return append(worst, others...)
 }
 
+// harmsOf returns the harms of all targets. The reason of the result includes that of the first target, unless several have all held.
+func harmsOf(parts []part) (all []sheet.Harm) {
+	for i, p := range parts {
+		for _, h := range p.sheet.Harms {
+			if len(parts) > 1 && (i > 0 || p.Verdict == reports.Held) {
+				h.Text, h.InReason = "in "+p.Name+", "+h.Text, false
+			}
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
 // notesOf returns each note once. Unless all targets have it, it begins with the names of those that do.
 func notesOf(parts []part) (all []sheet.Note) {
 	names := map[sheet.Note][]string{}
@@ -170,7 +184,7 @@ func notesOf(parts []part) (all []sheet.Note) {
 func (r *Result) table(parts []part) sheet.Section {
 	var rows [][]string
 	for _, p := range parts {
-		rows = append(rows, []string{p.Name, string(p.Verdict), p.sheet.Reason})
+		rows = append(rows, []string{p.Name, string(p.Verdict), p.sheet.Heading()})
 	}
 	for _, o := range r.Targets {
 		if o.Unchanged {
@@ -178,6 +192,9 @@ func (r *Result) table(parts []part) sheet.Section {
 		}
 	}
 	s := sheet.Section{Table: sheet.Table([]string{"target", "verdict", "why"}, rows)}
+	for i, p := range parts {
+		s.Table[1+i][1].Status = cmp.Or(p.sheet.Tone(), p.Verdict.Status())
+	}
 	switch {
 	case len(parts) == 0:
 		s.Shown = sheet.InPage

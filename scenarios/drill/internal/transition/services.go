@@ -29,6 +29,14 @@ type Gap struct {
 	// Lasts says that it has none now.
 	Lasts  bool
 	Reason Reason
+	// Endpoints has each change of the number of endpoints that serve the port.
+	Endpoints []Count
+}
+
+// Count is a number of endpoints from a time on, which counts from Watch.
+type Count struct {
+	At    time.Duration
+	Count int
 }
 
 // Reason says what had changed when a gap began.
@@ -66,6 +74,14 @@ type spell struct {
 	since   sim.Time
 	longest time.Duration
 	reason  Reason
+	// counts are those of the endpoints whose lack opens it.
+	counts []Count
+}
+
+func (s *spell) count(at time.Duration, n int) {
+	if last := len(s.counts) - 1; last < 0 || s.counts[last].Count != n {
+		s.counts = append(s.counts, Count{at, n})
+	}
 }
 
 func (s *spell) set(open bool, now sim.Time, reason Reason) {
@@ -108,8 +124,9 @@ func portsOf(s *corev1.Service) []corev1.ServicePort {
 }
 
 func (r *Record) addPort(s *service, original corev1.ServicePort) {
-	p := &port{original: original}
-	for _, b := range r.backends(s, original) {
+	p, backends := &port{original: original}, r.backends(s, original)
+	p.count(0, backends)
+	for _, b := range backends {
 		p.workloads = append(p.workloads, health.OwnerOf(r.cluster.Store(), b.pod).Ref)
 		p.wasOpen = p.wasOpen || b.hasPort()
 		p.wasDeclared = p.wasDeclared || slices.Contains(b.declaredPorts(), b.port)
@@ -117,6 +134,11 @@ func (r *Record) addPort(s *service, original corev1.ServicePort) {
 	if p.workloads = refs.Distinct(p.workloads); len(p.workloads) > 0 {
 		s.ports = append(s.ports, p)
 	}
+}
+
+func (p *port) count(at time.Duration, backends []backend) {
+	p.empty.count(at, len(backends))
+	p.closed.count(at, len(slices.DeleteFunc(slices.Clone(backends), func(b backend) bool { return !b.hasPort() })))
 }
 
 // backend is a pod that gets the requests for a port.
@@ -235,6 +257,7 @@ func (r *Record) look(s *service) {
 			reason = TargetPort
 		}
 		backends := r.backends(s, present)
+		p.count(now.Sub(r.began), backends)
 		p.empty.set(exists && len(backends) == 0, now, reason)
 		p.closed.set(exists && p.wasOpen && !slices.ContainsFunc(backends, backend.hasPort), now, reason)
 	}
@@ -267,12 +290,13 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 	present, exists := s.present(p.original)
 	gap := Gap{
 		Service: refs.Of(s.original), Workloads: p.workloads, Duration: measured.longest, Lasts: p.empty.open, Reason: measured.reason,
+		Endpoints: measured.counts,
 	}
 	switch {
 	case !exists:
 		return Gap{}
 	case !p.empty.open && p.closed.open && p.wasDeclared && haveOtherPorts(r.backends(s, present)):
-		gap.Duration, gap.Lasts, gap.Reason = max(p.closed.longest, shortestGap), true, TargetPort
+		gap.Duration, gap.Lasts, gap.Reason, gap.Endpoints = max(p.closed.longest, shortestGap), true, TargetPort, p.closed.counts
 	case !p.empty.open && r.haveAllStopped(p.workloads):
 		return Gap{}
 	}

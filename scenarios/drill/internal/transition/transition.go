@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // deployer is the user of a scenario's kubectl commands.
@@ -23,6 +24,7 @@ const deployer = "kubernetes-admin"
 // Record is what has happened since Watch.
 type Record struct {
 	cluster *cluster.Cluster
+	began   sim.Time
 	// services are those that had endpoints, and byKey finds them.
 	services []*service
 	byKey    map[string]*service
@@ -47,7 +49,7 @@ type Reset struct {
 func Watch(c *cluster.Cluster) *Record {
 	r := &Record{
 		cluster: c, byKey: map[string]*service{}, wasDown: map[reports.Ref]bool{}, deleted: map[reports.Ref]bool{},
-		autoscalers: autoscalersIn(c.Store()),
+		autoscalers: autoscalersIn(c.Store()), began: c.Simulation().Now(),
 	}
 	r.findServices()
 	health.Of(c).OnChange(func(w *health.Workload, _ *health.Replica) {

@@ -67,6 +67,8 @@ type Meter struct {
 	nextSync sim.Time   // the earliest time for that
 	// lost has the time for which all requests would have to fail for the same loss. Requests is 0 in its keys.
 	lost map[Loss]time.Duration
+	// stretches says when each workload has lost them.
+	stretches map[reports.Ref][]Stretch
 }
 
 // outage follows the servers of a dependency.
@@ -84,7 +86,7 @@ func (m *Map) Watch(c *cluster.Cluster) *Meter {
 		cluster: c, byKey: map[string]*service{}, byNamespace: map[string][]*service{}, nodes: map[string]*node{}, backends: map[types.UID]*backend{},
 		created: map[types.UID]bool{}, serves: map[reports.Ref][]int{}, serverHomes: map[string]bool{}, lost: map[Loss]time.Duration{}, delays: delaysOf(c.Topology()),
 	}
-	meter.starts = m.starts
+	meter.starts, meter.stretches = m.starts, map[reports.Ref][]Stretch{}
 	for _, o := range c.Store().List(api.Nodes, "", nil) {
 		meter.nodeChanged(o.GetName(), o)
 	}
@@ -120,6 +122,7 @@ func (m *Meter) watchServers(all []Dependency) {
 // Begin forgets what was counted.
 func (m *Meter) Begin() {
 	clear(m.lost)
+	clear(m.stretches)
 	for _, s := range m.services {
 		s.since = m.now()
 	}
@@ -173,6 +176,7 @@ func (m *Meter) after(d time.Duration, f func()) { m.cluster.Simulation().World(
 func (m *Meter) count(s *service) {
 	for _, l := range s.leaks {
 		m.lost[l.Loss] += time.Duration(l.share * float64(m.now().Sub(s.since)))
+		m.addStretch(&l, s.since)
 	}
 	s.since = m.now()
 }
