@@ -96,12 +96,7 @@ func (d prose) reservations(scenario string) (lines []string) {
 
 // losses returns a sentence with the other metrics in which a is worse than b, if there are any.
 func (d prose) losses(scenario, a, b string) []string {
-	var worse []string
-	for _, m := range d.judged() {
-		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
-			worse = append(worse, m.Title+m.point())
-		}
-	}
+	worse := d.worseIn(scenario, a, b)
 	if len(worse) == 0 {
 		return nil
 	}

@@ -28,6 +28,7 @@ func (v pointsView) sheet(drawn bool) *sheet.Sheet {
 	for _, p := range slices.Concat(v.byCurve...) {
 		if !v.leftOut(p.Name) {
 			s.Findings = append(s.Findings, v.findings(p.Name)...)
+			s.Harms = append(s.Harms, v.handicaps(p.Name)...)
 			s.Sections = append(s.Sections, v.pointDetails(p)...)
 		}
 	}

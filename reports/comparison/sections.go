@@ -100,9 +100,9 @@ func (d view) ranking(scenario, suffix string) sheet.Section {
 		case d.exclusion(scenario, name, m).Code != "":
 			verdict = sheet.Cell{Text: "cannot win", Status: sheet.Failed}
 		case name == baseline:
-			verdict.Text = "baseline"
+			verdict.Text = "reference"
 		case v.Pairs == 0:
-			verdict.Text = "for reference"
+			verdict.Text = "not compared"
 		case v.Excluded == reports.CodeRealProgram:
 			verdict.Text = notCounted
 		case v.Excluded != "": // It is behind a baseline that cannot win.

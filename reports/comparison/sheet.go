@@ -57,6 +57,7 @@ func (d view) sheet(drawn bool) *sheet.Sheet {
 	s.Sections = append(s.Sections, sheet.Section{Lines: sheet.Lines(d.experiments()...)})
 	for _, x := range d.Scenarios {
 		s.Findings = append(s.Findings, d.findings(x.Name)...)
+		s.Harms = append(s.Harms, d.harms(x.Name)...)
 		s.Sections = append(s.Sections, d.sections(x.Name, drawn)...)
 	}
 	s.Sections = append(s.Sections, d.host().shown(sheet.Verbose), d.method().shown(sheet.Verbose))

@@ -21,7 +21,8 @@ func (h *Hunt) Sheet() *sheet.Sheet {
 	for i := range h.Findings {
 		f := &h.Findings[i]
 		if excuse := f.excuse(); excuse != "" {
-			line := sheet.Line{Text: f.Title + " (" + excuse + ")", Command: f.Repeat}
+			line := sheet.Line{Text: f.Title + " (" + excuse + ")", Status: sheet.Harmed, Command: f.Repeat}
+			s.Harms = append(s.Harms, sheet.Harm{Severity: sheet.Loss, Text: line.Text, InReason: true})
 			for _, fact := range f.facts() {
 				if fact.Text != "" {
 					line.Details = append(line.Details, fact.Label+": "+fact.Text)

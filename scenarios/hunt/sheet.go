@@ -69,6 +69,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	}
 	tally := o.Tally()
 	s.Status, s.Reason, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), o.String(), nil
+	s.Harms = o.harms(s.Status)
 	if o.err != nil && s.Status == sheet.Held {
 		s.Status = sheet.Undecided
 	}
@@ -83,6 +84,20 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	}
 	reports.AddNotesOfVerdict(s, tally.Findings, tally.Notes...)
 	return s
+}
+
+// harms returns what has broken without failing a hunt that holds. Its reason counts these findings, and names the outage.
+func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
+	if status != sheet.Held {
+		return nil
+	}
+	for _, f := range o.Findings {
+		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: f.Title, InReason: true})
+	}
+	if o.Outage != "" {
+		all = append(all, sheet.Harm{Severity: sheet.Outage, Text: o.Outage, InReason: true})
+	}
+	return all
 }
 
 // whyFailed counts the findings that are shown, and names what they are about and the faults that they need.
@@ -150,11 +165,14 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 		if s.Style != "" {
 			all.Style = s.Style
 		}
-		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Status}, {Text: s.Reason}, {Text: o.PagePath}}
+		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Tone()}, {Text: s.Reason}, {Text: o.PagePath}}
 		if s.Status == sheet.Held {
 			held = append(held, row)
 		} else if table = append(table, row); all.Status != sheet.Failed {
 			all.Status = s.Status
+		}
+		if worst, harmed := s.WorstHarm(); harmed {
+			all.Harms = append(all.Harms, sheet.Harm{Severity: worst.Severity, Text: "in " + o.Scenario + ", " + s.Reason})
 		}
 		for _, f := range s.Findings {
 			f.Text = o.Scenario + ": " + f.Text

@@ -53,6 +53,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned is better than %s: %s instead of %s in %s", r.Today, r.Goal.Amount(v.MedianA), r.Goal.Amount(v.MedianB), r.Goal.Title)
 		if losses := r.losses(); len(losses) > 0 {
 			s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: sheet.Lines("It is worse in " + strings.Join(losses, ", ") + ".")}}
+			s.Harms = []sheet.Harm{{Severity: sheet.Degradation, Text: "it is worse in " + layout.Count(len(losses), "other metric")}}
 		}
 	case NothingBetter:
 		s.Reason = fmt.Sprintf("nothing is better than today's scheduler (%s) in %s", r.Today, r.Goal.Title)

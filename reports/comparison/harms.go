@@ -1,0 +1,66 @@
+package comparison
+
+import (
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// harms returns what is bad in a scenario that has a result: candidates that cannot win, and the price of the winner's lead.
+func (d prose) harms(scenario string) []sheet.Harm {
+	return append(d.handicaps(scenario), d.price(scenario)...)
+}
+
+// handicaps has a harm for each candidate that fails, or leaves work undone. It has none if the heading is about the lack of a result.
+func (d prose) handicaps(scenario string) (all []sheet.Harm) {
+	if d.Partial != "" || !d.Decided() {
+		return nil
+	}
+	for _, name := range d.candidates() {
+		h := sheet.Harm{Severity: sheet.Loss, Size: float64(len(d.failingSeeds(scenario, name)))}
+		switch d.exclusion(scenario, name, d.first(scenario)).Code {
+		case CodeRunsFail, CodePlacesLess:
+			h.Text = d.where(scenario) + name + " " + d.whyExcluded(scenario, name)
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// price returns a harm if the winner is worse in other metrics than the candidate with which the heading compares it.
+func (d prose) price(scenario string) []sheet.Harm {
+	eligible := d.eligible(scenario)
+	if d.Partial != "" || len(eligible) < 2 {
+		return nil
+	}
+	winner, other := eligible[0], d.opponent(scenario, eligible)
+	if lead := d.pair(scenario, d.first(scenario).Name, winner, other); lead.word() != "better" {
+		return nil
+	}
+	worse := d.worseIn(scenario, winner, other)
+	if len(worse) == 0 {
+		return nil
+	}
+	text := d.where(scenario) + winner + " is worse in " + worse[0]
+	if len(worse) > 1 {
+		text += " and " + layout.Count(len(worse)-1, "other metric")
+	}
+	return []sheet.Harm{{Severity: sheet.Degradation, Size: float64(len(worse)), Text: text}}
+}
+
+// where begins a clause about one of several scenarios.
+func (d prose) where(scenario string) string {
+	if len(d.Scenarios) == 1 {
+		return ""
+	}
+	return "in " + scenario + ", "
+}
+
+// worseIn returns the titles of the metrics, other than the deciding one, in which a is worse than b.
+func (d prose) worseIn(scenario, a, b string) (titles []string) {
+	for _, m := range d.judged() {
+		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
+			titles = append(titles, m.Title+m.point())
+		}
+	}
+	return titles
+}
