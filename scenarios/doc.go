@@ -40,8 +40,9 @@
 //
 // # Steps
 //
-// Each kind of step is a Go type with a file of its own: Kubectl, Nodes, Chaos, Workload, Demand (the step load), Requests,
-// Lookup, Etcd and Wait. StepKinds lists them. Other packages cannot add kinds: Check refuses every other format.Action.
+// Each kind of step is a Go type with a file of its own: Kubectl, Nodes, Chaos, Workload, Jobs, Demand (the step load), Requests,
+// Lookup, Etcd, Wait, ReplacePods and Helm. StepKinds lists them. Other packages cannot add kinds: Check refuses every other
+// format.Action.
 //
 // # Packages
 //
