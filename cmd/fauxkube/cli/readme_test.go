@@ -252,8 +252,9 @@ func anchors(text string) []string {
 // With UPDATE_SCRIPTS=1 the samples are brought up to date.
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
+	followed := []string{tutorial, huntGuide, drillGuide, compareGuide, autoscalingGuide, projectGuide, operatorTutorial, controlPlaneGuide}
 	for path, text := range documents(t) {
-		if slices.Contains([]string{tutorial, huntGuide, drillGuide, projectGuide, operatorTutorial, controlPlaneGuide}, path) {
+		if slices.Contains(followed, path) {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -271,6 +272,8 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 
 const tutorial, huntGuide, drillGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md", "cmd/fauxkube/docs/drill.md"
 
+const compareGuide, autoscalingGuide = "cmd/fauxkube/docs/compare.md", "cmd/fauxkube/docs/autoscaling.md"
+
 const projectGuide = "cmd/fauxkube/docs/project.md"
 
 // operatorTutorial needs controller-runtime, so a test in the module scenarios/operatortest runs its commands.
@@ -284,6 +287,10 @@ func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
 func TestDocumentedProjectWorks(t *testing.T) { followGuide(t, projectGuide) }
 
 func TestDocumentedHuntWorks(t *testing.T) { followGuide(t, huntGuide) }
+
+func TestDocumentedComparisonWorks(t *testing.T) { followGuide(t, compareGuide) }
+
+func TestDocumentedAutoscalingWorks(t *testing.T) { followGuide(t, autoscalingGuide) }
 
 func TestDocumentedDrillWorks(t *testing.T) {
 	for _, role := range []string{"AUTHOR", "COMMITTER"} {

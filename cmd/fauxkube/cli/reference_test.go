@@ -208,7 +208,7 @@ func TestFieldsAreExplainedInTheirTopic(t *testing.T) {
 		"scenarios.md":    {format.Image{}, format.Hook{}, format.Lists{}},
 		"traffic.md":      {format.Application{}, format.Call{}, scenarios.Requests{}},
 		"autoscaling.md":  {format.Autoscaling{}},
-		"faults.md": {
+		"faults-reference.md": {
 			fault.Selector{}, fault.NodeChaos{}, fault.ControlPlaneChaos{}, fault.EtcdChaos{}, fault.WatchChaos{}, fault.RuntimeChaos{}, fault.VolumeChaos{},
 		},
 	} {

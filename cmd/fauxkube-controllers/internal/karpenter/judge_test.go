@@ -188,7 +188,7 @@ func (m measure) runs(all ...series) []spread.Run {
 	return runs
 }
 
-// judge logs a table like that in docs/autoscaling.md, and returns the measures in which a model is not close.
+// judge logs a table like that in docs/autoscaling-reference.md, and returns the measures in which a model is not close.
 func judge(t *testing.T, name string, model, real []series) (far []string) {
 	t.Helper()
 	rows := []string{"| | total | single scenarios | spread |"}

@@ -14,7 +14,7 @@ func Folder(t testing.TB, getenv func(string) string) string {
 	t.Helper()
 	folder := getenv(variable)
 	if folder == "" {
-		t.Skip("needs the openb traces: set " + variable + ", see cmd/fauxkube/docs/gpu.md")
+		t.Skip("needs the openb traces: set " + variable + ", see cmd/fauxkube/docs/compare-reference.md")
 	}
 	if !filepath.IsAbs(folder) {
 		t.Fatalf("%s=%s: want an absolute path, because each test runs in its package's folder", variable, folder)
