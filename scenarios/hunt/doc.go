@@ -33,6 +33,17 @@
 // runs without faults show which end state trials must reach (endstate.go). A trial gets that beside its scenario; shrinking begins by
 // writing the one difference into spec.endState.
 //
+// Odd seeds get the aimed faults, one each. Seeds 2, 6, 10 and so on get random faults of the controller, and seeds 4, 8, 12 and so on
+// get all other faults too. Later in each block, some of the plans that would be random build on earlier ones.
+//
+// Without expectations, and with scenarios that follow Sieve's three workloads, hunts find the four bugs that Sieve reported in
+// RabbitMQ's operator (commit 4f13b9a). They are listed here by the operator's issue:
+//
+//   - 648: with a stale cache, it deletes the StatefulSet of a re-created cluster.
+//   - 653: with a stale cache, it deletes the resized StatefulSet.
+//   - 758: it misses a scale-up, and accepts a scale-down that it otherwise refuses.
+//   - 782: killed during a resize, it leaves the claim at its old size.
+//
 // # Real programs of the control plane
 //
 // Most seeds then pair one change of the cluster (clusterchanges.go) with one fault of such a program (encounters.go).
@@ -42,7 +53,7 @@
 // Findings belong together if they have the same reports.Key. Messages are used only for titles. whose.go says whose bug
 // each is, controlplane.go which ones the control plane has caused, and application.go which ones count against an application.
 //
-// # The fault budget
+// # The fault limit
 //
 // A Budget says how many machines the scenario must do without at a time. Some plans go beyond it: what they break is reported, but
 // is no failure. The parts of such a plan that fit the budget are then tried by themselves.

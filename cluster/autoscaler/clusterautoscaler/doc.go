@@ -16,7 +16,7 @@
 //	scaledown.go     taints and the removal of nodes (core/scaledown/actuation)
 //	drain.go         evictions
 //
-// cmd/fauxkube/docs/autoscaling.md lists what differs from upstream.
+// cmd/fauxkube/docs/autoscaling-reference.md lists what differs from upstream.
 //
 // # Decisions
 //

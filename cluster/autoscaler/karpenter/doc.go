@@ -18,7 +18,7 @@
 //
 // Upstream narrows sets of requirements while it packs pods. This package narrows a list of concrete nodes instead, so that it can share
 // the simulation of scheduling with the cluster autoscaler. NodeClaims are not API objects. notes.go says what a run assumed, and
-// cmd/fauxkube/docs/autoscaling.md lists what else differs from upstream.
+// cmd/fauxkube/docs/autoscaling-reference.md lists what else differs from upstream.
 //
 // # Decisions
 //
