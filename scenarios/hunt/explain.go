@@ -75,7 +75,8 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if r := small.Finding.reported(); isComparative(r) {
 		f.Remarks = append(f.Remarks, "if this may differ after a fault, write spec.hunt.acceptDifferences: ["+r.Subject+"]")
 	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
-		f.Remarks = append(f.Remarks, "no budget limits this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
+		f.Remarks = append(f.Remarks,
+			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
 	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.countsRequests(small.Finding) {
 		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")

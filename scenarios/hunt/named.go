@@ -106,7 +106,8 @@ func (g *Ground) namedNotes(b Budget) (notes []reports.Note) {
 		case g.excludes(name):
 			notes = append(notes, skipped(codeNamedKindUnused, name, "not tried: %q, because spec.hunt.without names it too", name))
 		case beyond.hasKind(name):
-			notes = append(notes, skipped(codeNamedKindUnused, name, "need not be survived: %q, because the budget has no room for it; raise --budget", name))
+			notes = append(notes, skipped(codeNamedKindUnused, name,
+				"need not be survived: %q, because the fault limit has no room for it; raise --budget", name))
 		default:
 			notes = append(notes, skipped(codeNamedKindUnused, name, "not tried: %q, because the scenario has nothing that it applies to", name))
 		}

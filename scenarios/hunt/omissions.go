@@ -208,7 +208,8 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 	}
 	if share := g.exhaustedPercent(h.budget); share >= 25 {
 		notes = append(notes, skipped("budget-exhausted", "",
-			"the scenario's own faults use up the budget for nodes during %d %% of its time, when no other node may fail; --budget nodes=%d allows more", share, h.budget.Nodes+1))
+			"the scenario's own faults use up the fault limit for nodes during %d %% of its time, when no other node may fail; "+
+				"--budget nodes=%d allows more", share, h.budget.Nodes+1))
 	}
 	return notes
 }

@@ -117,7 +117,9 @@ func (o *Outcome) String() string {
 		text   string
 	}{
 		{"", " broke"}, {reports.KnownBug, " broke because of a known bug of Kubernetes"},
-		{reports.BeyondBudget, " broke beyond the budget"}, {reports.Filtered, " broke (filtered by --only or --ignore)"}, {reports.AcceptedByUser, " broke (accepted)"},
+		{reports.BeyondBudget, " broke beyond the fault limit"},
+		{reports.Filtered, " broke (filtered by --only or --ignore)"},
+		{reports.AcceptedByUser, " broke (accepted)"},
 	} {
 		if n := by[c.excuse]; n > 0 {
 			parts = append(parts, count(n, "thing")+c.text)

@@ -55,22 +55,23 @@ desired state and stay there. Most plans build on the runs that came closest to 
 Failures are grouped, shrunk and explained. For each finding, the folder of --out gets a scenario that reproduces it
 (.yaml), and the story of what led to it (.md, .html). --verbose adds the times to recover and the rare states reached.
 
-The budget says how many simultaneous failures must be survived: by default one node, and a minority of the control
-plane's hosts. One random plan in ten exceeds the budget. What such a plan breaks is reported, but does not fail the hunt. Late
-watches, stale caches and restarts of schedulers and controller managers are drawn with any budget, unless the scenario
-excludes them in spec.hunt.without.
+The fault limit (--budget) says how many simultaneous failures must be survived: by default one node, and a minority of
+the control plane's hosts. One random plan in ten exceeds the fault limit. What such a plan breaks is reported, but does
+not fail the hunt. Late watches, stale caches and restarts of schedulers and controller managers are drawn with any
+fault limit, unless the scenario excludes them in spec.hunt.without.
 
 If a real controller runs, half of the seeds aim one fault each at its writes and watches, and the end state must be
 that of the run without faults.
 
 With -f, the hunt begins with the trials of fauxkube drill, and at least half of its faults hit nodes, pods and volumes.
 
-There can be more runs than seeds. A plan that exceeds the budget and fails is tried again in parts that are within the
-budget. An operation that fails is tried again without faults, and must then succeed.
+There can be more runs than seeds. A plan that exceeds the fault limit and fails is tried again in parts that are within
+the limit. An operation that fails is tried again without faults, and must then succeed.
 
 To resume an interrupted hunt, run the same command again. --fresh starts over.
 
-Exit status: 0 nothing broke within the budget; 1 something did, or the scenario fails without any fault; 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
+Exit status: 0 nothing broke within the fault limit; 1 something did, or the scenario fails without any fault;
+2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube hunt quickstart
   fauxkube hunt -f app.yaml --nodes 6 --for 30m
   fauxkube hunt quickstart --plant replicaset/creates-twice
@@ -86,7 +87,8 @@ Exit status: 0 nothing broke within the budget; 1 something did, or the scenario
 	addShard(flags, &f.jobs, &f.shard)
 	flags.Lookup("shard").Value = stringFlag{&f.shard}
 	flags.StringVar(&f.out, "out", "fauxkube-hunt", "`FOLDER` for the scenarios and stories of the findings")
-	flags.StringVar(&f.budget, "budget", "", "how many simultaneous failures must be survived, as `nodes=N,hosts=N,zones=N`; hosts are those of the control plane")
+	flags.StringVar(&f.budget, "budget", "",
+		"fault limit: how many simultaneous failures must be survived, as `nodes=N,hosts=N,zones=N`; hosts are those of the control plane")
 	flags.StringSliceVar(&f.bugs, "plant", nil, "known `BUGS` of Kubernetes or etcd to put into the simulation; see list bugs")
 	flags.StringSliceVar(&f.only, "only", nil, "`KINDS` of findings to look for: promise, expectation, step, unsettled, undecided, livelock, crash, controller, outage")
 	flags.StringVar(&f.accept, "accept", "", "`FILE` with known weaknesses, as for drill, which are shown but do not fail the hunt")

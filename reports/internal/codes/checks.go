@@ -148,7 +148,7 @@ var requests = []Row{
 			"replica unless `--strict` is set"},
 	{Code: "majority-lost", Kind: Finding, Meaning: "a workload lost a majority that it needs"},
 	{Code: "dependency-down", Kind: Finding, Meaning: "a workload was down, and others need it"},
-	{Code: "outage-excused", Meaning: "no strategy or budget would have avoided an outage"},
+	{Code: "outage-excused", Meaning: "no strategy or disruption budget would have avoided an outage"},
 	{Code: "serving-unjudged", Meaning: "an entry of `keepServing` matches no workload with several ready replicas"},
 	{Code: "requests-failed", Kind: Finding, Meaning: "all requests of a step failed, and no expectation is about them"},
 	{Code: "requests-unsent", Kind: Finding, Meaning: "requests were not sent, because no client ran"},
