@@ -4,7 +4,7 @@
 // such programs: see "fauxkube help controllers".
 //
 // [RegisterControlPlane] runs Kubernetes' own controller manager or scheduler, or a fork, in place of its model: see
-// "fauxkube help kubernetes".
+// "fauxkube help control-plane".
 //
 // # Registered controllers
 //

@@ -103,7 +103,7 @@ func (h *Hunt) Headline() string {
 	case h.Idle != "":
 		return h.Idle
 	case len(h.Findings) > 0:
-		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the budget or in ways that the hunt was told to accept"
+		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the fault limit or in ways that the hunt was told to accept"
 	}
 	return "nothing broke"
 }

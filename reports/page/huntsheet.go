@@ -53,7 +53,7 @@ func (h *Hunt) Sheet() *sheet.Sheet {
 func (f *HuntFinding) excuse() string {
 	switch {
 	case f.Beyond != "":
-		return "beyond the budget: " + f.Beyond
+		return "beyond the fault limit: " + f.Beyond
 	case f.Excuse != "":
 		return f.Excuse
 	case f.Filtered:

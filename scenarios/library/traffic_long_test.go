@@ -30,6 +30,6 @@ func TestAggregationAgrees(t *testing.T) {
 	}
 	t.Logf("failed: %d exact, %d aggregated", a.Failed, b.Failed)
 	if off := math.Abs(float64(b.Failed)/float64(a.Failed) - 1); off > .064 {
-		t.Error("the number of rare errors is off by more than twice the standard error that traffic.md states")
+		t.Error("the number of rare errors is off by more than twice the standard error that traffic-reference.md states")
 	}
 }

@@ -105,8 +105,8 @@ func TestPartsOfABuildThatSimulatesDifferently(t *testing.T) {
 	}{
 		{"other plans", "hunt", []string{`"plan":"fragile `, `"plan":"fragile 0`, `"digest":"`, `"digest":"0`}, statusFailed, "4 [expectation-violated]", "not shrunk"},
 		{"a follow-up that this build lacks", "hunt", []string{`"3":{`, `"3/0/0/99":` + failure + `,"3":{`}, statusFailed, "5 [expectation-violated expectation]", "only there"},
-		{"beyond the budget", "hunt", []string{`"2":{`, `"2":{"beyond":"two nodes",`}, 0, "4 []", "beyond the budget: two nodes"},
-		{"divided, and held then", "hunt", []string{`"2":{`, `"2/0/1/0":{"digest":"1"},"2":{`}, 0, "5 []", "beyond the budget"},
+		{"beyond the fault limit", "hunt", []string{`"2":{`, `"2":{"beyond":"two nodes",`}, 0, "4 []", "beyond the fault limit: two nodes"},
+		{"divided, and held then", "hunt", []string{`"2":{`, `"2/0/1/0":{"digest":"1"},"2":{`}, 0, "5 []", "beyond the fault limit"},
 		{"divided, and failed then", "hunt", []string{`"2":{`, `"2/0/1/0":` + failure + `,"2":{`}, statusFailed, "5 [expectation]", "only there"},
 		{"other built-in costs", "compare", []string{"92253ffe", "0123abcd"}, 0, "4 []", "built-in (0123abcd)"},
 		{"one more trial", "drill", []string{`"9 runs"`, `"10 runs"`, `"2":{`,

@@ -82,8 +82,7 @@ var settings = []Row{
 	{Code: "setting-unknown",
 		Meaning: "a file of kubeadm, the kubelet or kube-proxy has a field that v1.36 lacks. The real program skips it too"},
 	{Code: "setting-not-simulated", Class: Assumption,
-		Meaning: "a setting that could change the run is ignored, because an [earlier " +
-			"release](upgrading.md#manifests-and-settings) accepted the file"},
+		Meaning: "a setting that could change the run is [ignored](simulated-reference.md#settings-that-are-not-simulated)"},
 	{Code: "document-ignored", Meaning: "a document, a patch or the workers of a configuration are not used"},
 	{Code: "set", Level: Detail, Meaning: "what `--set` has changed, where its name alone does not say it"},
 	{Code: "set-in-files", Level: Detail, Meaning: "the replicas of a workload are set in a copy of its files"},

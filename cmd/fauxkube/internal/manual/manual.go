@@ -68,17 +68,17 @@ func (m Manual) Find(name string) (_ Page, found bool) {
 
 var parts = []struct{ title, topics string }{
 	{"Start", "tutorial manifests findings terms"},
-	{"Suites in CI", "scenarios expectations traffic admission ci"},
+	{"Suites in CI", "scenarios expectations traffic admission project ci"},
 	{"Bugs and faults", "faults drill hunt"},
-	{"Schedulers and autoscalers", "compare jobs schedulers autoscaling"},
+	{"Schedulers and autoscalers", "compare jobs schedulers gpu kueue autoscaling"},
 	{"Performance", "reports benchmarks"},
 	{"Your cluster", "twin fit"},
 	{"Clients and operators", "operators serve go"},
-	{"How close it is to Kubernetes", "simulated accuracy"},
+	{"How close it is to Kubernetes", "control-plane simulated accuracy"},
 	{"Reference", "fields flags codes upgrading"},
 }
 
-// Contents lists the pages by part. Those that belong to no part come last.
+// Contents lists the pages by part. Those that belong to no part have the exact rules, and come last.
 func (m Manual) Contents() string {
 	var text strings.Builder
 	list := func(title string, pages []Page) {
@@ -86,7 +86,7 @@ func (m Manual) Contents() string {
 			text.WriteString(title + ":\n")
 		}
 		for _, p := range pages {
-			fmt.Fprintf(&text, "  %-14s %s\n", p.Topic, p.Title)
+			fmt.Fprintf(&text, "  %-22s %s\n", p.Topic, p.Title)
 		}
 	}
 	rest := slices.Clone(m)
@@ -100,7 +100,7 @@ func (m Manual) Contents() string {
 		}
 		list(part.title, pages)
 	}
-	list("More", rest)
+	list("Exact rules", rest)
 	return text.String()
 }
 

@@ -40,7 +40,7 @@ func TestPagesAndSectionsWithEitherLineEnd(t *testing.T) {
 				t.Errorf("%s: got %q, want %q", name, p.ForTerminal(), want)
 			}
 		}
-		if got := m.Contents(); got != "Suites in CI:\n  ci             Title\nMore:\n  added          New\n" {
+		if got := m.Contents(); got != "Suites in CI:\n  ci                     Title\nExact rules:\n  added                  New\n" {
 			t.Errorf("the contents are %q", got)
 		}
 	}
