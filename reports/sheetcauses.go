@@ -130,8 +130,24 @@ func (r *Report) inWords(f *Finding) string {
 		}
 	} else if f.Source == SourceStep { // The error of a step without a name may begin with the same command.
 		worded.Message = strings.TrimPrefix(f.Message, f.Object+": ") //wording:allow It only avoids saying the same twice.
+		worded.Message = joinErrors(worded.Message)
 	}
 	return r.NameSteps(worded.called(name))
+}
+
+// joinErrors puts the errors of a command, one in each line, into one line. It leaves out those that it has already.
+func joinErrors(lines string) (joined string) {
+	for line := range strings.Lines(lines) {
+		line = strings.TrimSpace(line)
+		switch {
+		case strings.Contains(joined, line): //wording:allow It only avoids saying the same twice.
+		case joined == "" || strings.HasSuffix(joined, ":"):
+			joined = strings.TrimSpace(joined + " " + line)
+		default:
+			joined += "; " + line
+		}
+	}
+	return joined
 }
 
 // describe returns the cause without commands.

@@ -51,3 +51,11 @@ func TestOnlyChecksAreSaidToHold(t *testing.T) {
 		t.Errorf("the steps are %+v", steps)
 	}
 }
+
+func TestTheErrorsOfAStepAreSeparatedAndShownOnce(t *testing.T) {
+	r := sample(1, Held)
+	r.Timeline[0].Verdict, r.Timeline[0].Error = Failed, "kubectl apply: no namespace\nno namespace\ninvalid:\n  a port\n"
+	if got, want := r.Sheet().Findings[0].Text, "kubectl apply: no namespace; invalid: a port"; !strings.HasSuffix(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
