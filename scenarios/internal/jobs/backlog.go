@@ -20,6 +20,9 @@ func queueGrows(o *Outcome) bool {
 	if len(lengths) < len(means) {
 		return false
 	}
+	if isBurst := int(lengths[len(lengths)-1]) == len(lengths); isBurst { // No job has started yet, so the speed of the nodes is unknown.
+		return false
+	}
 	for i := range means {
 		means[i] = mean(lengths[i*len(lengths)/len(means) : (i+1)*len(lengths)/len(means)])
 	}
