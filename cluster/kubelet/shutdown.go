@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/kubelet/podstatus"
 	"github.com/fauxkube/fauxkube/cluster/settings"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Messages of a node that shuts down (pkg/kubelet/nodeshutdown).
@@ -84,7 +85,7 @@ func (s *ShutdownSettings) periods() []ShutdownPeriod {
 		}
 	}
 	all := slices.Clone(s.ByPriority)
-	slices.SortStableFunc(all, func(a, b ShutdownPeriod) int { return int(a.Priority) - int(b.Priority) })
+	sorting.Stable(all, func(a, b ShutdownPeriod) int { return int(a.Priority) - int(b.Priority) })
 	return all
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // doNotDisrupt is the annotation by which a pod or a node opts out of disruption.
@@ -157,7 +158,7 @@ func relaxations(pod *corev1.Pod, preferences bool) (all []*corev1.Pod) {
 }
 
 func dropEach[T any](terms *[]T, weight func(T) int32, dropped func()) {
-	slices.SortStableFunc(*terms, func(a, b T) int { return cmp.Compare(weight(b), weight(a)) })
+	sorting.Stable(*terms, func(a, b T) int { return cmp.Compare(weight(b), weight(a)) })
 	for len(*terms) > 0 {
 		*terms = (*terms)[1:]
 		dropped()

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // proposal is the number of replicas that one metric asks for.
@@ -90,7 +91,7 @@ func (s *pass) selecting(pods []*corev1.Pod) (names []autoscalerName) {
 			names = append(names, autoscalerName{name, namespace})
 		}
 	}
-	slices.SortFunc(names, func(a, b autoscalerName) int { return strings.Compare(a.name, b.name) })
+	sorting.Sort(names, func(a, b autoscalerName) int { return strings.Compare(a.name, b.name) })
 	return names
 }
 

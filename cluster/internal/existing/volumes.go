@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Driver is a CSI driver with its disks.
@@ -179,7 +180,7 @@ func (b *builder) describeDrivers(n *Node) {
 	for i := range n.Drivers {
 		n.Drivers[i].NodeID = node.Name // The simulated drivers know nodes by their names.
 	}
-	slices.SortStableFunc(n.Drivers, func(x, y storagev1.CSINodeDriver) int { return cmp.Compare(x.Name, y.Name) })
+	sorting.Stable(n.Drivers, func(x, y storagev1.CSINodeDriver) int { return cmp.Compare(x.Name, y.Name) })
 	csiNode.Spec.Drivers = n.Drivers
 	csiNode.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Node", Name: node.Name, UID: node.UID}}
 }

@@ -151,7 +151,7 @@ func (l *Ledger) Costs() []host.OpShare {
 // Latency returns the values of the series of a histogram that have the labels. The metric must have been given to Begin.
 func (l *Ledger) Latency(name string, labelPairs ...string) *Distribution {
 	d := &Distribution{simulated: l.cluster.Metrics().Merged(name, labelPairs...), estimated: l.estimates(name, labelPairs)}
-	slices.SortFunc(d.estimated, func(a, b repeated) int { return cmp.Compare(a.value, b.value) })
+	sorting.Sort(d.estimated, func(a, b repeated) int { return cmp.Compare(a.value, b.value) })
 	return d
 }
 
