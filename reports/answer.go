@@ -204,6 +204,9 @@ func (m *Measure) Reading() *Reading {
 	}
 	var limits []float64
 	write := layout.Number
+	if m.isUnbounded() && inSeconds.MatchString(m.Metric) {
+		write = layout.Seconds
+	}
 	for word := range strings.FieldsSeq(m.Bound) {
 		if number, err := strconv.ParseFloat(word, 64); err == nil {
 			limits = append(limits, number)
@@ -216,8 +219,15 @@ func (m *Measure) Reading() *Reading {
 		r.Limit = &limits[0]
 	}
 	r.Seen, r.Wanted = m.Title()+" was "+r.Value, m.Bound+" was wanted"
+	r.Value += unitsOfMetrics[namedUnit.FindString(m.Metric)]
 	return r
 }
+
+// The names of some of the benchmarks' metrics contain a unit.
+var (
+	unitsOfMetrics = map[string]string{" pods_per_second": " pods/s", " percent": " %"}
+	namedUnit      = regexp.MustCompile(` (pods_per_second|percent)\b`)
+)
 
 // metricTitles puts the metrics into words that most scenarios have a measure of.
 var metricTitles = []struct {
@@ -226,6 +236,9 @@ var metricTitles = []struct {
 }{
 	{regexp.MustCompile(`^convergence_seconds\{fault="(.*)"\}$`), "the time to converge after step $1"},
 	{regexp.MustCompile(`^(?:\S+ )?pod_startup(?:_seconds)? (p[\d.]+)$`), "the $1 start-up time of pods"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Max$`), "the longest time to $2 of the pods of $1"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Avg$`), "the mean time to $2 of the pods of $1"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) P(\d+)$`), "the p$3 time to $2 of the pods of $1"},
 	{regexp.MustCompile(`^scheduler_pod_scheduling_sli_duration_seconds (p[\d.]+)$`), "the $1 scheduling time of pods"},
 }
 

@@ -37,6 +37,9 @@ func (r *Report) Figures() []Figure {
 	c.controllers()
 	c.programs()
 	c.boot()
+	c.history("answer history", r.AnswerHistory)
+	c.history("job history", r.JobHistory)
+	c.phases()
 	return c.all
 }
 

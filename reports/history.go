@@ -31,6 +31,25 @@ const (
 	LineLatency = "mean latency, ms"
 )
 
+// The lines of Report.AnswerHistory. The first two are counts in each interval. The percentiles are those of the successful requests
+// that ended in the interval, within 2 %, or 0 without any.
+const (
+	LineSent      = "requests sent"
+	LineSucceeded = "requests succeeded"
+	LineP50       = "p50 latency, microseconds"
+	LineP95       = "p95 latency, microseconds"
+	LineP99       = "p99 latency, microseconds"
+)
+
+// The lines of Report.JobHistory. The last three are totals so far. Jobs of a table are left out if they can never fit.
+const (
+	LineJobsWaiting = "jobs waiting"
+	LineJobsRunning = "jobs running"
+	LineJobsDone    = "jobs done"
+	LineJobsFailed  = "jobs failed"
+	LineJobsLeftOut = "jobs left out"
+)
+
 // History contains the time series of a run, from the cluster's boot on.
 type History struct {
 	From  float64 `json:"fromSeconds"`

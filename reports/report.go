@@ -80,6 +80,8 @@ type Report struct {
 	TrafficNotes []string `json:"trafficNotes,omitempty"`
 	// TrafficHistory has the requests of all steps over time. It is nil without any.
 	TrafficHistory *History `json:"trafficHistory,omitempty"`
+	// AnswerHistory has the throughput and the latencies of all steps, in the intervals of TrafficHistory. Older reports lack it.
+	AnswerHistory *History `json:"answerHistory,omitempty"`
 	// StepTotals is nil in reports of older versions. Its key in JSON is "course".
 	StepTotals *StepTotals `json:"course,omitempty"`
 	// Autoscaling is nil without a node autoscaler.
@@ -116,6 +118,10 @@ type Report struct {
 	Schedules []Schedule `json:"schedules,omitempty"`
 	// Jobs has an entry for each table of jobs whose replay has begun.
 	Jobs []ReplayedJobs `json:"jobs,omitempty"`
+	// JobHistory counts the jobs of those tables over time. Without a table, it counts batch Jobs. Older reports lack it.
+	JobHistory *History `json:"jobHistory,omitempty"`
+	// Phases are the latencies that a benchmark has measured. In each group, the most important comes first.
+	Phases []Phase `json:"phases,omitempty"`
 	// Repeating is nil unless a real controller has run.
 	Repeating *Repeating `json:"repeating,omitempty"`
 	// Decisions explains the scheduling attempts of selected pods.

@@ -185,21 +185,22 @@ func (t *tables) whatHeld(r *Report) {
 		}
 	}
 	for i := range r.Measures {
-		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() {
+		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
 			measured = append(measured, []string{r.NameSteps(m.Metric), m.amount()})
-		} else if m.Verdict == Held {
+		} else if m.Verdict == Held && !m.isUnbounded() {
 			rows = append(rows, []string{r.NameSteps(m.Metric) + ", " + m.Bound, m.amount()})
 		}
 	}
 	header := []string{"what held", "result"}
-	if len(rows)+len(measured) == 0 && r.Held() {
+	if len(rows)+len(measured)+len(r.Phases) == 0 && r.Held() {
 		header = []string{"step", "done after"}
 		for _, s := range r.stepsAfterBoot() {
 			rows = append(rows, []string{s.description(), at(s.Ended)})
 		}
 	}
 	t.add("", sheet.AsText, header, rows)
-	t.add("", sheet.AsText, []string{"measured, without a threshold", "value"}, measured)
+	t.phases(r)
+	t.add("", sheet.Everywhere, []string{"measured, without a threshold", "value"}, measured)
 	t.add("", sheet.AsText, []string{"failpoints"}, r.firedFailpoints())
 }
 
@@ -232,13 +233,10 @@ func (s *Step) description() string {
 	return s.ID + ": " + s.What
 }
 
-// amount returns the value, with its unit if the bound or the metric's name shows that it is a time.
+// amount returns the value with its unit.
 func (m *Measure) amount() string {
-	switch {
-	case m.Value == nil:
+	if m.Value == nil {
 		return "-"
-	case m.isUnbounded() && inSeconds.MatchString(m.Metric):
-		return layout.Seconds(*m.Value)
 	}
 	return m.Reading().Value
 }
@@ -246,4 +244,4 @@ func (m *Measure) amount() string {
 func (m *Measure) isUnbounded() bool { return m.Bound == LowerIsBetter || m.Bound == HigherIsBetter }
 
 // inSeconds matches a metric in seconds, or one of its statistics that has the same unit.
-var inSeconds = regexp.MustCompile(`_seconds(\{.*\})?(( \w+)? (?i:p[\d.]+|max|mean|avg))?$`)
+var inSeconds = regexp.MustCompile(`_seconds(\{.*\})?(( \w+)? (?i:p[\d.]+|max|mean|avg))?( #\d+)?$`)

@@ -294,6 +294,21 @@ func jobFigures(steps []*step) (all []reports.ReplayedJobs) {
 	return all
 }
 
+// jobHistory counts the jobs of the replayed tables over time, or the batch Jobs if there is no table.
+func jobHistory(r *run) *reports.History {
+	var census jobs.Census
+	for _, s := range r.steps {
+		if j, ok := s.operation.(*replayedJobs); ok && j.player != nil {
+			census.Add(j.player.Outcome(), j.player.Began()-r.origin.Duration())
+		}
+	}
+	now := r.simulation.Now()
+	if h := census.History(now.Sub(r.origin)); h != nil {
+		return h
+	}
+	return r.history.Jobs(now, r.origin)
+}
+
 // equipForJobs gives a cluster what the tables of the steps need, whichever scheduler it has been given.
 func equipForJobs(p *plan, t *cluster.Topology) error {
 	for _, s := range p.steps {

@@ -38,6 +38,7 @@ func (r *run) report() *reports.Report {
 	r.reportSkipping(report)
 	if r.store == nil {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
+		report.JobHistory = jobHistory(r)
 	}
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})

@@ -1,6 +1,7 @@
 package measures
 
 import (
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -18,11 +19,16 @@ const (
 	lineNodes
 	lineRequests
 	lineErrors
+	lineJobsWaiting
+	lineJobsRunning
+	lineJobsDone
+	lineJobsFailed
 	lineCount
 )
 
 var lineNames = [lineCount]string{
 	reports.LineWanted, reports.LineAvailable, reports.LinePending, reports.LineNodes, reports.LineRequests, reports.LineErrors,
+	reports.LineJobsWaiting, reports.LineJobsRunning, reports.LineJobsDone, reports.LineJobsFailed,
 }
 
 // History records the series of a report's timeline. It keeps the minimum and maximum of each interval, and doubles the
@@ -63,6 +69,9 @@ func (h *History) Commit(c *cluster.Commit) {
 			continue
 		}
 		before, after := numbersOf(change.Old), numbersOf(change.New)
+		if change.New == nil { // A Job that has ended still counts.
+			before[lineJobsDone], before[lineJobsFailed] = 0, 0
+		}
 		h.commitParts(c.At, change, &before, &after)
 		h.move(c.At, &before, &after)
 	}
@@ -110,6 +119,8 @@ func numbersOf(o api.Object) (n [lineCount]int64) {
 		if o.Status.Phase == corev1.PodPending {
 			n[linePending] = 1
 		}
+	case *batchv1.Job:
+		n[lineOfJob(o)] = 1
 	case *corev1.Node:
 		if api.IsNodeReady(o) {
 			n[lineNodes] = 1
@@ -178,14 +189,19 @@ func (h *History) halve() {
 
 // Report returns the history until a moment. zero is when the steps began.
 func (h *History) Report(now, zero sim.Time) *reports.History {
+	return h.report(now, zero, 0, lineJobsWaiting)
+}
+
+// report returns the lines from first up to end.
+func (h *History) report(now, zero sim.Time, first, end int) *reports.History {
 	h.advance(now)
 	r := &reports.History{From: span(zero, h.begin).Seconds(), Width: h.width.Duration().Seconds()}
-	for l, name := range lineNames {
+	for l := first; l < end; l++ {
 		low, high := h.low[l], h.high[l]
 		if l == lineRequests || l == lineErrors {
 			low = high
 		}
-		r.Lines = append(r.Lines, reports.Line{Name: name, Low: reports.Numbers(low), High: reports.Numbers(high)})
+		r.Lines = append(r.Lines, reports.Line{Name: lineNames[l], Low: reports.Numbers(low), High: reports.Numbers(high)})
 	}
 	return r
 }

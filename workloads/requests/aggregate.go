@@ -103,6 +103,9 @@ func (a *aggregator) settle(d time.Duration) {
 	if was == skipping {
 		a.releaseMemory()
 		a.redraw()
+		for _, c := range a.traffic.clients {
+			c.recordEstimates()
+		}
 	}
 }
 
@@ -400,5 +403,6 @@ func (c *Client) estimate(n float64) {
 		count(t)
 	}
 	c.countSelected(now, more(s.size()), count)
+	c.noteEstimates(more(s.succeeded), now)
 	c.unreported = true
 }

@@ -53,7 +53,8 @@ type Client struct {
 	endedAt sim.Time
 	done    func()
 	// recorded is the part of all requests that the history has.
-	recorded Interval
+	recorded  Interval
+	estimates estimates
 	// unloggedUntil is when the log can get the next lost request.
 	unloggedUntil sim.Time
 
@@ -327,6 +328,8 @@ func (r *request) called(err error) {
 	} else {
 		if err != nil {
 			c.recordLoss(r, err)
+		} else {
+			c.traffic.history.latenciesAt(now).observe(now.Sub(r.began))
 		}
 		c.countSelected(r.began, 1, func(t *tally) {
 			t.sent++

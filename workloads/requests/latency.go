@@ -11,6 +11,8 @@ type latencies struct {
 	buckets    []float64
 	count, sum float64
 	longest    time.Duration
+	// coarse doubles the width of the buckets so many times.
+	coarse int
 }
 
 // precision is the number of leading bits of a number of microseconds that select its bucket.
@@ -35,21 +37,21 @@ func (l *latencies) grow(buckets int) {
 }
 
 func (l *latencies) observe(d time.Duration) {
-	i := bucketOf(d)
+	i := bucketOf(d) >> l.coarse
 	l.grow(i + 1)
 	l.buckets[i]++
 	l.count, l.sum, l.longest = l.count+1, l.sum+float64(d), max(l.longest, d)
 }
 
-// add adds n values that are distributed like those of o.
+// add adds n values that are distributed like those of o, which must not be coarser.
 func (l *latencies) add(o *latencies, n float64) {
 	if o.count == 0 {
 		return
 	}
-	times := n / o.count
-	l.grow(len(o.buckets))
+	times, shift := n/o.count, l.coarse-o.coarse
+	l.grow((len(o.buckets)-1)>>shift + 1)
 	for i, weight := range o.buckets {
-		l.buckets[i] += float64(weight * times)
+		l.buckets[i>>shift] += float64(weight * times)
 	}
 	l.count, l.sum, l.longest = l.count+n, l.sum+float64(o.sum*times), max(l.longest, o.longest)
 }
@@ -59,7 +61,7 @@ func (l *latencies) quantile(q float64) time.Duration {
 	rank, seen := float64(q*l.count), 0.0
 	for i, weight := range l.buckets {
 		if seen += weight; seen >= rank {
-			return min((lowerBound(i)+lowerBound(i+1))/2, l.longest)
+			return min((lowerBound(i<<l.coarse)+lowerBound((i+1)<<l.coarse))/2, l.longest)
 		}
 	}
 	return l.longest

@@ -123,6 +123,14 @@ func (p *Player) now() time.Duration { return p.cluster.Simulation().Now().Durat
 // Outcome returns what has become of the table's jobs.
 func (p *Player) Outcome() *jobs.Outcome { return p.ledger.outcome(p.entries, p.now()) }
 
+// Began returns the time from which those of Outcome count.
+func (p *Player) Began() time.Duration {
+	if len(p.entries) == 0 {
+		return 0
+	}
+	return p.entries[0].Job.Submit
+}
+
 // Run submits the jobs and waits for their end. It returns an error unless all that fit have finished.
 func (p *Player) Run(t *sim.Task) error {
 	due := slices.DeleteFunc(slices.Clone(p.entries), func(e *entry) bool { return e.State == jobs.NeverFits })

@@ -40,7 +40,9 @@ func (j *Judge) AddFigures(report *reports.Report) {
 		}
 		report.Traffic = append(report.Traffic, t)
 	}
-	report.TrafficHistory = j.trafficHistory()
+	if h := j.Traffic.History(); len(h.Intervals) > 0 {
+		report.TrafficHistory, report.AnswerHistory = j.trafficHistory(h), j.answerHistory(h)
+	}
 	for _, a := range j.Traffic.Summaries() {
 		report.Applications = append(report.Applications, reports.Application{
 			Name: a.Name, Containers: a.Containers, Received: int64(a.Received), Rejected: int64(a.Rejected), Failed: int64(a.Failed),
@@ -68,20 +70,41 @@ func (j *Judge) lastDisturbance(from, to sim.Time) (title string) {
 	return title
 }
 
-// trafficHistory returns the requests of all steps over time, with an empty interval at each end; nil if no step has sent any.
-func (j *Judge) trafficHistory() *reports.History {
-	h := j.Traffic.History()
-	if len(h.Intervals) == 0 {
-		return nil
+// padded returns a history without lines that has the intervals of h, and an empty one at each end.
+func (j *Judge) padded(h *requests.History) *reports.History {
+	return &reports.History{From: *j.Seconds(h.Begin) - h.Width.Seconds(), Width: h.Width.Seconds()}
+}
+
+// paddedLine returns a line for the result of padded.
+func paddedLine(h *requests.History, name string, of func(interval int) int64) reports.Line {
+	values := make(reports.Numbers, len(h.Intervals)+2)
+	for i := range h.Intervals {
+		values[i+1] = max(of(i), 0)
 	}
-	width := h.Width.Seconds()
-	all := &reports.History{From: *j.Seconds(h.Begin) - width, Width: width}
+	return reports.Line{Name: name, Low: values, High: values}
+}
+
+// answerHistory returns the throughput and the latencies of all steps over time.
+func (j *Judge) answerHistory(h *requests.History) *reports.History {
+	within := func(share float64) func(int) int64 {
+		return func(i int) int64 { return h.AnsweredWithin(i, share).Microseconds() }
+	}
+	all := j.padded(h)
+	all.Lines = []reports.Line{
+		paddedLine(h, reports.LineSent, func(i int) int64 { return h.Intervals[i].Sent }),
+		paddedLine(h, reports.LineSucceeded, h.Answered),
+		paddedLine(h, reports.LineP50, within(.5)),
+		paddedLine(h, reports.LineP95, within(.95)),
+		paddedLine(h, reports.LineP99, within(.99)),
+	}
+	return all
+}
+
+// trafficHistory returns the requests of all steps over time.
+func (j *Judge) trafficHistory(h *requests.History) *reports.History {
+	all, width := j.padded(h), h.Width.Seconds()
 	add := func(name string, of func(requests.Interval) float64) {
-		values := make(reports.Numbers, len(h.Intervals)+2)
-		for i, interval := range h.Intervals {
-			values[i+1] = int64(math.Ceil(max(of(interval), 0)))
-		}
-		all.Lines = append(all.Lines, reports.Line{Name: name, Low: values, High: values})
+		all.Lines = append(all.Lines, paddedLine(h, name, func(i int) int64 { return int64(math.Ceil(of(h.Intervals[i]))) }))
 	}
 	add(reports.LineRate, func(i requests.Interval) float64 { return float64(i.Sent+i.Unsent) / width })
 	add(reports.LineLost, func(i requests.Interval) float64 { return float64(i.Failed) })
