@@ -16,6 +16,7 @@ type Run struct {
 	Cluster   *cluster.Cluster
 
 	measures  []reports.Measure
+	phases    []reports.Phase
 	notes     []reports.Note
 	unchecked []Check
 	uses      map[string]int
@@ -84,6 +85,9 @@ func (r *Run) Measure(metric string, value float64, b Bound) bool {
 	return row.Verdict == reports.Held
 }
 
+// AddPhase adds a row to the report's table of latencies. Thresholds and baselines need measures as well.
+func (r *Run) AddPhase(p reports.Phase) { r.phases = append(r.phases, p) }
+
 // Note adds a note to the report, unless one with the same code and subject was added.
 func (r *Run) Note(n reports.Note) {
 	if !slices.ContainsFunc(r.notes, func(old reports.Note) bool { return old.Code == n.Code && old.Subject == n.Subject }) {
@@ -91,9 +95,10 @@ func (r *Run) Note(n reports.Note) {
 	}
 }
 
-// AddTo adds the measures and notes to a report. Measures with a threshold come first.
+// AddTo adds the measures, phases and notes to a report. Measures with a threshold come first.
 func (r *Run) AddTo(report *reports.Report) {
 	r.reportUnchecked(report)
+	report.Phases = r.phases
 	for _, withThreshold := range []bool{true, false} {
 		for _, m := range r.measures {
 			if withThreshold == (m.Bound != Lower.text && m.Bound != Higher.text) {

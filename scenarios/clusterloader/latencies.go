@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -28,15 +29,39 @@ type transition struct {
 	from, to int
 }
 
-// over returns the percentiles of a transition, and the number of objects that have made it.
-func (tr transition) over(all []*timeline) (latency, int) {
-	var times []time.Duration
+// times returns how long the transition took for each object that has made it.
+func (tr transition) times(all []*timeline) (times []time.Duration) {
 	for _, l := range all {
 		if l[tr.from] != 0 && l[tr.to] != 0 {
 			times = append(times, max(l[tr.to]-l[tr.from], 0))
 		}
 	}
+	return times
+}
+
+// over returns the percentiles of a transition, and the number of objects that have made it.
+func (tr transition) over(all []*timeline) (latency, int) {
+	times := tr.times(all)
 	return latencyOf(times), len(times)
+}
+
+// addPhases adds a phase to the report for each transition that an object has made. noun is what one of them is called.
+func (d *driver) addPhases(c *call, noun string, transitions []transition, all []*timeline) {
+	for _, tr := range transitions {
+		times, sum := tr.times(all), 0.0
+		if len(times) == 0 {
+			continue
+		}
+		slices.Sort(times)
+		for _, took := range times {
+			sum += took.Seconds()
+		}
+		at := func(percent int) float64 { return nearestRank(times, percent).Seconds() }
+		d.run.AddPhase(reports.Phase{
+			Group: c.identifier, Name: tr.name, Metric: c.identifier + " " + tr.name + "_seconds", Count: len(times), Noun: noun,
+			P50: at(50), P95: at(95), P99: at(99), Max: at(100), Mean: sum / float64(len(times)),
+		})
+	}
 }
 
 func (tr transition) item(all []*timeline) dataItem {
@@ -107,8 +132,10 @@ type podStartup struct {
 
 var (
 	wholeStartup   = transition{"pod_startup", created, started}
+	untilScheduled = transition{"create_to_schedule", created, scheduled}
+	untilRunning   = transition{"schedule_to_run", scheduled, started}
 	podTransitions = []transition{
-		{"create_to_schedule", created, scheduled}, {"schedule_to_run", scheduled, started}, {"run_to_watch", started, started},
+		untilScheduled, untilRunning, {"run_to_watch", started, started},
 		{"schedule_to_watch", scheduled, started}, {"create_to_run", created, started}, wholeStartup,
 	}
 )
@@ -141,6 +168,7 @@ func (m *podStartup) execute(t *sim.Task, d *driver, c *call) error {
 			failure = errors.Join(failure, d.judgeLatency(c, class.label+"pod_startup_seconds", l, limits))
 		}
 	}
+	d.addPhases(c, "pod", []transition{wholeStartup, untilRunning, untilScheduled}, m.all) // The others repeat these, or are 0.
 	if m.early > 0 {
 		d.run.Note(benchmark.NotMeasured(c.title()+" of earlier pods", fmt.Sprintf("%d of its %d pods ran before it began, and count as 0 s", m.early, len(m.all))))
 	}
@@ -228,6 +256,7 @@ func (m *jobLifecycle) execute(t *sim.Task, d *driver, c *call) error {
 	}
 	m.stop()
 	d.summary("JobLifecycleLatency_"+c.identifier, transitionData(jobTransitions, m.all))
+	d.addPhases(c, "Job", jobTransitions, m.all)
 	if !d.recordTransitions(c, jobTransitions, m.all) {
 		return notMeasured("none of its Jobs has started")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -177,12 +178,17 @@ func quantileOf(l threshold) string {
 	return l.ConditionType
 }
 
-// report adds rows to Fauxkube's report: the median, the 99th percentile, and whatever has a threshold.
+// report adds a phase to Fauxkube's report, and measures for the median, the 99th percentile, and whatever has a threshold.
 func (m *measurement) report(q quantiles, limits []threshold) {
 	d := m.job.d
+	metric := fmt.Sprintf("%s: %s_latency_seconds %s", m.title, strings.TrimSuffix(m.Name, "Latency"), q.Name)
+	seconds := func(value int64) float64 { return (time.Duration(value) * m.kind.unit).Seconds() }
+	d.run.AddPhase(reports.Phase{
+		Group: m.title, Name: q.Name, Metric: metric, Count: len(m.latencies[q.Name]), Noun: strings.TrimSuffix(m.kind.objects, "s"),
+		P50: seconds(q.P50), P95: seconds(q.P95), P99: seconds(q.P99), Max: seconds(q.Max), Mean: seconds(q.Avg),
+	})
 	for _, statistic := range statistics {
-		value := time.Duration(q.get(statistic)) * m.kind.unit
-		name := fmt.Sprintf("%s: %s_latency_seconds %s %s", m.title, strings.TrimSuffix(m.Name, "Latency"), q.Name, statistic)
+		value, name := time.Duration(q.get(statistic))*m.kind.unit, metric+" "+statistic
 		limited := false
 		for _, l := range limits {
 			if l.Metric != statistic {

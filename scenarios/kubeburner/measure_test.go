@@ -102,3 +102,18 @@ jobs:
 	want(t, "verdict", o.Verdict(), reports.NotSeen)
 	want(t, "checks", o.Findings()[0].Reason, "alerts,hooks,kubevirt")
 }
+
+func TestPhasesAreTheQuantilesOfTheFiles(t *testing.T) {
+	o := run(t, `
+global: {measurements: [{name: podLatency}]}
+jobs: [{name: a, namespace: n, jobIterations: 30, qps: 5, burst: 5, preLoadImages: false, objects: [{objectTemplate: pod}]}]`).held()
+	documents := o.documents("podLatencyQuantilesMeasurement-a")
+	want(t, "phases", len(o.Phases), 6)
+	for i, p := range o.Phases {
+		doc := documents[i]
+		want(t, "phase", fmt.Sprint(p.Group, " ", p.Name, " ", p.Count, " ", p.Noun), fmt.Sprint("a ", doc["quantileName"], " 30 pod"))
+		for key, seconds := range map[string]float64{"P50": p.P50, "P95": p.P95, "P99": p.P99, "max": p.Max, "avg": p.Mean} {
+			between(t, p.Name+" "+key, doc[key].(float64), 1000*seconds-.001, 1000*seconds+.001)
+		}
+	}
+}

@@ -97,7 +97,8 @@ func figures(name string, data map[string]float64) []string {
 	if name = strings.TrimPrefix(name, schedulerperf.NamePrefix); len(data) == 0 {
 		return []string{name, "-", "-", "-"}
 	}
-	return []string{name, layout.Number(data["Average"]), layout.Number(data["Perc50"]), layout.Number(data["Perc99"])}
+	rate := func(key string) string { return layout.Number(data[key]) + " pods/s" }
+	return []string{name, rate("Average"), rate("Perc50"), rate("Perc99")}
 }
 
 func hostFigures(r *schedulerperf.Result, name string) map[string]float64 {
