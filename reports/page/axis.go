@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
@@ -52,6 +53,10 @@ const (
 	cutWidth, letterWidth = 3, 2.8
 	// margin is the share of the shown time that is kept at each end of an idle period.
 	margin = .04
+	// An axis resumes after a cut at a multiple of resumeAt seconds, so that it has a round label there.
+	resumeAt = 5
+	// mostTicks is the number of steps between the labels of an axis.
+	mostTicks = 7
 )
 
 // endOf is when the run ended, in seconds since the steps began.
@@ -77,7 +82,7 @@ func newAxis(r *reports.Report) *axis {
 		a.Cuts = append(a.Cuts, cut{x, cutWidth, "nothing changed from " + layout.Moment(p.from) + " to " + layout.Moment(p.to)})
 	}
 	a.Knots = append(a.Knots, knot{end, 100})
-	a.addTicks(layout.TickStep(time.Duration((end - a.Idle) * float64(time.Second))))
+	a.addTicks(chart.Durations.Step((end - a.Idle) / mostTicks))
 	return a
 }
 
@@ -109,7 +114,7 @@ func activity(r *reports.Report) (all []period) {
 	if r.History == nil {
 		return []period{{0, endOf(r)}} // Nothing is known about the time between the steps.
 	}
-	histories := []*reports.History{r.History, r.TrafficHistory}
+	histories := []*reports.History{r.History, r.TrafficHistory, r.JobHistory}
 	for _, p := range r.Breakdowns {
 		histories = append(histories, r.HistoryOf(p.Name))
 	}
@@ -119,7 +124,10 @@ func activity(r *reports.Report) (all []period) {
 	return all
 }
 
-// movements returns the intervals in which a line changed or requests were sent. The API's requests never cease, and do not count.
+// busyLines show that something happens while they are above 0.
+var busyLines = []string{reports.LineRate, reports.LineErrors, reports.LineJobsRunning}
+
+// movements returns the intervals in which a line changed or was busy. The API's requests never cease, and do not count.
 func movements(h *reports.History) (all []period) {
 	if h == nil {
 		return nil
@@ -129,7 +137,7 @@ func movements(h *reports.History) (all []period) {
 			continue
 		}
 		for i, high := range l.High {
-			if high != l.Low[i] || i > 0 && high != l.High[i-1] || high > 0 && (l.Name == reports.LineRate || l.Name == reports.LineErrors) {
+			if high != l.Low[i] || i > 0 && high != l.High[i-1] || high > 0 && slices.Contains(busyLines, l.Name) {
 				from := h.From + float64(i)*h.Width
 				all = append(all, period{from, from + h.Width})
 			}
@@ -180,30 +188,32 @@ func idlePeriods(active []period, end float64) []period {
 	}
 	for i, gap := range gaps {
 		kept := max(margin*shown, 1)
-		gaps[i] = period{gap.from + kept, gap.to - kept}
+		gaps[i] = period{gap.from + kept, resumeAt * math.Floor((gap.to-kept)/resumeAt)}
 	}
 	sorting.Sort(gaps, func(a, b period) int { return cmp.Compare(a.from, b.from) })
 	return gaps
 }
 
-// addTicks labels the multiples of step, and each stretch between cuts that has none of them.
-func (a *axis) addTicks(step time.Duration) {
-	add := func(seconds float64, text string) {
-		t := newTick(a.at(seconds), text)
-		if n := len(a.Ticks); n == 0 || t.extent().from > a.Ticks[n-1].extent().to {
-			a.Ticks = append(a.Ticks, t)
-		}
-	}
+// addTicks labels the multiples of step. A stretch between cuts that has none of them gets a label at a multiple of a smaller step.
+func (a *axis) addTicks(step float64) {
 	for i := 0; i+1 < len(a.Knots); i += 2 {
-		from, to := a.Knots[i].Seconds, a.Knots[i+1].Seconds
-		first := math.Ceil(from / step.Seconds())
-		if first*step.Seconds() > to {
-			add(to, layout.Moment(to))
+		from, to, own := a.Knots[i].Seconds, a.Knots[i+1].Seconds, step
+		for least := step; math.Ceil(from/own)*own > to && least > shortest; least /= 2 {
+			own = chart.Durations.Step(least)
 		}
-		for n := first; n*step.Seconds() <= to; n++ {
-			add(n*step.Seconds(), layout.ShortClock(time.Duration(n)*step))
+		for n := math.Ceil(from / own); n*own <= to; n++ {
+			at := time.Duration(math.Round(n * own * float64(time.Second)))
+			a.Ticks = withTick(a.Ticks, newTick(a.at(n*own), layout.ShortClock(at)))
 		}
 	}
+}
+
+// withTick appends a tick unless its label would overlap that of the last one.
+func withTick(all []tick, t tick) []tick {
+	if n := len(all); n > 0 && t.extent().from <= all[n-1].extent().to {
+		return all
+	}
+	return append(all, t)
 }
 
 func newTick(x float64, text string) tick {
@@ -222,6 +232,9 @@ func (t tick) extent() period {
 	from := t.X - width*map[string]float64{"": .5, "last": 1}[t.Edge]
 	return period{from, from + width}
 }
+
+// end returns when the run ended.
+func (a *axis) end() float64 { return a.Knots[len(a.Knots)-1].Seconds }
 
 // at returns the position of a time.
 func (a *axis) at(seconds float64) float64 {

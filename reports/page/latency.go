@@ -33,26 +33,27 @@ var mainLatencies = map[string]string{
 	"pod_startup": "Start of a pod", "create_to_schedule": "Wait for a node", "apiserver_request_sli_duration_seconds": "API requests",
 }
 
+// quantilesOf returns those of a distribution. Reports of older versions have none, and get the percentiles that are passed.
+func quantilesOf(r *reports.Report, of reports.Distribution, percentiles ...quantile) (all []quantile) {
+	i := slices.IndexFunc(r.Distributions, func(d reports.Distribution) bool {
+		return d.Name == of.Name && d.Labels == of.Labels && d.Step == of.Step
+	})
+	if i < 0 || len(r.Distributions[i].Micros) != len(reports.Quantiles()) {
+		return percentiles
+	}
+	for j, share := range reports.Quantiles() {
+		all = append(all, quantile{share, float64(r.Distributions[i].Micros[j]) / 1e6})
+	}
+	return all
+}
+
 // latencies returns those of the requests, and then the others.
 func latencies(r *reports.Report) (all []latency) {
-	// Reports of older versions have no distribution, but some percentiles.
-	quantiles := func(of reports.Distribution, percentiles ...quantile) []quantile {
-		i := slices.IndexFunc(r.Distributions, func(d reports.Distribution) bool {
-			return d.Name == of.Name && d.Labels == of.Labels && d.Step == of.Step
-		})
-		if i < 0 || len(r.Distributions[i].Micros) != len(reports.Quantiles()) {
-			return percentiles
-		}
-		var all []quantile
-		for j, share := range reports.Quantiles() {
-			all = append(all, quantile{share, float64(r.Distributions[i].Micros[j]) / 1e6})
-		}
-		return all
-	}
 	for i := range r.Traffic {
 		if t := &r.Traffic[i]; t.Succeeded > 0 {
 			l := latency{key: "step " + t.Step, Title: "Successful requests of " + r.NameSteps(t.Step), Count: t.Succeeded, P50: t.P50, P99: t.P99, main: true}
-			l.quantiles = quantiles(reports.Distribution{Step: t.Step}, quantile{.5, t.P50}, quantile{.9, t.P90}, quantile{.99, t.P99}, quantile{.999, t.P999})
+			l.quantiles = quantilesOf(r, reports.Distribution{Step: t.Step},
+				quantile{.5, t.P50}, quantile{.9, t.P90}, quantile{.99, t.P99}, quantile{.999, t.P999})
 			all = append(all, l)
 		}
 	}
@@ -60,7 +61,8 @@ func latencies(r *reports.Report) (all []latency) {
 		l := latency{key: strings.TrimSpace(m.Name + " " + m.Labels), Count: m.Count, P50: m.P50 / 1000, P99: m.P99 / 1000}
 		l.Title, l.main = mainLatencies[m.Name]
 		l.Title = cmp.Or(l.Title, l.key)
-		l.quantiles = quantiles(reports.Distribution{Name: m.Name, Labels: m.Labels}, quantile{.5, l.P50}, quantile{.9, m.P90 / 1000}, quantile{.99, l.P99}, quantile{1, m.Max / 1000})
+		l.quantiles = quantilesOf(r, reports.Distribution{Name: m.Name, Labels: m.Labels},
+			quantile{.5, l.P50}, quantile{.9, m.P90 / 1000}, quantile{.99, l.P99}, quantile{1, m.Max / 1000})
 		all = append(all, l)
 	}
 	return all
@@ -92,8 +94,8 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s: the share of %s within a time", l.Title, layout.Grouped(l.Count)),
-		Y:       chart.Axis{To: 1, Ticks: []chart.Tick{{At: 0, Label: "0"}, {At: .5, Label: "50 %"}, {At: 1, Label: "100 %"}}},
+		Caption: fmt.Sprintf("%s, %s", l.Title, counted(l.Count, "sample")),
+		Y:       chart.Shares.Axis(0, 1, 2),
 	}
 	least, most := math.Inf(1), 0.0
 	for i, each := range append(others, *l) {
@@ -110,9 +112,11 @@ func (l *latency) plot(others []latency) template.HTML {
 		}
 		c.Series = append(c.Series, s)
 	}
-	if c.X = chart.FromZero(most, "simulated time"); l.P50 > 0 && most > 10*l.P50 {
-		c.X = chart.LogAround(max(least, l.P50/100), most, "simulated time, logarithmic")
+	c.X = chart.Durations.Axis(0, most, 4)
+	c.X.Title = "simulated time"
+	if l.P50 > 0 && most > 10*l.P50 {
+		c.X = chart.LogDurations(max(least, l.P50/100), most)
+		c.X.Title = "simulated time, logarithmic"
 	}
-	c.X.Format = func(seconds float64) string { return layout.Seconds(seconds) }
 	return c.HTML()
 }

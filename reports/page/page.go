@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -60,8 +61,8 @@ func Write(w io.Writer, runs []*reports.Report, compared *baseline.Result) error
 // maxRuns is the number of parts from which on scenarios that held get none.
 const maxRuns = 12
 
-// Illustrate adds to the finished sheet of runs what only a page has. Of several runs, the first failure of each scenario, or its first run,
-// becomes a part. compared is the comparison with a baseline, or nil.
+// Illustrate adds to the finished sheet of runs what only a page has. Of several runs, the worst of each scenario becomes a part.
+// compared is the comparison with a baseline, or nil.
 func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Result) {
 	s.Style, s.Script = s.Style+pageStyle, s.Script+pageScript
 	shortenFindings(s)
@@ -80,13 +81,27 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		}
 		shortenFindings(part)
 		g.illustrate(part, compared)
-		if len(groups) == 1 { // The drawings of the only scenario belong on the first screen.
-			s.Page.Beside, part.Page.Beside = append(s.Page.Beside, part.Page.Beside...), nil
-			s.Page.Overview = append(s.Page.Overview, timing(s, g.shown))
+		if len(groups) == 1 {
+			g.promote(s, part)
+		} else {
+			part.Page.Beside = append(part.Page.Beside, g.spreadSection())
 		}
 		s.Parts, g.link = append(s.Parts, part), "#"+part.ID
 	}
 	linkScenarios(s, groups)
+}
+
+// promote moves the drawings of the only scenario from its part to the first screen.
+func (g *group) promote(s, part *sheet.Sheet) {
+	p := &s.Page
+	p.Beside, part.Page.Beside = append(p.Beside, part.Page.Beside...), nil
+	p.Overview = append(p.Overview, timing(s, g.shown))
+	p.Overview = append(p.Overview, tiles(g.shown, fmt.Sprint(" with seed ", g.shown.Seed))...)
+	if len(s.Findings) > 0 {
+		p.Beside = append(p.Beside, g.spreadSection())
+	} else { // The left column has room.
+		p.Overview = append(p.Overview, g.spreadSection())
+	}
 }
 
 // shortenFindings leaves out of the page the advice to write a page, and the facts without a label, which are excerpts of the details.
@@ -133,7 +148,8 @@ func linkScenarios(s *sheet.Sheet, groups []*group) {
 // group is the runs of a scenario.
 type group struct {
 	runs []*reports.Report
-	// shown is the first run with the worst state: failed, undecided, worse (than the baseline), or held.
+	// shown is the first run with the worst state: failed, undecided, worse (than the baseline), or held. If all held, it is the
+	// first that lost most requests.
 	shown *reports.Report
 	state string
 	// link leads to its part, if it has one.
@@ -160,12 +176,25 @@ func byScenario(runs []*reports.Report, compared *baseline.Result) (all []*group
 			i, all = len(all), append(all, &group{shown: r, state: state})
 		}
 		g := all[i]
-		if g.runs = append(g.runs, r); order(state) < order(g.state) {
+		if g.runs = append(g.runs, r); order(state) < order(g.state) || g.state == "held" && losses(r) > losses(g.shown) {
 			g.shown, g.state = r, state
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *group) int { return order(a.state) - order(b.state) })
+	slices.SortStableFunc(all, func(a, b *group) int {
+		if a.state == "held" && b.state == "held" {
+			return cmp.Compare(losses(b.shown), losses(a.shown))
+		}
+		return order(a.state) - order(b.state)
+	})
 	return all
+}
+
+// losses counts the requests that were lost or not sent.
+func losses(r *reports.Report) (n int64) {
+	for i := range r.Traffic {
+		n += r.Traffic[i].Failed + r.Traffic[i].Unsent
+	}
+	return n
 }
 
 // failedSeeds says with which seeds the scenario failed, or is empty.

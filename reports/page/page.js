@@ -5,11 +5,12 @@ for (const timeline of document.querySelectorAll('.timeline')) {
   const dataOf = element => JSON.parse(element.querySelector(':scope > script').textContent);
   const knots = dataOf(timeline);
   const charts = [...timeline.querySelectorAll('.chart')].map(chart => {
-    const { from, width, values } = dataOf(chart), label = chart.querySelector('p span');
+    const data = dataOf(chart), label = chart.querySelector('p span');
     // "3*5" stands for 5 5 5.
-    const numbers = values.split(' ').flatMap(word => word.includes('*') ? Array(parseInt(word)).fill(+word.split('*')[1]) : [+word]);
-    return { from, width, numbers, label, usual: label.textContent };
+    const expand = word => word.includes('*') ? Array(parseInt(word)).fill(+word.split('*')[1]) : [+word];
+    return { ...data, tracks: data.values.map(text => text.split(' ').flatMap(expand)), label, usual: label.textContent };
   });
+  const write = value => value.toLocaleString('en', value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 });
   const showView = () => ['.view', '.constant'].forEach(kind => timeline.querySelectorAll(kind).forEach((e, i) => e.hidden = i !== select.selectedIndex));
   if (select) {
     select.addEventListener('change', showView);
@@ -20,13 +21,15 @@ for (const timeline of document.querySelectorAll('.timeline')) {
     position = Math.min(Math.max(x, 0), 100);
     const i = Math.max(knots.findIndex(knot => knot.x >= position), 1), a = knots[i - 1], b = knots[i];
     const at = a.seconds + (b.seconds - a.seconds) * (position - a.x) / (b.x - a.x);
-    for (const { from, width, numbers, label } of charts) {
-      label.textContent = numbers[Math.min(Math.max(Math.floor((at - from) / width), 0), numbers.length - 1)].toLocaleString('en');
+    for (const { from, width, factor, unit, names, tracks, label } of charts) {
+      const interval = Math.min(Math.max(Math.floor((at - from) / width), 0), tracks[0].length - 1);
+      const texts = tracks.map((numbers, j) => numbers[interval] < 0 ? '' : `${names[j]} ${write(numbers[interval] * factor)}${unit}`.trim());
+      label.textContent = texts.filter(Boolean).join(', ') || 'no value';
     }
     cursor.hidden = false;
     cursor.style.left = position + '%';
-    const tenths = Math.round(10 * at);
-    time.textContent = 'at ' + (tenths >= 600 ? Math.floor(tenths / 600) + 'm' : '') + (tenths % 600 / 10).toFixed(1) + 's';
+    const tenths = Math.round(10 * at), hours = Math.floor(tenths / 36000), minutes = Math.floor(tenths / 600) % 60;
+    time.textContent = 'at ' + (hours ? hours + 'h' : '') + (hours || minutes ? minutes + 'm' : '') + (tenths % 600 / 10).toFixed(1) + 's';
   };
   const hide = () => {
     cursor.hidden = true;

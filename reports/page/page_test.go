@@ -61,7 +61,7 @@ func TestFirstScreen(t *testing.T) {
 		"“always three” was not met</h1>", "was false at 20s", "below 3 for 10s", "shop &lt;&amp;&gt;, seed 7", "fauxkube run shop --seed 7",
 		`class="bar fault" style="left:25%;width:50%"`,
 		`class="when" style="left:50%"`, // 20 s of 40
-		"M0 4.0H500.0V35.3H750.0V4.0H1000",
+		"M0.0 0.0H500.0V33.3H750.0V0.0H1000.0",
 		"2 to 3",
 	} {
 		if !strings.Contains(first, want) {
@@ -195,7 +195,7 @@ func TestRequestsOverTime(t *testing.T) {
 	first := firstScreen(written(t, r))
 	for _, want := range []string{
 		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
-		"requests lost</b><span>0 to 7 in 4s", "M0 98.0H200.0V4.0H300.0V98.0H1000",
+		"7 requests lost, up to 1.75/s", "M0.0 100.0H200.0V12.5H300.0V100.0H1000.0",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q", want)
@@ -253,8 +253,8 @@ func TestSpreadOverSeeds(t *testing.T) {
 	}
 	text := written(t, runs...)
 	for _, want := range []string{
-		"1 of 3 runs failed", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:75%"`,
-		`class="dot" style="left:25%" title="seed 1: 6 s"`, `class="dot failed" style="left:100%"`,
+		"1 of 3 runs failed", "start was 12 s; at most 10s was wanted</h1>", "4 s to 12 s", `class="limit" style="left:66.5%"`,
+		`class="dot" style="left:40%" title="seed 1: 6 s"`, `class="dot failed" style="left:80%"`, `style="left:100%">15 s<`,
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the page lacks %q", want)

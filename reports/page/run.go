@@ -40,12 +40,21 @@ const (
 func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 	r, p := g.shown, &s.Page
 	t := newTimeline(r, r.Answer().Focus)
-	p.Beside = append(p.Beside, sheet.Section{HTML: render("timeline", t)}, g.spreadSection())
+	drawn, phases := sheet.Section{HTML: render("timeline", t)}, phaseCharts(r)
+	if len(phases) > 0 { // The latencies of a benchmark take the place of the timeline.
+		p.Beside = append(p.Beside, sheet.Section{HTML: phases[0]})
+	} else if r.SimulatedSeconds > 0 {
+		p.Beside = append(p.Beside, drawn)
+	}
 	p.Overview = append(p.Overview, sheet.Section{Title: "This bug was planted", Lines: sheet.Lines(r.Planted...)}, timing(s, r))
+	p.Overview = append(p.Overview, tiles(r, "")...)
 	if all := objectives(r, compared); len(all) > 0 {
 		p.Overview = append(p.Overview, sheet.Section{Title: "Objectives", HTML: render("objectives", fold(all, shownObjectives))})
 	}
 	raise(s)
+	if len(phases) > 0 {
+		p.Before = append(p.Before, sheet.Section{Charts: phases[1:]}, drawn)
+	}
 	p.Overview = append(p.Overview, settings(r))
 	if lead := r.Lead(); lead != nil {
 		p.Before = append(p.Before, chainOfCauses(r), sheet.Section{Title: "Not ready when it failed", Lines: sheet.Lines(r.Unready[lead.Object]...)})
@@ -62,11 +71,17 @@ func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 	if len(main) == 0 {
 		main, others = others, nil
 	}
-	p.Before = append(p.Before, sheet.Section{Title: "Latencies, with dots at p50 and p99", Charts: main}, starts(r.Starts))
+	const title = "Latencies: the share within each time, with dots at p50 and p99"
+	p.Before = append(p.Before, sheet.Section{Title: title, Charts: main}, starts(r.Starts))
 	p.After = slices.Concat(p.After, exhibits(r), []sheet.Section{
 		outputs(r), events(r), {Title: "Latency charts of components", Shown: sheet.Folded, Charts: others},
 		clients(r.Requests), components(r.Costs), circumstances(r),
 	})
+}
+
+// tiles has the totals of requests and jobs. suffix ends each title.
+func tiles(r *reports.Report, suffix string) []sheet.Section {
+	return append(trafficTiles(r, suffix), jobTiles(r, suffix)...)
 }
 
 // raise puts what every rendering shows above the drawings of the page. Tables get the whole width.
@@ -119,6 +134,9 @@ func objectives(run *reports.Report, compared *baseline.Result) (all []objective
 	}
 	for i := range run.Measures {
 		m := &run.Measures[i]
+		if m.Verdict == reports.Held && !isThreshold(m.Bound) { // The tables of the sheet have it.
+			continue
+		}
 		o := objective{Name: run.NameSteps(m.Title()), Bound: m.Bound, State: stateOf(m.Verdict), Change: compared.Change(run, m.Metric)}
 		if r := m.Reading(); r != nil {
 			o.Value = r.Value
@@ -132,6 +150,11 @@ func objectives(run *reports.Report, compared *baseline.Result) (all []objective
 	}
 	sorting.Stable(all, func(a, b objective) int { return order(a.State) - order(b.State) })
 	return all
+}
+
+// isThreshold is false for the bound of a measure that only says which direction is better.
+func isThreshold(bound string) bool {
+	return bound != reports.LowerIsBetter && bound != reports.HigherIsBetter
 }
 
 // longestCell is the width at which a value in a table is shortened.

@@ -3,21 +3,24 @@ package page
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
-// spread shows a figure for all seeds of a scenario, on an axis from Low to High.
+// spread shows a figure for all seeds of a scenario.
 type spread struct {
 	Name, Bound string
 	// Range is the least and the greatest value, and Missing the number of seeds without one.
 	Range, Median string
 	Missing       int
-	Low, High     string
+	Ticks         []tick
 	Dots          []dot
 	// Limit is the position of the bound, or nil.
 	Limit *float64
@@ -63,6 +66,9 @@ func (l *spreadList) addReading(key, name string, seed uint64, verdict reports.V
 	}
 	// An expression with several comparisons may fail for another one with each seed.
 	row := l.add(key+"\x00"+r.Operand, name, sample{seed, *r.Number, r.Value, verdict == reports.Failed})
+	if !isThreshold(r.Bound) {
+		return
+	}
 	if len(row.samples) == 1 {
 		row.Bound, row.limit = r.Bound, r.Limit
 	} else if row.Bound != r.Bound {
@@ -123,7 +129,7 @@ func spreads(runs []*reports.Report) []*spread {
 		}
 		return 2
 	}
-	all := slices.DeleteFunc(list.all, func(s *spread) bool { return rank(s) == 2 && s.Low == s.High })
+	all := slices.DeleteFunc(list.all, func(s *spread) bool { return rank(s) == 2 && s.Range == s.samples[0].text })
 	slices.SortStableFunc(all, func(a, b *spread) int { return rank(a) - rank(b) })
 	return all
 }
@@ -141,6 +147,25 @@ func (g *group) spreadSection() sheet.Section {
 	}{len(g.runs), g.failedSeeds(), fold(all, shownSpreads)})}
 }
 
+// scale returns the one that writes the greatest value as its reading does. A report does not have the unit in any other form.
+func (s *spread) scale() (chart.Scale, bool) {
+	most, limits := s.samples[len(s.samples)-1], []float64(nil)
+	if s.limit != nil {
+		limits = append(limits, *s.limit)
+	}
+	switch number := layout.Number(most.value, limits...); {
+	case most.text == layout.Seconds(most.value, limits...), most.text == layout.Seconds(most.value):
+		return chart.Durations, true
+	case most.text == layout.Percent(most.value, limits...):
+		return chart.Shares, true
+	case most.text == count(most.value):
+		return chart.Scale{Step: chart.Counts.Step, Format: count}, true
+	default:
+		unit, found := strings.CutPrefix(most.text, number)
+		return chart.Scale{Step: chart.Numbers.Step, Format: func(x float64) string { return chart.Number(x) + unit }}, found
+	}
+}
+
 func (s *spread) draw(runs int) {
 	sorting.Stable(s.samples, func(a, b sample) int { return cmp.Compare(a.value, b.value) })
 	least, most := s.samples[0], s.samples[len(s.samples)-1]
@@ -148,17 +173,17 @@ func (s *spread) draw(runs int) {
 	if n := len(s.samples); n > 2 {
 		s.Median = between(s.samples[(n-1)/2].text, s.samples[n/2].text)
 	}
-	if s.limit != nil && *s.limit < least.value {
-		least = sample{value: *s.limit, text: "bound"}
-	} else if s.limit != nil && *s.limit > most.value {
-		most = sample{value: *s.limit, text: "bound"}
+	low, high := least.value, most.value
+	if s.limit != nil {
+		low, high = min(low, *s.limit), max(high, *s.limit)
 	}
-	s.Low, s.High = least.text, most.text
-	at := func(value float64) float64 {
-		if least.value == most.value {
-			return 50
-		}
-		return float64(int(200*(value-least.value)/(most.value-least.value))) / 2
+	axis := chart.Axis{From: low, To: high}
+	if scale, known := s.scale(); known && low < high && !math.IsInf(high-low, 0) {
+		axis = scale.Axis(low, high, 2)
+	}
+	at := func(value float64) float64 { return math.Round(2*axis.Percent(value)) / 2 }
+	for _, t := range axis.Ticks {
+		s.Ticks = withTick(s.Ticks, newTick(at(t.At), t.Label))
 	}
 	if s.limit != nil {
 		s.Limit = new(at(*s.limit))

@@ -17,8 +17,9 @@ type timeline struct {
 	Bars   []bar
 	Faults []bar // shaded in the charts, including those without a bar
 	More   int   // steps that are not shown
-	// Traffic is shown with each view.
-	Traffic []graph
+	// Work has the charts of requests and jobs, which are shown with each view. Note says how to read them.
+	Work []graph
+	Note string
 	// Views are the whole cluster and its parts, of which one is shown at a time. LeftOut is the number of parts without a view.
 	Views   []*view
 	LeftOut int
@@ -60,7 +61,7 @@ func newTimeline(r *reports.Report, focus string) *timeline {
 		t.Failed, t.FailedText = t.at(*at), "failed at "+layout.Moment(*at)
 	}
 	t.addBars(r)
-	t.Traffic = t.view("", r.TrafficHistory).Charts
+	t.Work, t.Note = append(t.traffic(r), t.jobs(r.JobHistory, len(r.Jobs) > 0)...), trafficNote(r)
 	if r.History == nil {
 		return t
 	}
@@ -70,6 +71,16 @@ func newTimeline(r *reports.Report, focus string) *timeline {
 	}
 	t.Views[max(slices.IndexFunc(t.Views, func(v *view) bool { return v.Name == focus }), 0)].Shown = true
 	return t
+}
+
+// HasSteps reports whether a bar is not that of a fault.
+func (t *timeline) HasSteps() bool {
+	return slices.ContainsFunc(t.Bars, func(b bar) bool { return !b.Fault })
+}
+
+// NeedsTicks reports whether the timeline ends with other charts than those of Work, which have their own labels of time.
+func (t *timeline) NeedsTicks() bool {
+	return len(t.Work) == 0 || slices.ContainsFunc(t.Views, func(v *view) bool { return len(v.Charts) > 0 })
 }
 
 // failedAt is when the first step, expectation or promise failed, nil if that is not one moment. A finally is about the whole run.

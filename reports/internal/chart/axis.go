@@ -112,14 +112,7 @@ func (a *Axis) roundValues() (values []float64) {
 		}
 		return values
 	}
-	step := (a.To - a.From) / wantedTicks
-	power := math.Pow(10, math.Floor(math.Log10(step)))
-	for _, factor := range []float64{1, 2, 5, 10} {
-		if factor*power >= step {
-			step = factor * power
-			break
-		}
-	}
+	step := decimalStep((a.To - a.From) / wantedTicks)
 	first := math.Ceil(a.From / step)
 	for i := range wantedTicks + 1 {
 		if value := (first + float64(i)) * step; value <= a.To+step*1e-9 {

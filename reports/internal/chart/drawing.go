@@ -24,6 +24,7 @@ const (
 	Bad   Color = "bad"
 	Mild  Color = "mild"
 	Faint Color = "faint"
+	Ink   Color = "ink"
 )
 
 // palette is the number of colours in Style that have no meaning. Colour-blind readers can tell the first seven apart (Okabe and Ito 2008).
@@ -99,6 +100,11 @@ func (g *drawing) verticals(x *Axis, rules []Rule) {
 	for _, l := range x.labels() {
 		g.line(l.percent, 0, l.percent, 100, "grid", Faint, "")
 	}
+	g.rules(x, rules)
+}
+
+// rules draws vertical lines.
+func (g *drawing) rules(x *Axis, rules []Rule) {
 	for _, r := range rules {
 		g.line(x.Percent(r.At), 0, x.Percent(r.At), 100, "rule", r.Color, r.Tip)
 		g.explain("dashes", r.Color, r.Name)

@@ -38,6 +38,9 @@ var pages = []struct {
 	{name: "run", commands: []command{{1, "run sale.yaml --html PAGE"}}, first: []string{
 		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `overloaded.* deployment default/api`, `Timeline`,
 	}},
+	{name: "run-requests", commands: []command{{0, "run lost-requests --html PAGE"}}, first: []string{`Throughput up to \d+/s`}},
+	{name: "run-jobs", commands: []command{{0, "run jobs.yaml --html PAGE"}}, first: []string{`up to \d running, up to \d waiting`}},
+	{name: "seeds-requests", commands: []command{{0, "run lost-requests --seeds 1-3 --html PAGE"}}, first: []string{`3 of 3 runs held`}},
 	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`^held .*no built-in check failed`, `Timeline`}},
 	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Insufficient cpu`}},
 	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
@@ -67,6 +70,11 @@ var pages = []struct {
 		{1, "report trend stored --order name --html PAGE"},
 	}, first: []string{`scale-up`}},
 	{name: "perf", commands: []command{{1, "perf perf --nodes 3 --html PAGE"}}, first: []string{`p99 start-up time of pods was [\d.]+ m?s; at most 100ms was wanted`}},
+	{
+		name:     "perf-burner",
+		commands: []command{{0, "perf perf/burner.yaml --nodes 3 --html PAGE"}},
+		first:    []string{`^held`, `latency of 30 pods by phase`, `PodScheduled`},
+	},
 }
 
 func absolute(t *testing.T, path string) string {

@@ -1,0 +1,4 @@
+apiVersion: v1
+kind: Pod
+metadata: {name: "web-{{ .Iteration }}"}
+spec: {containers: [{name: web, image: "shop/web:1"}]}

@@ -1,0 +1,181 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/chart"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
+)
+
+// traffic draws the throughput, the errors and the latencies of all steps with requests.
+func (a *axis) traffic(r *reports.Report) (all []graph) {
+	totals, found := a.series(r.TrafficHistory)
+	if !found {
+		return nil
+	}
+	answers, found := a.series(r.AnswerHistory)
+	if !found { // Reports of older versions have the rate of requests and their mean latency.
+		due := chart.Track{Name: "due", Values: totals.values(reports.LineRate, highest), Filled: true}
+		mean := chart.Track{Name: "mean", Values: totals.latencies(reports.LineLatency, 1e-3)}
+		return slices.Concat([]graph{totals.throughput(due), totals.errors(r)}, totals.latency(mean))
+	}
+	all = []graph{answers.throughput(
+		chart.Track{Name: "succeeded", Values: answers.ratesUntilEnd(reports.LineSucceeded), Filled: true},
+		chart.Track{Name: "sent", Color: chart.Ink, Values: answers.ratesUntilEnd(reports.LineSent), Dashed: true},
+	), totals.errors(r)}
+	return append(all, answers.latency(
+		chart.Track{Name: "p99", Color: p99Color, Values: answers.latencies(reports.LineP99, 1e-6)},
+		chart.Track{Name: "p95", Color: p95Color, Values: answers.latencies(reports.LineP95, 1e-6)},
+		chart.Track{Name: "p50", Color: p50Color, Values: answers.latencies(reports.LineP50, 1e-6)},
+	)...)
+}
+
+// The colours of percentiles. None of them is that of a failure.
+var p50Color, p95Color, p99Color = chart.Nth(0), chart.Nth(7), chart.Nth(11)
+
+// ratesUntilEnd is rates for a run that may end within an interval. The count of a small part of an interval says nothing, and is left out.
+func (s *series) ratesUntilEnd(name string) []float64 {
+	return s.values(name, func(l *reports.Line, i int) float64 {
+		length := min(s.axis.end()-s.begin(i), s.Width)
+		if length < s.Width/4 && i > 1 {
+			return math.NaN()
+		}
+		return highest(l, i) / max(length, s.Width/4)
+	})
+}
+
+// latencies returns a line in seconds, with gaps where no request succeeded.
+func (s *series) latencies(name string, toSeconds float64) []float64 {
+	return s.values(name, func(l *reports.Line, i int) float64 { return cmp.Or(highest(l, i)*toSeconds, math.NaN()) })
+}
+
+func (s *series) throughput(tracks ...chart.Track) graph {
+	return s.draw(&chart.Strip{
+		Name: "Throughput", Summary: "up to " + rate(peak(tracks[0])),
+		Y: chart.Rates.Axis(0, peak(tracks...), tallSteps), Tall: true, Tracks: tracks,
+	}, perSecond)
+}
+
+func (s *series) errors(r *reports.Report) graph {
+	var lost, unsent int64
+	for i := range r.Traffic {
+		lost, unsent = lost+r.Traffic[i].Failed, unsent+r.Traffic[i].Unsent
+	}
+	strip := &chart.Strip{Name: "Errors", Summary: "no request was lost"}
+	if lost > 0 {
+		t := chart.Track{Name: "lost", Color: chart.Bad, Values: s.rates(reports.LineLost), Filled: true}
+		strip.Summary, strip.Tracks = fmt.Sprintf("%s lost, up to %s", counted(lost, "request"), rate(peak(t))), []chart.Track{t}
+	}
+	if unsent > 0 {
+		strip.Summary += fmt.Sprintf("; %s not sent", layout.Grouped(unsent))
+		t := chart.Track{Name: "not sent", Color: chart.Mild, Values: s.rates(reports.LineUnsent), Filled: true}
+		strip.Tracks = append(strip.Tracks, t)
+	}
+	if len(strip.Tracks) == 0 {
+		strip.Tracks = []chart.Track{{Color: chart.Faint, Values: s.rates(reports.LineLost)}}
+	}
+	strip.Y = chart.Rates.Axis(0, peak(strip.Tracks...), lowSteps)
+	return s.draw(strip, perSecond)
+}
+
+// wideRange is the ratio of the longest latency to the shortest from which on a linear axis would hide the usual ones.
+const wideRange = 50
+
+// latency draws nothing if no request succeeded. The first track has the longest latencies.
+func (s *series) latency(tracks ...chart.Track) []graph {
+	most := peak(tracks...)
+	if most == 0 {
+		return nil
+	}
+	strip := &chart.Strip{
+		Name: "Latency", Summary: tracks[0].Name + " up to " + layout.Seconds(most),
+		Y: chart.Durations.Axis(0, most, tallSteps), Tall: true, Tracks: tracks,
+	}
+	least := most
+	for _, value := range tracks[len(tracks)-1].Values {
+		if value < least {
+			least = value
+		}
+	}
+	if most >= wideRange*least {
+		strip.Y, strip.Name = chart.LogDurations(least, most), strip.Name+", logarithmic"
+	}
+	return []graph{s.draw(strip, milliseconds)}
+}
+
+// tile is a figure on the first screen. Bad says that it shows a harm.
+type tile struct {
+	Value, Name string
+	Bad         bool
+}
+
+// shownSteps is the number of steps with requests that get tiles.
+const shownSteps = 2
+
+// trafficTiles has the totals of the steps that lost most. The table of traffic has all steps. suffix ends each title.
+func trafficTiles(r *reports.Report, suffix string) (all []sheet.Section) {
+	steps := slices.Clone(r.Traffic)
+	sorting.Stable(steps, func(a, b reports.Traffic) int { return cmp.Compare(b.Failed+b.Unsent, a.Failed+a.Unsent) })
+	for i := range steps[:min(len(steps), shownSteps)] {
+		t := &steps[i]
+		all = append(all, sheet.Section{Title: "Requests of " + r.NameSteps(t.Step) + suffix, HTML: render("tiles", tilesOfStep(r, t))})
+	}
+	return all
+}
+
+func tilesOfStep(r *reports.Report, t *reports.Traffic) []tile {
+	lost := tile{layout.Grouped(t.Failed), "requests lost", t.Failed > 0}
+	if lost.Bad {
+		lost.Name = "lost, " + layout.Percent(float64(t.Failed)/float64(max(t.Sent, 1))) + " of all"
+	}
+	all := []tile{{Value: layout.Grouped(t.Sent), Name: "requests sent"}, lost}
+	if t.Unsent > 0 {
+		all = append(all, tile{layout.Grouped(t.Unsent), "requests not sent", true})
+	}
+	if i := slices.IndexFunc(r.Timeline, func(s reports.Step) bool { return s.ID == t.Step && s.Started != nil }); i >= 0 {
+		if length := lastsUntil(r, &r.Timeline[i]) - *r.Timeline[i].Started; length > 0 {
+			all = append(all, tile{Value: rate(float64(t.Succeeded) / length), Name: "mean throughput"})
+		}
+	}
+	if t.Succeeded == 0 {
+		return all
+	}
+	of := map[bool]string{true: " of the successful", false: " latency"}[t.Failed+t.Unsent > 0]
+	all = append(all, tile{Value: layout.Seconds(t.P50), Name: "p50" + of})
+	for _, q := range quantilesOf(r, reports.Distribution{Step: t.Step}) {
+		if q.share == .95 {
+			all = append(all, tile{Value: layout.Seconds(q.seconds), Name: "p95" + of})
+		}
+	}
+	return append(all, tile{Value: layout.Seconds(t.P99), Name: "p99" + of})
+}
+
+// counted is layout.Count with commas between thousands.
+func counted(n int64, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return layout.Grouped(n) + " " + noun
+}
+
+// trafficNote says what the charts of requests stand for, or is empty if there are none.
+func trafficNote(r *reports.Report) string {
+	if r.TrafficHistory == nil {
+		return ""
+	}
+	text := "requests"
+	if len(r.Traffic) > 1 {
+		text += fmt.Sprintf(" of all %d steps", len(r.Traffic))
+	}
+	text += " in intervals of " + layout.Moment(r.TrafficHistory.Width)
+	if slices.ContainsFunc(r.Traffic, func(t reports.Traffic) bool { return t.Aggregated > 0 }) {
+		text += ", partly estimated from samples"
+	}
+	return text + "; latency is that of successful requests"
+}
