@@ -22,6 +22,8 @@ type Traffic struct {
 	Aggregated int64 `json:"aggregated,omitempty"`
 	// Ended is when the step stopped sending; nil if the run ended first.
 	Ended *float64 `json:"endedSeconds,omitempty"`
+	// Lasted is for how long the step sent requests or got successful answers. Older reports lack it.
+	Lasted float64 `json:"lastedSeconds,omitempty"`
 	// The latencies are those of successful requests.
 	Mean float64 `json:"meanSeconds,omitempty"`
 	P50  float64 `json:"p50Seconds,omitempty"`
@@ -47,6 +49,8 @@ type Loss struct {
 	Example string `json:"example"`
 	// Pod is namespace/name of the pod at which Example was lost, if it was lost at one.
 	Pod string `json:"pod,omitempty"`
+	// Application is the one that Pod runs, if the scenario describes one. Older reports lack it.
+	Application string `json:"application,omitempty"`
 }
 
 // Application is what all containers of an application did.
@@ -62,6 +66,13 @@ type Application struct {
 	Retries   int64   `json:"retries"`
 	CPU       float64 `json:"cpuSeconds"`
 	Throttled float64 `json:"throttledSeconds"`
+	// Busy is how long all requests have had a worker, and ForWorker how long they have waited for one. The other three waits are parts
+	// of Busy. Older reports lack all five.
+	Busy        float64 `json:"busySeconds,omitempty"`
+	ForWorker   float64 `json:"waitedForWorkerSeconds,omitempty"`
+	ForCPULimit float64 `json:"waitedForCPULimitSeconds,omitempty"`
+	ForNodeCPU  float64 `json:"waitedForNodeCPUSeconds,omitempty"`
+	ForCalls    float64 `json:"waitedForCallsSeconds,omitempty"`
 }
 
 // String sums the requests up in a sentence.

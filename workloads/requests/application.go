@@ -94,6 +94,8 @@ type Work struct {
 	Retries float64
 	// CPUNanos is the CPU time of requests, ThrottledNanos how long CPU limits stopped them, and BusyNanos the time of workers.
 	CPUNanos, ThrottledNanos, BusyNanos float64
+	// ForWorkerNanos is how long all requests have waited in the queue. The other three waits are parts of BusyNanos.
+	ForWorkerNanos, ForCPULimitNanos, ForNodeCPUNanos, ForCallsNanos float64
 }
 
 // add adds a multiple of other work.
@@ -106,6 +108,10 @@ func (w *Work) add(o Work, times float64) {
 	w.CPUNanos += float64(o.CPUNanos * times)
 	w.ThrottledNanos += float64(o.ThrottledNanos * times)
 	w.BusyNanos += float64(o.BusyNanos * times)
+	w.ForWorkerNanos += float64(o.ForWorkerNanos * times)
+	w.ForCPULimitNanos += float64(o.ForCPULimitNanos * times)
+	w.ForNodeCPUNanos += float64(o.ForNodeCPUNanos * times)
+	w.ForCallsNanos += float64(o.ForCallsNanos * times)
 }
 
 // Summary is the work of all containers that have run an application.

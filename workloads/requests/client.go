@@ -52,6 +52,8 @@ type Client struct {
 	// endedAt is when the client stopped sending.
 	endedAt sim.Time
 	done    func()
+	// lastSuccess is when the last successful answer came.
+	lastSuccess sim.Time
 	// recorded is the part of all requests that the history has.
 	recorded Interval
 	// unloggedUntil is when the log can get the next lost request.
@@ -131,6 +133,14 @@ func (c *Client) Began() sim.Time { return c.began }
 
 // Ended returns when the client stopped sending, or false if it has not.
 func (c *Client) Ended() (sim.Time, bool) { return c.endedAt, c.ended }
+
+// Lasted returns for how long the client has sent requests or got successful answers.
+func (c *Client) Lasted() time.Duration {
+	if !c.ended {
+		return c.traffic.simulation.Now().Sub(c.began)
+	}
+	return max(c.endedAt, c.lastSuccess).Sub(c.began)
+}
 
 // StatsSince returns what became of the requests since a call of CountSince; nil before it.
 func (c *Client) StatsSince(step string) *Stats {
@@ -334,6 +344,9 @@ func (r *request) called(err error) {
 		})
 	}
 	r.each(count)
+	if err == nil {
+		c.lastSuccess = now
+	}
 	if c.traffic.aggregator.phase == sampling {
 		count(&c.sample.tally)
 	}

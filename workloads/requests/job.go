@@ -106,7 +106,7 @@ func (j *job) retrying() bool {
 }
 
 func (j *job) called(err error) {
-	j.server.waited(decision.ForCall, j.server.traffic.simulation.Now().Sub(j.calling), nil)
+	j.server.countWait(decision.ForCall, &j.server.work.ForCallsNanos, j.server.traffic.simulation.Now().Sub(j.calling))
 	if c := &j.server.traffic.ended[j.server.index].Calls[j.next-1]; err == nil {
 		c.Succeeded++
 	} else if c.Failed++; c.Example == nil {

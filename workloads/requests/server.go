@@ -139,7 +139,7 @@ func (s *server) dispatch() {
 			w.probe(true)
 			continue
 		}
-		s.waited(decision.ForWorker, s.traffic.simulation.Now().Sub(w.since), nil)
+		s.countWait(decision.ForWorker, &s.work.ForWorkerNanos, s.traffic.simulation.Now().Sub(w.since))
 		s.begin(w.exchange)
 	}
 	s.dispatching = false

@@ -128,6 +128,20 @@ func (t *Traffic) Now() sim.Time { return t.simulation.Now() }
 // Receivers returns the containers that have received requests, in the order of their first ones.
 func (t *Traffic) Receivers() []Receiver { return t.receivers }
 
+// ApplicationOf returns the name of the application that has received requests in a pod, given as namespace/name, or "".
+func (t *Traffic) ApplicationOf(pod string) string {
+	for _, r := range t.receivers {
+		if api.KeyOf(r.Pod) != pod {
+			continue
+		}
+		name, image := r.Container()
+		if i := slices.IndexFunc(t.applications, func(a *Application) bool { return a.selects(r.Pod, name, image) }); i >= 0 {
+			return t.applications[i].Name
+		}
+	}
+	return ""
+}
+
 // Summaries returns what each application has done so far.
 func (t *Traffic) Summaries() []Summary {
 	all := slices.Clone(t.ended)

@@ -19,17 +19,20 @@ func (s *sender) waited(reason decision.WaitReason, took time.Duration, err erro
 	decision.Waited(s.traffic.simulation, at, took, err)
 }
 
+// countWait adds a request's wait to the server's work, and records it.
+func (s *server) countWait(reason decision.WaitReason, sum *float64, took time.Duration) {
+	*sum += float64(max(took, 0))
+	s.waited(reason, took, nil)
+}
+
 // noteWork records the time of a request that has had its CPU time. files is the delay of its file operations.
 func (j *job) noteWork(files, service time.Duration) {
 	s := j.server
-	if s.traffic.simulation.Log() == nil {
-		return
-	}
-	stretched := decision.ForCPU
+	stretched, sum := decision.ForCPU, &s.work.ForNodeCPUNanos
 	if _, throttled := s.container.CPU(); j.cpu > 0 && throttled > j.throttled {
-		stretched = decision.ForCPULimit
+		stretched, sum = decision.ForCPULimit, &s.work.ForCPULimitNanos
 	}
-	s.waited(stretched, s.traffic.simulation.Now().Sub(j.began)-j.cpu, nil)
+	s.countWait(stretched, sum, s.traffic.simulation.Now().Sub(j.began)-j.cpu)
 	s.waited(decision.ForWork, j.cpu+service, nil)
 	s.waited(decision.ForFiles, files, nil)
 }

@@ -28,6 +28,7 @@ func (j *Judge) AddFigures(report *reports.Report) {
 			}
 			report.Distributions = append(report.Distributions, d)
 		}
+		t.Lasted = c.Lasted().Seconds()
 		if at, ended := c.Ended(); ended {
 			t.Ended = j.Seconds(at)
 		}
@@ -35,7 +36,7 @@ func (j *Judge) AddFigures(report *reports.Report) {
 			t.Losses = append(t.Losses, reports.Loss{
 				Cause: l.Cause, Moment: string(l.Moment), When: l.Moment.Phrase(), Count: l.Count,
 				First: *j.Seconds(l.First), Last: *j.Seconds(l.Last), After: j.lastDisturbance(c.Began(), l.First), Example: l.Example.Error(),
-				Pod: podOf(l.Example),
+				Pod: podOf(l.Example), Application: j.Traffic.ApplicationOf(podOf(l.Example)),
 			})
 		}
 		report.Traffic = append(report.Traffic, t)
@@ -45,6 +46,8 @@ func (j *Judge) AddFigures(report *reports.Report) {
 		report.Applications = append(report.Applications, reports.Application{
 			Name: a.Name, Containers: a.Containers, Received: int64(a.Received), Rejected: int64(a.Rejected), Failed: int64(a.Failed),
 			Abandoned: int64(a.Abandoned), Retries: int64(a.Retries), CPU: a.CPUNanos / 1e9, Throttled: a.ThrottledNanos / 1e9,
+			Busy: a.BusyNanos / 1e9, ForWorker: a.ForWorkerNanos / 1e9, ForCPULimit: a.ForCPULimitNanos / 1e9,
+			ForNodeCPU: a.ForNodeCPUNanos / 1e9, ForCalls: a.ForCallsNanos / 1e9,
 		})
 	}
 	j.sent, j.applications = report.Traffic, report.Applications
