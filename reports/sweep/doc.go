@@ -9,5 +9,12 @@
 // flat curves would suggest that the setting was tested.
 // A value also fails if it leaves out more jobs of a table than another value does.
 //
+// # Limits
+//
+// Apart from the verdict, a sweep follows each flow of work: the requests or jobs of a step, the requests to etcd alone, and the starts
+// of pods (flows.go). It finds the values at which a flow loses work, and the one at which its throughput stops growing (limits.go).
+// It names a saturated resource only if the report of a run has measured the shortage (shortages.go). These results are the harms of
+// the sheet (harms.go). They change its first line and its colour, and never the verdict.
+//
 // A Document depends only on the reports, and has no host times. Merged shards therefore give the same bytes as one whole run.
 package sweep

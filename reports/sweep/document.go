@@ -43,6 +43,10 @@ type Document struct {
 	// Notes are about the sweep. Tallies has the findings and notes of the runs, for each value.
 	Notes   []reports.Note   `json:"notes,omitempty"`
 	Tallies []*reports.Tally `json:"subjects"`
+
+	// runs are those of each value.
+	runs  [][]*reports.Report
+	flows []*flow
 }
 
 // New evaluates the runs of each value of a plan. Every value must have at least one report. notes are those of the command.
@@ -63,6 +67,10 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 	d.Curves = baseline.Join(groups)
 	d.judge(runs)
 	d.VariesNothing = p.Name != reports.KubernetesSetting && d.isFlat(runs) // That an upgrade changes nothing is an answer.
+	d.runs, d.flows = runs, flowsOf(runs)
+	for _, f := range d.flows {
+		d.Curves = append(d.Curves, f.curves()...)
+	}
 	if len(seeds) < statistics.LeastForInterval {
 		text := fmt.Sprintf("with %s, intervals are only the range of the runs: a 95 %% interval takes %d seeds", layout.Count(len(seeds), "seed"), statistics.LeastForInterval)
 		d.Notes = append(d.Notes, reports.Note{Kind: reports.Remark, Code: CodeFewSeeds, Message: text})

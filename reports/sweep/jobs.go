@@ -17,8 +17,17 @@ const (
 
 // Keys of reports.ReplayedJobs.Metrics.
 const (
-	allJobs  = "jobs"
-	neverFit = "jobs_never_fit"
+	allJobs    = "jobs"
+	neverFit   = "jobs_never_fit"
+	unfinished = "jobs_unfinished"
+	meanWait   = "waiting_seconds_mean"
+	makespan   = "makespan_seconds"
+)
+
+// The names of the curves of lost jobs begin with these words.
+const (
+	leftOutName    = "left-out jobs"
+	unfinishedName = "unfinished jobs"
 )
 
 // fewerJobs returns a finding for each table of which a run has left out more jobs than the run of another value with the same seed.
@@ -78,8 +87,9 @@ func (d *Document) tallyJobs(t *reports.Tally, r *reports.Report, runs [][]*repo
 
 // jobFigures are the main curves of a step that replays jobs. The mean has the name that baseline.Curves gives it.
 var jobFigures = []struct{ key, name, unit string }{
-	{key: neverFit, name: "left-out jobs"},
-	{key: "waiting_seconds_mean", name: "mean waiting time", unit: "s"},
+	{key: neverFit, name: leftOutName},
+	{key: unfinished, name: unfinishedName},
+	{key: meanWait, name: "mean waiting time", unit: "s"},
 	{key: "waiting_seconds_p90", name: "waiting time p90", unit: "s"},
 }
 

@@ -2,14 +2,12 @@ package sweep
 
 import (
 	"fmt"
-	"html/template"
 	"io"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -33,19 +31,25 @@ func (d *Document) Sheet() *sheet.Sheet { return d.sheet(false) }
 func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
 
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
+	o := d.overview()
 	s := &sheet.Sheet{
-		Status: d.Verdict.Status(), Subject: d.Scenario, Reason: d.describeRange(d.Whole), Question: d.Question, Findings: d.causes(),
+		Status: d.Verdict.Status(), Subject: d.Scenario, Reason: d.describeRange(d.Whole), Question: d.Question,
+		Harms: d.harms(o.limits), Findings: append(d.causes(), d.limitFindings(o.limits)...),
 		Extent:   fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
-		Sections: []sheet.Section{d.overview()},
+		Sections: []sheet.Section{o.textTable()},
 	}
 	if d.VariesNothing {
 		s.Reason = d.Name + " changes nothing in this scenario, so it has not been tested"
 		s.Next = []sheet.Fact{{Label: "try", Text: "values that are further apart, or a scenario that depends on " + d.Name}}
-	} else if drawn {
-		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.InPage, Charts: d.charts(curves.IsShown)})
 	}
-	s.Sections = append(s.Sections, d.checkTable())
-	for _, c := range curves.InText(d.Curves) {
+	if drawn {
+		o.draw(s)
+	}
+	s.Sections = append(s.Sections, o.flatLine())
+	if len(d.Checks) > 0 {
+		s.Sections = append(s.Sections, d.checkTable())
+	}
+	for _, c := range inText(o.changing) {
 		s.Sections = append(s.Sections, d.curveTable(c))
 	}
 	s.Sections = append(s.Sections, d.findings(), d.allCurves())
@@ -59,34 +63,6 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		}
 	}
 	s.Notes = append(s.Notes, sheet.Note{Text: method})
-	return s
-}
-
-// mostColumns is the number of values that fit side by side.
-const mostColumns = 6
-
-// overview has the verdict and the main figures at the values around the one at which the scenario breaks, or else at the last ones.
-func (d *Document) overview() sheet.Section {
-	end := len(d.Values)
-	if i := d.valueToExplain(d.Whole); i >= 0 {
-		end = min(end, max(i+mostColumns/2, mostColumns))
-	}
-	first := max(end-mostColumns, 0)
-	rows := [][]string{{"verdict"}}
-	for _, r := range d.Whole.Results[first:end] {
-		rows[0] = append(rows[0], string(r.Verdict.Status()))
-	}
-	for _, c := range curves.InText(d.Curves) {
-		row := []string{c.Title}
-		for _, p := range c.Points[first:end] {
-			row = append(row, c.Median(p)+d.share(p))
-		}
-		rows = append(rows, row)
-	}
-	s := sheet.Section{Shown: sheet.AsText, Table: sheet.Table(append([]string{d.Name}, d.Values[first:end]...), rows)}
-	if len(d.Values) > mostColumns {
-		s.Title = fmt.Sprintf("%d of the %d values", mostColumns, len(d.Values))
-	}
 	return s
 }
 
@@ -191,7 +167,7 @@ func (d *Document) checkTable() sheet.Section {
 }
 
 func (d *Document) curveTable(c *baseline.Curve) sheet.Section {
-	s := sheet.Section{Title: c.Title, Shown: sheet.Verbose, Table: [][]sheet.Cell{sheet.Cells(d.Name, "median", "interval")}}
+	s := sheet.Section{Title: c.Title, Shown: sheet.Folded, Table: [][]sheet.Cell{sheet.Cells(d.Name, "median", "interval")}}
 	if bound := c.Bound(); bound != "" {
 		s.Title += " (wanted: " + bound + ")"
 	}
@@ -263,46 +239,4 @@ func (d *Document) notes() []reports.Note {
 		all = append(all, reports.Note{Code: k.code, Message: text})
 	}
 	return all
-}
-
-func (d *Document) charts(selected func(*baseline.Curve) bool) (all []template.HTML) {
-	x, places := d.axis()
-	for _, family := range curves.Families(d.Curves, selected) {
-		c := family.Chart(x, places)
-		c.Unordered = d.Numbers == nil
-		all = append(all, c.HTML())
-	}
-	return all
-}
-
-const (
-	// logFrom is the ratio of the largest value to the smallest from which the axis is logarithmic.
-	logFrom = 20
-	// longestTick is the width of the longest value that is written at an axis. Longer ones are numbered.
-	longestTick = 10
-)
-
-func (d *Document) axis() (x chart.Axis, places []curves.Place) {
-	last := len(d.Values) - 1
-	switch {
-	case d.Numbers == nil:
-		x = chart.Axis{From: -.5, To: float64(last) + .5, Title: d.Name}
-	case d.Numbers[0] > 0 && d.Numbers[last] >= logFrom*d.Numbers[0]:
-		x = chart.LogAround(d.Numbers[0], d.Numbers[last], d.Name+" (logarithmic)")
-	default:
-		x = chart.Around(d.Numbers[0], d.Numbers[last], d.Name)
-	}
-	numbered := slices.ContainsFunc(d.Values, func(v string) bool { return layout.Width(v) > longestTick }) || d.Numbers == nil && last > 2
-	for i, v := range d.Values {
-		p := curves.Place{At: float64(i), Label: d.Name + "=" + v, Failed: d.Whole.Results[i].Verdict == reports.Failed}
-		if d.Numbers != nil {
-			p.At = d.Numbers[i]
-		}
-		if numbered {
-			x.Title += fmt.Sprintf(" (%d) %s", i+1, v)
-			v = fmt.Sprintf("(%d)", i+1)
-		}
-		places, x.Ticks = append(places, p), append(x.Ticks, chart.Tick{At: p.At, Label: v})
-	}
-	return x, places
 }

@@ -1,0 +1,198 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// harms returns the losses, the plateaus, and what the control plane has run out of.
+func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
+	for _, l := range limits {
+		if len(l.losing) > 0 {
+			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: l.worstShare(), Text: d.lossHarm(l)})
+		} else {
+			text := "the " + l.throughput.Title + " " + d.plateauText(l) + d.saturationClause(l, l.plateau.values[0])
+			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: 1, Text: text})
+		}
+	}
+	return append(all, d.controlPlaneHarms()...)
+}
+
+func (d *Document) lossHarm(l *limit) string {
+	things, verb := string(l.things), "are lost"
+	if l.things == ofJobs {
+		verb = "do not finish"
+	}
+	if slices.ContainsFunc(d.flows, func(f *flow) bool { return f != l.flow && f.things == l.things }) {
+		things += " of " + l.title
+	}
+	share := layout.Percent(l.worstShare())
+	text := fmt.Sprintf("%s %s %s, at worst %s at %s", things, verb, d.where(l.losing), share, d.Values[l.worst])
+	if len(l.losing) == 1 {
+		text = fmt.Sprintf("%s of the %s %s %s", share, things, verb, d.where(l.losing))
+		if len(d.Seeds) > 1 {
+			text = "up to " + text
+		}
+	}
+	if l.worstAt(l.worst).overloadShare() < .5 { // What is saturated is not the main cause.
+		return text
+	}
+	return text + d.saturationClause(l, l.worst)
+}
+
+// saturationClause names what is saturated, if that is known. It leaves out the value if that is the one just named.
+func (d *Document) saturationClause(l *limit, named int) string {
+	if l.saturated == nil {
+		return ""
+	}
+	at := ""
+	if l.saturatedAt != named {
+		at = " at " + d.Values[l.saturatedAt]
+	}
+	return fmt.Sprintf(" (saturated%s: %s)", at, l.saturated.shortages[0].name)
+}
+
+// controlPlaneShortages returns what the control plane has run out of in any run with a value, causes first.
+func (d *Document) controlPlaneShortages(value int) (names []string) {
+	for _, r := range d.runs[value] {
+		for _, s := range controlPlaneShortages(r) {
+			if !slices.Contains(names, s.name) {
+				names = append(names, s.name)
+			}
+		}
+	}
+	return names
+}
+
+func (d *Document) controlPlaneHarms() (all []sheet.Harm) {
+	var names []string
+	values := map[string][]int{}
+	for i := range d.Values {
+		for _, name := range d.controlPlaneShortages(i) {
+			if values[name] == nil {
+				names = append(names, name)
+			}
+			values[name] = append(values[name], i)
+		}
+	}
+	for _, name := range names {
+		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: name + " is saturated " + d.where(values[name])})
+	}
+	return all
+}
+
+// mostListed is the number of values that a sentence lists.
+const mostListed = 3
+
+// where names some values, which are in ascending order, such as "from rate=600 on".
+func (d *Document) where(values []int) string {
+	first, last := values[0], values[len(values)-1]
+	isRange := d.Numbers != nil && len(values) > 1 && last-first == len(values)-1
+	switch {
+	case len(values) == len(d.Values):
+		return "at every value"
+	case isRange && last == len(d.Values)-1:
+		return "from " + d.setting(first) + " on"
+	case isRange && first == 0:
+		return "at " + d.setting(last) + " and below"
+	case isRange:
+		return "from " + d.setting(first) + " to " + d.Values[last]
+	case len(values) > mostListed:
+		return fmt.Sprintf("at %d of the %d values of %s", len(values), len(d.Values), d.Name)
+	}
+	var texts []string
+	for _, i := range values {
+		texts = append(texts, d.Values[i])
+	}
+	return "at " + d.Name + "=" + strings.Join(texts, " and ")
+}
+
+func (d *Document) setting(value int) string { return d.Name + "=" + d.Values[value] }
+
+// plateauText continues a sentence about a throughput.
+func (d *Document) plateauText(l *limit) string {
+	c, values := l.throughput, l.plateau.values
+	knee, last := c.Points[values[0]], c.Points[values[len(values)-1]]
+	text := fmt.Sprintf("stops growing at %s, with %s", d.setting(values[0]), c.Median(knee))
+	if !l.plateau.grew {
+		text = fmt.Sprintf("does not grow beyond %s, which it has at %s", c.Median(knee), d.setting(values[0]))
+	}
+	if clearlyMore*last.Median < knee.Median {
+		text += fmt.Sprintf(", and falls to %s at %s", c.Median(last), d.Values[values[len(values)-1]])
+	}
+	return text
+}
+
+// limitFindings explains the limits. Jobs that do not finish have a finding of a check, a note or a curve instead.
+func (d *Document) limitFindings(limits []*limit) (all []sheet.Finding) {
+	for _, l := range limits {
+		var f sheet.Finding
+		var shown *reports.Report
+		switch {
+		case len(l.losing) > 0 && l.things == ofRequests:
+			f.Text, shown = l.title+" loses requests "+d.where(l.losing), l.worstAt(l.worst).run
+			f.Facts = append(d.saturationFacts(l), d.lossFacts(l)...)
+		case l.plateau != nil:
+			f.Text, shown = "the "+l.throughput.Title+" "+d.plateauText(l), l.readings[l.plateau.values[0]][0].run
+			f.Facts = d.saturationFacts(l)
+		default:
+			continue
+		}
+		if l.saturated != nil {
+			f.Facts, shown = append(f.Facts, sheet.Fact{Label: "try", Text: l.saturated.shortages[0].advice}), l.saturated.run
+		}
+		f.Facts = append(f.Facts, sheet.Repeat(shown.Repeat))
+		all = append(all, f)
+	}
+	return all
+}
+
+func (d *Document) saturationFacts(l *limit) []sheet.Fact {
+	if l.saturated == nil {
+		return nil
+	}
+	first := l.saturated.shortages[0]
+	text := fmt.Sprintf("%s, at %s: %s", first.name, d.setting(l.saturatedAt), first.evidence)
+	for _, s := range l.saturated.shortages[1:] {
+		text += "; also " + s.name
+	}
+	return []sheet.Fact{{Label: "saturated", Text: text}}
+}
+
+func (d *Document) lossFacts(l *limit) (all []sheet.Fact) {
+	if l.plateau != nil {
+		all = append(all, sheet.Fact{Label: "throughput", Text: d.plateauText(l)})
+	}
+	r := l.worstAt(l.worst)
+	text := fmt.Sprintf("%s with seed %d lost %s of %s requests%s",
+		d.setting(l.worst), r.run.Seed, layout.Grouped(r.lost), layout.Grouped(r.all), r.mainLoss())
+	return append(all, sheet.Fact{Label: "worst run", Text: text})
+}
+
+// mainLoss says how the largest group of lost requests was lost, if that is known.
+func (r *reading) mainLoss() string {
+	t := r.traffic
+	if t == nil {
+		return ""
+	}
+	count, how := t.Unsent, "because no client ran"
+	if len(t.Losses) > 0 && t.Losses[0].Count > count {
+		l := &t.Losses[0]
+		count, how = l.Count, fmt.Sprintf("%s (%s)", l.When, l.Cause)
+		if l.After != "" {
+			how += ", after step " + l.After
+		}
+	}
+	switch count {
+	case 0:
+		return ""
+	case r.lost:
+		return ", all " + how
+	}
+	return fmt.Sprintf(", %s of them %s", layout.Grouped(count), how)
+}
