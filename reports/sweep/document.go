@@ -83,6 +83,14 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 	return d
 }
 
+// runsAt returns the runs with a value. A document that was read from JSON has none.
+func (d *Document) runsAt(value int) []*reports.Report {
+	if d.runs == nil {
+		return nil
+	}
+	return d.runs[value]
+}
+
 // Subjects returns Tallies, and the sweep's own finding if it has one, for the command's summary.
 func (d *Document) Subjects() []*reports.Tally {
 	if !d.VariesNothing {

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// harms returns the losses, the plateaus, and what the control plane has run out of.
+// harms returns the losses, the plateaus, the longest outage, and what the control plane has run out of.
 func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
 	for _, l := range limits {
 		if len(l.losing) > 0 {
@@ -20,7 +20,32 @@ func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: 1, Text: text})
 		}
 	}
-	return append(all, d.controlPlaneHarms()...)
+	return slices.Concat(all, d.outageHarm(), d.controlPlaneHarms())
+}
+
+// outageHarm names the longest outage of a workload, if there is one, and the values that have outages.
+func (d *Document) outageHarm() []sheet.Harm {
+	var longest reports.Outage
+	var values []int
+	at := 0
+	for i, ofValue := range d.runs {
+		for _, r := range ofValue {
+			for _, o := range r.Outages {
+				if values == nil || o.Seconds > longest.Seconds {
+					longest, at = o, i
+				}
+				values = append(values, i)
+			}
+		}
+	}
+	if values == nil {
+		return nil
+	}
+	text := longest.String() + " at " + d.setting(at)
+	if values = slices.Compact(values); len(values) > 1 {
+		text += " (outages occur " + d.where(values) + ")"
+	}
+	return []sheet.Harm{{Severity: sheet.Outage, Size: longest.Seconds, Text: text}}
 }
 
 func (d *Document) lossHarm(l *limit) string {
@@ -59,7 +84,7 @@ func (d *Document) saturationClause(l *limit, named int) string {
 
 // controlPlaneShortages returns what the control plane has run out of in any run with a value, causes first.
 func (d *Document) controlPlaneShortages(value int) (names []string) {
-	for _, r := range d.runs[value] {
+	for _, r := range d.runsAt(value) {
 		for _, s := range controlPlaneShortages(r) {
 			if !slices.Contains(names, s.name) {
 				names = append(names, s.name)

@@ -3,6 +3,8 @@ package sweep
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,7 +37,7 @@ func served(loads ...load) *reports.Report {
 		a := reports.Application{Name: l.step, Received: t.Sent, Busy: float64(t.Succeeded) * .01}
 		a.ForWorker = float64(t.Succeeded)*t.Mean - a.Busy
 		if t.Failed > 0 {
-			t.Losses = []reports.Loss{{Moment: cmp.Or(l.moment, "overloaded"), When: "at some moment", Count: t.Failed, Application: a.Name}}
+			t.Losses = []reports.Loss{{Moment: cmp.Or(l.moment, "overloaded"), Count: t.Failed, Application: a.Name}}
 		}
 		if l.moment == "" {
 			a.Rejected = t.Failed
@@ -191,6 +193,30 @@ func TestJobsThatDoNotFinishAreAHarm(t *testing.T) {
 	s := swept(t, "nodes=1,2", stuck, replayed(1, 1, "gpus")).Sheet()
 	if want := "3 % of the jobs do not finish at nodes=1"; !strings.HasSuffix(s.Heading(), want) {
 		t.Errorf("%q, want %q", s.Heading(), want)
+	}
+}
+
+func TestTheHeadingHasTheLongestOutageAndTheLosses(t *testing.T) {
+	short, long := faulty(100, 99), faulty(100, 50)
+	short.Outages, long.Outages = []reports.Outage{{Seconds: 2}}, []reports.Outage{{Seconds: 30}}
+	heading := swept(t, "replicas=1,2,3", long, short, web(100, 100)).Sheet().Heading()
+	want := "had no serving replica for 30s at replicas=1 (outages occur at replicas=2 and below), and requests are lost at replicas=2"
+	if !strings.Contains(heading, want) {
+		t.Errorf("want %q in %q", want, heading)
+	}
+}
+
+func TestADocumentFromJSONCanBeDrawn(t *testing.T) {
+	var data, page bytes.Buffer
+	var back Document
+	if err := swept(t, "rate=100,200", web(100, 100), web(200, 200)).WriteJSON(&data); err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(json.Unmarshal(data.Bytes(), &back), back.WriteHTML(&page)); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(page.String(), "200 req/s") {
+		t.Error("the page lacks the throughput")
 	}
 }
 

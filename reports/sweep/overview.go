@@ -207,7 +207,8 @@ func (o *overview) verdictCell(value int) sheet.Cell {
 	verdict := o.Whole.Results[value].Verdict
 	cell := sheet.Cell{Text: string(verdict.Status()), Status: verdict.Status()}
 	harmed := slices.ContainsFunc(o.limits, func(l *limit) bool { return slices.Contains(l.losing, value) || l.isCapped(value) })
-	if verdict == reports.Held && (harmed || len(o.controlPlaneShortages(value)) > 0) {
+	down := slices.ContainsFunc(o.runsAt(value), func(r *reports.Report) bool { return len(r.Outages) > 0 })
+	if verdict == reports.Held && (harmed || down || len(o.controlPlaneShortages(value)) > 0) {
 		cell.Status = sheet.Harmed
 	}
 	return cell
