@@ -60,6 +60,7 @@ func TestRegressions(t *testing.T) {
 		{"another digest", runs(8, nil), runs(8, func(r *reports.Report) { r.Digest = "b" }), nil},
 		{"a latency, since a step", runs(8, nil), runs(8, slower(1.5)), []string{
 			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %), since step rollout",
+			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %), since step rollout",
 		}},
 		{"a latency within the threshold", runs(8, nil), runs(8, slower(1.09)), nil},
 		{"a latency that is better", runs(8, slower(3)), runs(8, nil), nil},
@@ -68,11 +69,13 @@ func TestRegressions(t *testing.T) {
 		}), nil},
 		{"a latency with some seeds", runs(8, nil), runs(8, with(slower(5), 2, 4, 6)), []string{
 			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 3 of 8 seeds: 2 4 6), since step rollout",
+			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms (with 3 of 8 seeds: 2 4 6), since step rollout",
 		}},
 		{"a latency with some seeds, and chance with the others", runs(20, nil), runs(20, func(r *reports.Report) {
 			slower([]float64{1, .9, 5, 1.1}[r.Seed%4])(r)
 		}), []string{
 			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
+			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms (with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
 		}},
 		{"one seed, and chance with the others", runs(20, nil), runs(20, func(r *reports.Report) {
 			slower(1.01)(r)
@@ -81,6 +84,7 @@ func TestRegressions(t *testing.T) {
 		{"milliseconds with one seed", runs(1, nil), runs(1, slower(5)), nil},
 		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), []string{
 			"shop: scheduling p50 is 500 times what it was in the baseline: 2.5 s, was 5 ms (1 seed), since step rollout",
+			"shop: scheduling p99 is 500 times what it was in the baseline: 5 s, was 10 ms (1 seed), since step rollout",
 		}},
 		{"a client", runs(1, nil), runs(1, func(r *reports.Report) {
 			r.Requests[0].Count, r.Requests[0].Client = 1300, "kubelet/v1.36.2"
@@ -102,6 +106,7 @@ func TestRegressions(t *testing.T) {
 		{"a part of a shorter start", runs(8, pods(10, 4)), runs(8, pods(8, 6)), nil},
 		{"a part of a start that takes as long", runs(8, pods(10, 4)), runs(8, pods(10, 6)), []string{
 			"shop: schedule_to_run p50 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
+			"shop: schedule_to_run p99 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
 		}},
 		{"a throughput", runs(8, bounded("at least 10", 50)), runs(8, bounded("at least 10", 30)), []string{
 			"shop: throughput is 40 % worse than in the baseline: 30, was 50 (8 seeds)",
@@ -125,6 +130,7 @@ func TestRegressions(t *testing.T) {
 		{"more throughput", runs(8, bounded("at least 10", 50)), runs(8, bounded("at least 10", 70)), nil},
 		{"an older baseline", runs(8, func(r *reports.Report) { r.StepTotals = nil }), runs(8, slower(1.5)), []string{
 			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %)",
+			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %)",
 		}},
 		{"a failure", runs(3, nil), runs(3, func(r *reports.Report) {
 			if r.Seed > 1 {
@@ -217,7 +223,8 @@ func TestMarkdownBeginsWithTheRegressions(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
-	if lines[0] != "## failed: baseline: 11 regressions" || !strings.HasPrefix(lines[2], "### 1. a: scheduling p50 is 100 % worse") {
+	const heading = "## failed: baseline: 22 regressions; the worst: for a, scheduling p50 rose from 6 ms to 12 ms (100 % more)"
+	if lines[0] != heading || !strings.HasPrefix(lines[2], "### 1. a: scheduling p50 is 100 % worse") {
 		t.Errorf("the summary has %d lines:\n%s", len(lines), text.String())
 	}
 }
@@ -240,7 +247,7 @@ func TestEqualNames(t *testing.T) {
 		})
 	}
 	got := Compare(append(in("a.yaml", nil), in("b.yaml", slower(3))...), append(in("a.yaml", slower(3)), in("b.yaml", slower(3))...), DefaultThreshold).Regressions()
-	if len(got) != 1 || !strings.HasPrefix(got[0], "shop (a.yaml): scheduling") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "shop (a.yaml): scheduling p50") || !strings.HasPrefix(got[1], "shop (a.yaml): scheduling p99") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -261,7 +268,7 @@ func TestEqualNamesInOtherFolders(t *testing.T) {
 	for _, x := range []struct {
 		name          string
 		before, after []string
-		want          string // how the only regression begins
+		want          string // how each regression begins
 	}{
 		{"absolute", []string{"x/a.yaml", "x/b.yaml"}, []string{"/src/x/a.yaml", "/src/x/b.yaml"}, "shop (/src/x/b.yaml): scheduling"},
 		{"relative", []string{"/src/x/a.yaml", "/src/x/b.yaml"}, []string{"./a.yaml", "./b.yaml"}, "shop (b.yaml): scheduling"},
@@ -274,7 +281,7 @@ func TestEqualNamesInOtherFolders(t *testing.T) {
 	} {
 		result := Compare(in(nil, x.before...), in(slower(3), x.after...), DefaultThreshold)
 		got := result.Regressions()
-		if x.want == "" && len(got) > 0 || x.want != "" && (len(got) != 1 || !strings.HasPrefix(got[0], x.want)) {
+		if (x.want == "") != (len(got) == 0) || slices.ContainsFunc(got, func(text string) bool { return !strings.HasPrefix(text, x.want) }) {
 			t.Errorf("%s: got %q, want %q", x.name, got, x.want)
 		}
 	}
@@ -337,7 +344,7 @@ func TestDoubtsAreMentioned(t *testing.T) {
 		want          string
 	}{
 		{"one seed", nil, func(r *reports.Report) { slower(1.01)(r); with(slower(500), 3)(r) },
-			"far worse with few seeds, which may be chance: scheduling p99 is 505 times what it was in the baseline: 6.06 s, was 12 ms (with 1 of 8 seeds: 3)"},
+			"far worse with few seeds, which may be chance: scheduling p50 is 505 times what it was in the baseline: 3.54 s, was 7 ms (with 1 of 8 seeds: 3)"},
 		{"all seeds but one", spread, func(r *reports.Report) {
 			spread(r)
 			with(func(r *reports.Report) { *r.Timeline[0].Convergence += 60 }, 1, 2, 3, 4, 5, 6, 7)(r)

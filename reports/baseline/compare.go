@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // DefaultThreshold is the fraction of its baseline value by which a metric may get worse.
@@ -24,6 +26,12 @@ type Result struct {
 	OtherCosts []string
 	// Host says in a sentence how the simulation's cost on the host has changed.
 	Host string
+
+	// sides are the earlier and the later report.
+	sides [2]side
+	// harms are those of the later runs, whether or not the earlier ones had them too.
+	harms   []sheet.Harm
+	winners []winners
 }
 
 // Scenario is the comparison of one scenario.
@@ -37,8 +45,14 @@ type Scenario struct {
 	// Changes are the metrics that differ, the worst first, and Equal are the names of those that do not.
 	Changes []*Change
 	Equal   []string
-	// broke says that a run failed that held in the baseline.
-	broke bool
+	// candidate and group are set for comparisons. They name the candidate and the scenario in which it ran.
+	candidate, group string
+	// unchanged has the values of Equal. ofFailed are the clear changes in the seeds of which a run failed.
+	unchanged, ofFailed []*Change
+	// broke describes a run that fails in a way in which it did not in the baseline. It is empty if there is none.
+	broke string
+	// moreWork names the additional work that the input asks for, if there is any.
+	moreWork string
 	// figures are all figures that differ, whether or not a metric is derived from them.
 	figures []figureChange
 	// findings and notes are Problems and Notes with their codes.
@@ -67,6 +81,10 @@ type Change struct {
 	sinceTitle string
 	// bound is the value from which on the change counts.
 	bound float64
+	// excuse says why a clear worsening is no regression. moreWork names the additional work that explains some or all of it.
+	excuse, moreWork string
+	// overall describes all seeds, if Some is set.
+	overall *Change
 }
 
 // pair is two runs with the same seed.
@@ -83,8 +101,8 @@ func (s *Scenario) acceptSlowerStages() {
 		shorter = shorter || c.total == podStartup && c.Clear
 	}
 	for _, c := range s.Changes {
-		if shorter && c.part {
-			c.Regression = false
+		if shorter && c.part && c.Regression {
+			c.Regression, c.excuse = false, "pods start faster"
 		}
 	}
 }
@@ -106,7 +124,7 @@ func (p pair) sameInputs() bool {
 
 // Compare compares runs with earlier ones. threshold is a share, such as 0.1.
 func Compare(before, after []*reports.Report, threshold float64) *Result {
-	result := &Result{Threshold: threshold}
+	result := &Result{Threshold: threshold, sides: [2]side{runSide(before), runSide(after)}}
 	names := ambiguous(before, after)
 	earlier, later := byScenario(before, names), byScenario(after, names)
 	earlier.rename(later)
@@ -114,6 +132,7 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 	for _, name := range later.names {
 		s := &Scenario{Name: name}
 		result.Scenarios = append(result.Scenarios, s)
+		result.addHarms(name, later)
 		if earlier.runs[name] == nil {
 			if others := earlier.unmatched(later.plain[name], later); len(others) > 0 {
 				s.problem(codeNotComparable, nil, "was not compared: the baseline has the name from another file, as "+strings.Join(others, ", "))
@@ -123,8 +142,9 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 			continue
 		}
 		result.compareCostTables(earlier.runs[name], later.runs[name])
-		pairs := s.match(earlier.runs[name], later.runs[name])
+		pairs, failed := s.match(earlier.runs[name], later.runs[name])
 		s.compare(pairs, threshold)
+		s.describeFailed(failed, threshold)
 		compared = append(compared, pairs...)
 	}
 	for _, name := range earlier.names {
@@ -139,6 +159,23 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 	}
 	result.Host = host(compared)
 	return result
+}
+
+// addHarms adds those of the later runs of a scenario.
+func (r *Result) addHarms(name string, later scenarioRuns) {
+	place := "the new report"
+	if len(later.names) > 1 {
+		place += " of " + name
+	}
+	r.harms = append(r.harms, harms.In(place, harms.Of(later.runs[name]))...)
+}
+
+// runs counts the pairs of runs that were compared.
+func (r *Result) runs() (n int) {
+	for _, s := range r.Scenarios {
+		n += len(s.Seeds)
+	}
+	return n
 }
 
 // Regressed reports whether anything is worse, or could not be compared although it should.
@@ -186,117 +223,15 @@ func (r *Result) Change(run *reports.Report, metric string) string {
 	return ""
 }
 
-// uniqueSeeds keeps one run per seed, preferring a failed one, and also returns the duplicate seeds.
-func uniqueSeeds(runs []*reports.Report) (kept []*reports.Report, again []uint64) {
-	for _, r := range runs {
-		i := slices.IndexFunc(kept, func(k *reports.Report) bool { return k.Seed == r.Seed })
-		if i < 0 {
-			kept = append(kept, r)
-			continue
-		}
-		if !slices.Contains(again, r.Seed) {
-			again = append(again, r.Seed)
-		}
-		if kept[i].Held() && !r.Held() {
-			kept[i] = r
-		}
-	}
-	return kept, again
-}
-
-// match pairs runs by seed, and reports those that cannot be compared.
-func (s *Scenario) match(before, after []*reports.Report) (pairs []pair) {
-	var missing, added, failed, broke, worse []uint64
-	var finding, further string
-	before, twiceBefore := uniqueSeeds(before)
-	after, twice := uniqueSeeds(after)
-	for _, r := range before {
-		if find(after, r.Seed) == nil {
-			missing = append(missing, r.Seed)
-		}
-	}
-	for _, r := range after {
-		b := find(before, r.Seed)
-		switch {
-		case b == nil:
-			added = append(added, r.Seed)
-		case b.Mode != r.Mode:
-			s.problem(codeNotComparable, []uint64{r.Seed}, fmt.Sprintf("cannot be compared with seed %d: the mode is %s, and was %s", r.Seed, r.Mode, b.Mode))
-		case !b.Held():
-			failed = append(failed, r.Seed)
-			if f := newFailure(b, r); f != nil {
-				worse, further = append(worse, r.Seed), cmp.Or(further, describe(r.AnswerTo(f)))
-			}
-		case !r.Held():
-			if broke = append(broke, r.Seed); len(broke) == 1 {
-				finding = describe(r.Answer())
-			}
-		default:
-			pairs = append(pairs, pair{b, r})
-			s.Seeds = append(s.Seeds, r.Seed)
-		}
-	}
-	s.broke = len(broke)+len(worse) > 0
-	if len(broke) > 0 {
-		s.problem(codeFailedNow, broke, fmt.Sprintf("failed with %s, but held in the baseline: %s", seedList(broke), finding))
-	}
-	if len(worse) > 0 {
-		s.problem(codeNewFailure, worse, fmt.Sprintf("has a finding with %s that the baseline lacks: %s", seedList(worse), further))
-	}
-	for _, note := range []struct {
-		seeds []uint64
-		code  reports.Code
-		text  string
-	}{
-		{missing, codeSeedsNotRun, "only the baseline has"},
-		{added, codeSeedsNotInBaseline, "the baseline lacks"},
-		{failed, codeFailedInBaseline, "failed in the baseline, and not compared:"},
-		{twiceBefore, codeSeedsTwiceInBaseline, "counted once, though the baseline has several runs of"},
-		{twice, codeSeedsTwice, "counted once, though there are several runs of"},
-	} {
-		if len(note.seeds) > 0 {
-			s.note(reports.Skipped, note.code, note.text+" "+seedList(note.seeds))
-		}
-	}
-	if len(pairs) == 0 && len(s.Problems) == 0 && len(added) > 0 { // A run that failed only in the baseline is not a problem.
-		s.problem(codeNotComparable, added, "was not compared: the baseline lacks "+seedList(added))
-	}
-	return pairs
-}
-
-// describe returns the result of a run that failed, with its cause if that is known.
-func describe(a reports.Answer) string {
-	text := a.Text
-	if a.Check != "" {
-		text = a.Check + ": " + text
-	}
-	if a.Established {
-		text += "; cause: " + a.Cause
-	}
-	return text
-}
-
-func find(runs []*reports.Report, seed uint64) *reports.Report {
-	if i := slices.IndexFunc(runs, func(r *reports.Report) bool { return r.Seed == seed }); i >= 0 {
-		return runs[i]
-	}
-	return nil
-}
-
 // compare compares every metric.
 func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
 	t := valuesOf(pairs)
+	s.moreWork = t.moreWork
 	s.reportMissing(t.lost, edited)
 	s.noteRedefined(pairs)
 	s.noteUnknown(t, s.compareFigures(pairs), pairs)
-	for _, v := range t.all {
-		if slices.Equal(v.before, v.after) {
-			s.Equal = append(s.Equal, v.Name)
-			continue
-		}
-		s.Changes = append(s.Changes, v.change(threshold))
-	}
+	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
 	s.acceptSlowerStages()
 	for _, c := range s.Changes {
 		if c.Regression {
@@ -304,11 +239,20 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 			c.sinceTitle = titlesAfter(pairs).of(c.Since)
 		}
 	}
-	slices.SortStableFunc(s.Changes, func(a, b *Change) int { return cmp.Compare(b.rank(), a.rank()) })
+	s.rank()
 	s.requireEqual(pairs)
 	s.noteChance(pairs)
-	if text := s.doubt(); text != "" {
-		s.note(reports.Remark, codePossibleRegression, text)
+}
+
+// describeFailed finds the clear changes in the seeds of which a run failed. They are only shown, because a run may stop when it fails.
+func (s *Scenario) describeFailed(failed []pair, threshold float64) {
+	failed = slices.DeleteFunc(failed, func(p pair) bool { return p.before.Partial != "" || p.after.Partial != "" })
+	changes, _, _ := valuesOf(failed).changes(threshold)
+	slices.SortStableFunc(changes, worstFirst)
+	for _, c := range changes {
+		if c.Regression = false; c.Clear {
+			s.ofFailed = append(s.ofFailed, c)
+		}
 	}
 }
 
@@ -372,22 +316,6 @@ func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 	if len(gone) > 0 {
 		s.problem(codeMetricGone, nil, "no longer has what the baseline measured: "+strings.Join(gone, ", "))
 	}
-}
-
-// rank puts regressions first, then other clear changes, and the largest of each kind before the others. CPU time comes last among
-// regressions, because it usually follows from them.
-func (c *Change) rank() float64 {
-	const first, last, second = 3e9, 2e9, 1e9
-	rank := min(math.Abs(c.share(c.Difference)), second/2)
-	switch {
-	case c.Regression && c.grows && c.Unit == unitSeconds:
-		rank += last
-	case c.Regression:
-		rank += first
-	case c.Clear:
-		rank += second
-	}
-	return rank
 }
 
 // share returns a difference as a fraction of the baseline value, or infinity if a fraction would be meaningless.

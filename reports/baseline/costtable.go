@@ -11,6 +11,9 @@ import (
 // codeOtherCosts is the code of the note that the baseline has another cost table.
 const codeOtherCosts reports.Code = "other-cost-table"
 
+const otherCostsFormat = "The baseline has another cost table, so latencies and CPU times may differ for that reason alone: " +
+	"it is %s, and was %s"
+
 // compareCostTables adds a sentence to OtherCosts unless all runs of a scenario have the table of the baseline's.
 func (r *Result) compareCostTables(before, after []*reports.Report) {
 	for _, run := range after {
@@ -18,11 +21,7 @@ func (r *Result) compareCostTables(before, after []*reports.Report) {
 		if earlier == nil || earlier.CostTable.Same(run.CostTable) {
 			continue
 		}
-		text := fmt.Sprintf("The baseline has another cost table, so latencies and CPU times may differ for that reason alone: it is %s, and was %s",
-			run.CostTable, earlier.CostTable)
-		if !slices.Contains(r.OtherCosts, text) {
-			r.OtherCosts = append(r.OtherCosts, text)
-		}
+		r.OtherCosts = appendNew(r.OtherCosts, fmt.Sprintf(otherCostsFormat, run.CostTable, earlier.CostTable))
 	}
 }
 

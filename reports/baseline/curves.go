@@ -46,6 +46,8 @@ type Point struct {
 
 	// outdated says that the runs have an earlier definition of the metric.
 	outdated bool
+	// work has that of each seed.
+	work map[uint64]*work
 }
 
 // Sample is the value of one run.
@@ -84,11 +86,12 @@ func (a *Amount) UnmarshalJSON(data []byte) error {
 // Curves returns a curve with one point for each metric of some runs. Runs that ended early are left out, because their metrics cover
 // only a part of the scenario. Join makes longer curves of the results.
 func Curves(runs []*reports.Report) (all []*Curve) {
-	index := map[string]*Curve{}
+	index, works := map[string]*Curve{}, map[uint64]*work{}
 	for _, r := range runs {
 		if r.Partial != "" {
 			continue
 		}
+		works[r.Seed] = workOf(r)
 		for _, m := range Metrics(r) {
 			if math.IsInf(m.Value, 0) && !m.main { // Nothing converges after a wait.
 				continue
@@ -102,7 +105,7 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 				index[m.Name], all = c, append(all, c)
 			}
 			p := c.Points[0]
-			p.outdated = r.Definitions < m.edition
+			p.outdated, p.work = r.Definitions < m.edition, works
 			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.atLeast}), p.AtLeast || m.atLeast
 		}
 		for i := range r.Measures {
@@ -125,14 +128,8 @@ func newCurve(m Metric) *Curve {
 	if expectation, found := strings.CutPrefix(c.Title, timeUntil); found {
 		c.Title = `time until "` + expectation + `"`
 	}
-	if m.Name == reports.Unavailability {
-		c.Title = "unavailability of replicas"
-	}
 	if m.total != "" && m.Unit == unitSeconds {
 		c.Family = m.total
-	}
-	if title, isMain := mainLatencies[m.total]; isMain {
-		c.Title = strings.Replace(c.Title, m.total, title, 1)
 	}
 	return c
 }

@@ -1,9 +1,10 @@
 // Package baseline compares runs with earlier runs of the same scenarios, to find what a change has made worse.
 //
-//	Metrics    what can become worse about a run, as a flat list
-//	Compare    compares scenario by scenario, on the seeds that both sides have
-//	Curves     the metrics of several groups of runs, for sweeps and trends; Curve.Shifts finds where one has changed
-//	Result     what changed, what is worse, and what could not be compared; it can be written for terminals and as Markdown
+//	Metrics            what can become worse about a run, as a flat list
+//	Compare            compares scenario by scenario, on the seeds that both sides have
+//	CompareCandidates  does the same for each candidate of two comparisons
+//	Curves             the metrics of several groups of runs, for sweeps and trends; Curve.Shifts finds where one has changed
+//	Result             what changed, what is worse, and what could not be compared; Result.Sheet and Result.Page show it
 //
 // # When a metric is worse
 //
@@ -32,4 +33,18 @@
 // seeds, 4 % with 8, and half with a single seed if faults choose random victims.
 //
 // Host time is compared in the same way but never fails the comparison, because it depends on the machine and its load.
+//
+// # More work
+//
+// If the inputs have changed, totals such as API requests may grow with the pods and nodes that the new inputs ask for (work.go). The
+// measured values are shown, but the rules above judge them after that growth has been divided out.
+//
+// Each resource of each client has its own allowance. With one factor for a whole client, more pods would hide more heartbeats.
+// Created pods alone are no measure of work: pods that are replaced more often would then excuse their own requests.
+//
+// Times that users feel, such as convergence and the whole start of a pod, get no allowance.
+//
+// # Pages
+//
+// As in perf-dash (kubernetes/perf-tests) and in k6's report (grafana/xk6-dashboard), the percentiles of a latency share a chart.
 package baseline

@@ -15,9 +15,11 @@ type figureID struct{ table, name, labels string }
 
 // figureChange is a figure that differs, with its values in the first seed in which it does.
 type figureChange struct {
-	name          string
-	seed          uint64
-	before, after string
+	name, scenario string
+	seed           uint64
+	before, after  string
+	// change has only the earlier value and the difference.
+	change Change
 }
 
 // figureSet contains the figures of a run.
@@ -56,7 +58,7 @@ func (s *Scenario) compareFigures(pairs []pair) (lacking []string) {
 					i++
 				}
 				name := strings.TrimSpace(titles.in(id.table + ": " + id.name + " " + id.labels))
-				s.figures = append(s.figures, figureChange{name, p.after.Seed, figureText(was[i:]), figureText(is[i:])})
+				s.figures = append(s.figures, s.figureChange(name, p.after.Seed, was[i:], is[i:]))
 			}
 		}
 	}
@@ -67,13 +69,27 @@ func sameFigure(a, b reports.Figure) bool {
 	return a.Value == b.Value && (a.At == nil) == (b.At == nil) && (a.At == nil || *a.At == *b.At)
 }
 
-// figureText formats the first figure of a series.
-func figureText(series []reports.Figure) string {
-	if len(series) == 0 {
-		return "none"
+// figureChange compares the first figures of two series.
+func (s *Scenario) figureChange(name string, seed uint64, before, after []reports.Figure) figureChange {
+	f := figureChange{name: name, scenario: s.Name, seed: seed, before: "none", after: "none"}
+	var was, is float64
+	if len(before) > 0 {
+		was = before[0].Value
 	}
-	f := series[0]
-	text := strings.TrimSpace(fmt.Sprintf("%.9g %s", f.Value, f.Unit))
+	if len(after) > 0 {
+		is = after[0].Value
+		f.after = figureText(after[0], was)
+	}
+	if len(before) > 0 {
+		f.before = figureText(before[0], is)
+	}
+	f.change = Change{Before: was, Difference: is - was}
+	return f
+}
+
+// figureText formats a figure with the digits that tell it from another value.
+func figureText(f reports.Figure, other float64) string {
+	text := (&Metric{Unit: f.Unit}).amount(f.Value, between(f.Value, other)...)
 	if f.At != nil {
 		text += fmt.Sprintf(" at %.9g s", *f.At)
 	}

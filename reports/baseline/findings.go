@@ -56,6 +56,7 @@ func (r *Result) Tally() *reports.Tally {
 	for _, text := range r.OtherCosts {
 		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeOtherCosts, Subject: text, Message: text})
 	}
+	t.Notes = append(t.Notes, r.winnerNotes()...)
 	for _, text := range r.Problems {
 		t.Findings = append(t.Findings, &reports.Tallied{Finding: finding(codeNothingCompared, t.Name, text)})
 	}

@@ -36,6 +36,14 @@ type Metric struct {
 	least float64
 	// grows is true for totals that increase with the length of the run.
 	grows bool
+	// driver is the work with which another metric may grow.
+	driver driver
+	// loss is true if the metric counts requests, pods or jobs that were lost.
+	loss bool
+	// median is true for the p50 of a latency.
+	median bool
+	// score is true for a metric of a comparison. It is no success rate, even if it lies between 0 and 1.
+	score bool
 	// part is true for a stage of a pod's start.
 	part bool
 	// optional is true if the metric may be absent, for example because it only measures failures.
@@ -144,7 +152,10 @@ func unavailability(r *reports.Report) []Metric {
 		return nil
 	}
 	_, nanos := t.Sum()
-	return []Metric{{Name: t.Name, Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower, total: t.Name, least: minConvergence, main: true}}
+	return []Metric{{
+		Name: t.Name, title: "unavailability of replicas", Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower,
+		total: t.Name, least: minConvergence, main: true, driver: withPods,
+	}}
 }
 
 func starts(r *reports.Report) (all []Metric) {
@@ -155,7 +166,7 @@ func starts(r *reports.Report) (all []Metric) {
 		name := reports.StageName(s.Name)
 		all = append(all, Metric{
 			Name: name + " mean", title: "mean time of starting pods in the " + s.Name + " stage",
-			Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true,
+			Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true, driver: withPods,
 		})
 	}
 	return all
@@ -183,10 +194,14 @@ func latencies(r *reports.Report) (all []Metric) {
 		l := &r.Latencies[i]
 		name := reports.LatencyName(l.Name, l.Labels)
 		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), optional: isFailure.MatchString(name)}
+		if name != podStartup {
+			m.driver = withPods // Pods that are created at once wait for each other, and so do their requests.
+		}
+		title := cmp.Or(mainLatencies[name], name)
 		_, m.main = mainLatencies[name]
-		m.Name, m.Value = name+" p50", l.P50/1000
+		m.Name, m.title, m.Value, m.median = name+" p50", title+" p50", l.P50/1000, true
 		all = append(all, m)
-		m.Name, m.Value = name+" p99", l.P99/1000
+		m.Name, m.title, m.Value, m.median = name+" p99", title+" p99", l.P99/1000, false
 		all = append(all, m)
 	}
 	return all

@@ -52,6 +52,7 @@ func (c *Change) findOutliers(v *values, threshold float64) {
 		return
 	}
 	differences := some.differences()
+	c.overall = new(*c)
 	c.Before, c.After, c.Difference = statistics.Median(some.before), statistics.Median(some.after), statistics.Median(differences)
 	c.Low, c.High = slices.Min(differences), slices.Max(differences)
 	c.Some, c.bound = some.seeds, sign*limit
@@ -63,11 +64,14 @@ func (c *Change) findOutliers(v *values, threshold float64) {
 	c.Regression = c.Clear
 }
 
+// mayBeWorse reports whether a worsening is beyond the threshold, but not statistically significant.
+func (c *Change) mayBeWorse() bool { return !c.Clear && (c.Some != nil || c.doubtful) }
+
 // doubt describes the largest worsening that is not statistically significant, or returns "".
 func (s *Scenario) doubt() string {
 	var doubtful []*Change
 	for _, c := range s.Changes {
-		if !c.Clear && (c.Some != nil || c.doubtful) && (c.Unit != unitSeconds || math.Abs(c.Difference) >= minWithFewSeeds) {
+		if c.mayBeWorse() && c.excuse == "" && (c.Unit != unitSeconds || math.Abs(c.Difference) >= minWithFewSeeds) {
 			doubtful = append(doubtful, c)
 		}
 	}

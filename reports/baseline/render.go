@@ -15,7 +15,7 @@ func (r *Result) headline() string {
 	if len(r.Problems) > 0 && !r.broke() {
 		return "nothing could be compared"
 	}
-	if n := len(r.Regressions()) - len(r.Problems); n > 0 {
+	if n := r.count(); n > 0 {
 		return layout.Count(n, "regression")
 	}
 	runs, changed, equal, figures := 0, 0, 0, 0
@@ -32,12 +32,33 @@ func (r *Result) headline() string {
 	if changed == 0 {
 		return fmt.Sprintf("all simulated metrics of %s are equal", layout.Count(runs, "run"))
 	}
+	if work := r.moreWork(); work != "" {
+		return fmt.Sprintf("no regression in %s; some metrics grew, because the new input asks for %s", layout.Count(runs, "run"), work)
+	}
 	return fmt.Sprintf("nothing is worse by more than %s in %s; %d of %d metrics changed", percent(r.Threshold), layout.Count(runs, "run"), changed, changed+equal)
+}
+
+// moreWork names the additional work that explains the largest worsening, or returns "".
+func (r *Result) moreWork() string {
+	for _, c := range r.collect((*Scenario).excused, largestFirst) {
+		if c.moreWork != "" {
+			return c.moreWork
+		}
+	}
+	return ""
+}
+
+// count returns the number of regressions and of the scenarios' problems.
+func (r *Result) count() (n int) {
+	for _, s := range r.Scenarios {
+		n += len(s.Problems) + len(s.worse())
+	}
+	return n
 }
 
 // broke reports whether a run fails in a way in which it did not in the baseline.
 func (r *Result) broke() bool {
-	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.broke })
+	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.broke != "" })
 }
 
 // remarks are what was not compared, and the cost on the host.

@@ -17,7 +17,8 @@ func traffic(r *reports.Report) (all []Metric) {
 			all = append(all, m)
 		}
 		lost := t.Failed + t.Unsent
-		add("share of lost requests", Metric{Value: 100 * float64(lost) / float64(max(lost+t.Succeeded, 1)), Unit: unitPercent, main: true})
+		share := 100 * float64(lost) / float64(max(lost+t.Succeeded, 1))
+		add("share of lost requests", Metric{Value: share, Unit: unitPercent, main: true, loss: true})
 		add("retries", Metric{Value: float64(t.Retries), Unit: unitRequests, least: minShare * float64(t.Sent)})
 		if t.Succeeded == 0 {
 			continue
@@ -25,7 +26,7 @@ func traffic(r *reports.Report) (all []Metric) {
 		latency := func(statistic string, seconds float64, steady bool) {
 			add(statistic+" latency", Metric{
 				Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true, steady: steady,
-				main: statistic == "p50" || statistic == "p99",
+				main: statistic == "p50" || statistic == "p99", median: statistic == "p50",
 			})
 		}
 		latency("mean", t.Mean, t.Succeeded >= minSteady)
@@ -54,8 +55,8 @@ func applications(r *reports.Report) (all []Metric) {
 }
 
 // count returns a metric for events of which fewer are better. A single one more does not matter.
-func count(name string, n int64) Metric {
-	return Metric{Name: name, Value: float64(n), Better: Lower, least: 1, declared: true}
+func count(name string, n int64, d driver) Metric {
+	return Metric{Name: name, Value: float64(n), Better: Lower, least: 1, declared: true, driver: d}
 }
 
 func autoscaling(r *reports.Report) []Metric {
@@ -64,11 +65,15 @@ func autoscaling(r *reports.Report) []Metric {
 		return nil
 	}
 	return []Metric{
-		{Name: "cost of nodes", Value: a.CostDollars, Unit: "$", Better: Lower, declared: true, main: true},
-		{Name: "node hours", Value: a.NodeHours, Unit: "h", Better: Lower, declared: true},
-		{Name: "unavailability with the autoscaler", Value: a.UnavailabilitySeconds, Unit: unitSeconds, Better: Lower, total: reports.Unavailability, least: minConvergence, declared: true},
-		count("peak of nodes", int64(a.PeakNodes)), count("nodes launched", a.Launched), count("nodes interrupted", a.Interrupted),
-		count("failed launches", a.FailedLaunches), count("pods evicted", a.EvictedPods),
+		{Name: "cost of nodes", Value: a.CostDollars, Unit: "$", Better: Lower, declared: true, main: true, driver: withNodes},
+		{Name: "node hours", Value: a.NodeHours, Unit: "h", Better: Lower, declared: true, driver: withNodes},
+		{
+			Name: "unavailability with the autoscaler", Value: a.UnavailabilitySeconds, Unit: unitSeconds, Better: Lower,
+			total: reports.Unavailability, least: minConvergence, declared: true, driver: withPods,
+		},
+		count("peak of nodes", int64(a.PeakNodes), withNodes), count("nodes launched", a.Launched, withPods),
+		count("nodes interrupted", a.Interrupted, withNodes), count("failed launches", a.FailedLaunches, withNothing),
+		count("pods evicted", a.EvictedPods, withPods),
 	}
 }
 
@@ -97,8 +102,11 @@ func storeLoad(r *reports.Report) []Metric {
 	}
 	lost := l.Failed + l.Refused
 	return []Metric{
-		{Name: "share of lost requests to etcd", Value: 100 * float64(lost) / float64(max(lost+l.Answered, 1)), Unit: unitPercent, Better: Lower, least: 100 * minErrors, declared: true, main: true},
-		count("elections of etcd", int64(len(l.Elections))), count("expired leases of etcd", l.Expiries),
+		{
+			Name: "share of lost requests to etcd", Value: 100 * float64(lost) / float64(max(lost+l.Answered, 1)), Unit: unitPercent,
+			Better: Lower, least: 100 * minErrors, declared: true, main: true, loss: true,
+		},
+		count("elections of etcd", int64(len(l.Elections)), withNothing), count("expired leases of etcd", l.Expiries, withNothing),
 	}
 }
 

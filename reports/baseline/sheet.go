@@ -2,26 +2,43 @@ package baseline
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// Sheet returns the comparison for people.
+// Sheet returns the comparison for people. Its harms are the regressions, and those of the later runs.
 func (r *Result) Sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Status: sheet.Held, Subject: "baseline", Reason: r.headline(), Sections: r.changes()}
-	if len(r.OtherCosts) > 0 {
-		s.Subject = "baseline with another cost table"
+	s := r.sheet()
+	own := r.harms
+	if r.broke() { // The reason names a run that has failed.
+		own = slices.DeleteFunc(slices.Clone(own), harms.IsFailure)
+	}
+	s.Harms = append(s.Harms, own...)
+	sections := slices.Concat([]sheet.Section{r.winnerTable()}, s.Sections, []sheet.Section{r.sideTable()})
+	if len(own) > 1 { // The heading has room for one.
+		sections = slices.Insert(sections, 0, harms.Section("Harms, whether or not the baseline had them", own))
+	}
+	s.Sections = slices.DeleteFunc(sections, func(x sheet.Section) bool { return len(x.Table)+len(x.Lines) == 0 })
+	return s
+}
+
+// sheet leaves out what the sheet of the later runs has.
+func (r *Result) sheet() *sheet.Sheet {
+	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Reason: r.reason(), Sections: r.changes()}
+	if worst, found := r.worst(); found {
+		s.Harms = []sheet.Harm{worst}
 	}
 	for _, scenario := range r.Scenarios {
 		for _, problem := range scenario.Problems {
 			s.Findings = append(s.Findings, sheet.Finding{Text: scenario.Name + " " + problem})
 		}
 	}
-	for _, scenario := range r.Scenarios {
-		s.Findings = append(s.Findings, scenario.regressionsByStep()...)
-	}
+	s.Findings = append(s.Findings, r.regressionsByCause()...)
 	for _, problem := range r.Problems {
 		if r.broke() { // That is why.
 			s.Findings[0].Details = append(s.Findings[0].Details, problem)
@@ -34,21 +51,46 @@ func (r *Result) Sheet() *sheet.Sheet {
 		if s.Status = sheet.Failed; len(r.Problems) > 0 && !r.broke() {
 			s.Status, advice = sheet.Undecided, "run the same scenarios and seeds as in the baseline"
 		}
-		s.Findings[0].Facts = []sheet.Fact{{Label: "try", Text: advice}}
+		s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: "try", Text: advice})
 	}
-	reports.AddNotes(s, r.Tally().Notes...)
+	reports.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, func(n reports.Note) bool { return n.Code == codeWinnerChanged })...)
 	if r.Host != "" {
 		s.Notes = append(s.Notes, sheet.Note{Code: "host-time", Text: r.Host})
 	}
 	return s
 }
 
+// reason is the headline with the worst regression and a changed winner.
+func (r *Result) reason() string {
+	text := r.headline()
+	if worst, found := r.worst(); found && r.count() > 1 {
+		text += "; the worst: " + worst.Text
+	} else if found {
+		text += ": " + worst.Text
+	}
+	if r.isNamed() && len(r.OtherCosts) > 0 {
+		text = "with another cost table, " + text
+	}
+	switch winner := r.newWinner(); {
+	case winner == "":
+		return text
+	case r.Regressed():
+		return text + "; " + winner
+	default:
+		return winner + "; " + text
+	}
+}
+
 // AddTo adds the comparison to the sheet of the runs that were compared, which gets the worse of the two verdicts.
 func (r *Result) AddTo(s *sheet.Sheet) {
-	own := r.Sheet()
+	own := r.sheet()
 	if len(s.Findings) > 0 {
 		r.tabulateFailures(own)
 	}
+	if s.Status != sheet.Held && r.broke() { // The reason names the failure already.
+		own.Reason, own.Harms = r.headline(), nil
+	}
+	s.Harms = append(s.Harms, own.Harms...)
 	if reason := own.Subject + ": " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
 		s.Status, s.Reason = own.Status, reason+"; otherwise "+s.Reason
 	} else {
@@ -74,54 +116,57 @@ func (r *Result) tabulateFailures(s *sheet.Sheet) {
 	if len(rows) > 0 {
 		s.Findings = slices.DeleteFunc(s.Findings, func(f sheet.Finding) bool { return told[f.Text] })
 		s.Sections = slices.Insert(s.Sections, 0, sheet.Section{
-			Title: "Held in the baseline, but not now, so no metrics were compared", Shown: sheet.EvenQuiet, Table: sheet.Table([]string{"scenario", "seeds"}, rows),
+			Title: "Held in the baseline, but not now, so no metrics were judged", Shown: sheet.EvenQuiet, Table: sheet.Table([]string{"scenario", "seeds"}, rows),
 		})
 	}
 }
 
-// regressionsByStep has one finding for the metrics that have been worse since the same step. The worst speaks for them.
-func (s *Scenario) regressionsByStep() (all []sheet.Finding) {
-	index := map[string]int{}
-	for _, c := range s.worse() {
-		key, text := cmp.Or(c.Since, c.Name), s.Name+": "+c.sentence()
+// worst returns the worst regression as a harm that is named in the reason. A run that fails now is worse than any metric.
+func (r *Result) worst() (sheet.Harm, bool) {
+	for _, s := range r.Scenarios {
+		if s.broke != "" {
+			return sheet.Harm{Severity: sheet.Outage, Size: math.Inf(1), Text: s.broke, InReason: true}, true
+		}
+	}
+	all := r.collect((*Scenario).worse, worstFirst)
+	if len(all) == 0 {
+		return sheet.Harm{}, false
+	}
+	worst := all[0]
+	text := worst.brief()
+	if len(r.Scenarios) > 1 {
+		text = "for " + r.label(worst.scenario) + ", " + text
+	}
+	// A percentile alone would suggest that only the slowest requests are affected.
+	isMedian := func(c changeIn) bool { return c.median && c.family() == worst.family() }
+	if i := slices.IndexFunc(all, isMedian); i > 0 {
+		was, is := all[i].amounts()
+		text += fmt.Sprintf(", and p50 from %s to %s", was, is)
+	}
+	return sheet.Harm{Severity: worst.severity(), Size: math.Inf(1), Text: text, InReason: true}, true
+}
+
+// regressionsByCause has one finding for the metrics that have been worse since the same step, or else for the percentiles of a
+// latency. The worst speaks for them.
+func (r *Result) regressionsByCause() (all []sheet.Finding) {
+	index := map[[2]string]int{}
+	for _, c := range r.collect((*Scenario).worse, worstFirst) {
+		key, text := [2]string{c.scenario.Name, cmp.Or(c.Since, c.total, c.Name)}, c.scenario.Name+": "+c.sentence()
+		if c.scenario.candidate != "" {
+			key[1] = ""
+		}
 		if i, known := index[key]; known {
 			all[i].Affects, all[i].Details = append(all[i].Affects, c.shownName()), append(all[i].Details, text)
 		} else {
-			index[key], all = len(all), append(all, sheet.Finding{Text: text})
+			index[key], all = len(all), append(all, sheet.Finding{Text: text, Facts: c.scenario.possibleCause()})
 		}
 	}
 	return all
 }
 
-// changes returns tables of the regressions, of the other changes beyond threshold and chance, and of the rest.
-func (r *Result) changes() (sections []sheet.Section) {
-	var worse, large, small [][]string
-	for _, s := range r.Scenarios {
-		for _, c := range s.worse() {
-			worse = append(worse, c.row(s.Name))
-		}
-		for _, c := range s.Changes {
-			if !c.Regression && c.Clear {
-				large = append(large, c.row(s.Name))
-			} else if !c.Regression {
-				small = append(small, c.row(s.Name))
-			}
-		}
-		for _, f := range s.figures {
-			small = append(small, []string{f.name, s.Name, f.before, f.after, seedList([]uint64{f.seed})})
-		}
+func (s *Scenario) possibleCause() []sheet.Fact {
+	if s.moreWork == "" {
+		return nil
 	}
-	add := func(title string, shown sheet.Shown, rows [][]string) {
-		if len(rows) > 0 {
-			sections = append(sections, sheet.Section{Title: title, Shown: shown, Table: sheet.Table([]string{"metric", "scenario", "was", "is", "change"}, rows)})
-		}
-	}
-	add("Worse than in the baseline", sheet.Everywhere, worse)
-	add("Clear changes that are no regressions", sheet.Everywhere, large)
-	add("Other changes", sheet.Folded, small)
-	return sections
-}
-
-func (c *Change) row(scenario string) []string {
-	return []string{c.shownName(), scenario, c.amount(c.Before), c.amount(c.After), c.relative()}
+	return []sheet.Fact{{Label: "note", Text: "the new input asks for " + s.moreWork}}
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -15,6 +16,8 @@ type Shift struct {
 	Before, After Amount
 	Some          []uint64
 	Worse         bool
+	// MoreWork is set if the figure has only grown with the work that the input asks for. It names that work: "2 times the pods".
+	MoreWork string
 	// FewSeeds says that there are too few seeds to exclude chance.
 	FewSeeds bool
 }
@@ -36,7 +39,7 @@ func (c *Curve) Shifts(threshold float64) (all []Shift) {
 		case change != nil && change.Clear:
 			all = append(all, Shift{
 				At: i, Since: level, Before: Amount(change.Before), After: Amount(change.After), Some: change.Some,
-				Worse: change.Regression, FewSeeds: change.Seeds < MinSeeds,
+				Worse: change.Regression, MoreWork: change.excuse, FewSeeds: change.Seeds < MinSeeds,
 			})
 			level = i
 		case c.Points[level].AtLeast && !p.AtLeast: // A lower bound would hide every later worsening.
@@ -63,7 +66,8 @@ func (c *Curve) compare(before, after *Point, threshold float64) *Change {
 		if e.AtLeast || s.AtLeast {
 			t.addBounds(c.metricOf(e), c.metricOf(s), s.Seed)
 		} else {
-			t.add(c.metric, s.Seed, float64(e.Value), float64(s.Value))
+			g := growthBetween(before, after, s.Seed, s.Seed)
+			t.add(c.metric, s.Seed, float64(e.Value), float64(s.Value)).discount(g, g.explains(&c.metric))
 		}
 	}
 	switch {
@@ -101,8 +105,26 @@ func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change
 	v := &values{Metric: c.metric, before: x[:change.Seeds], after: y[:change.Seeds]}
 	change.Clear = beyondChance && math.Abs(change.Difference) > v.limit(change.Before, threshold)
 	change.Regression = change.Clear && change.isWorse(change.Difference)
+	if change.Regression && change.Seeds > 0 {
+		g := growthBetween(before, after, before.Samples[0].Seed, after.Samples[0].Seed)
+		if factor := g.explains(&c.metric); factor > 1 && change.After/factor-change.Before <= v.limit(change.Before, threshold) {
+			change.Regression, change.excuse = false, g.String()
+		}
+	}
 	return change
 }
+
+// growthBetween compares the work of a run of each point. Points that Curves has not made have none.
+func growthBetween(before, after *Point, earlierSeed, laterSeed uint64) growth {
+	was, is := before.work[earlierSeed], after.work[laterSeed]
+	if was == nil || is == nil {
+		return noGrowth
+	}
+	return growthOf(was, is)
+}
+
+// Severity says how bad it is if the metric becomes worse.
+func (c *Curve) Severity() sheet.Severity { return (&Change{Metric: c.metric}).severity() }
 
 // Optional reports whether a run may lack the metric although nothing has changed about what is measured.
 func (c *Curve) Optional() bool { return c.metric.optional || c.metric.grows }

@@ -10,8 +10,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics of each scenario, the worst first. If
-// nothing was compared because runs fail now, those runs come first. Of the percentiles of a distribution only the worst is named.
+// Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics, the worst first. If
+// nothing was compared because runs fail now, those runs come first.
 func (r *Result) Regressions() []string {
 	var all []string
 	for _, s := range r.Scenarios {
@@ -19,25 +19,13 @@ func (r *Result) Regressions() []string {
 			all = append(all, s.Name+" "+problem)
 		}
 	}
-	for _, s := range r.Scenarios {
-		for _, c := range s.worse() {
-			all = append(all, s.Name+": "+c.sentence())
-		}
+	for _, c := range r.collect((*Scenario).worse, worstFirst) {
+		all = append(all, c.scenario.Name+": "+c.sentence())
 	}
 	if r.broke() {
 		return append(all, r.Problems...)
 	}
 	return slices.Concat(r.Problems, all)
-}
-
-// worse returns the regressions, with only the worst percentile of each distribution.
-func (s *Scenario) worse() (named []*Change) {
-	for _, c := range s.Changes {
-		if c.Regression && (c.total == "" || !slices.ContainsFunc(named, func(n *Change) bool { return n.total == c.total })) {
-			named = append(named, c)
-		}
-	}
-	return named
 }
 
 // notes lists what was not compared, in sentences.
@@ -63,15 +51,50 @@ func (c *Change) sentence() string {
 	default:
 		text = fmt.Sprintf("%s is %s worse than in the baseline", c.shownName(), percent(share))
 	}
-	after := c.amount(c.After)
-	if c.atLeast && !math.IsInf(c.After, 0) {
-		after = "at least " + after
+	was, is := c.amounts()
+	text += fmt.Sprintf(": %s, was %s (%s)", is, was, c.evidence())
+	if c.moreWork != "" {
+		text += ", which is more than " + c.moreWork + " explain"
 	}
-	text += fmt.Sprintf(": %s, was %s (%s)", after, c.amount(c.Before), c.evidence())
 	if c.Since != "" {
 		text += ", since step " + cmp.Or(c.sinceTitle, c.Since)
 	}
 	return text
+}
+
+// brief is a short form of sentence, for a heading.
+func (c *Change) brief() string {
+	was, is := c.amounts()
+	verb := "rose"
+	if c.Difference < 0 {
+		verb = "fell"
+	}
+	text := fmt.Sprintf("%s %s from %s to %s", c.shownName(), verb, was, is)
+	if change := c.relative(); change != "" {
+		text += " (" + change + ")"
+	}
+	return text
+}
+
+// amounts formats the two values, with the digits that tell them apart.
+func (c *Change) amounts() (was, is string) {
+	was, is = c.amount(c.Before), c.amount(c.After)
+	if was == is {
+		bounds := between(c.Before, c.After)
+		was, is = c.amount(c.Before, bounds...), c.amount(c.After, bounds...)
+	}
+	if c.atLeast && !math.IsInf(c.After, 0) {
+		is = "at least " + is
+	}
+	return was, is
+}
+
+// between returns a value that lies between two others, if they differ.
+func between(a, b float64) []float64 {
+	if a == b {
+		return nil
+	}
+	return []float64{(a + b) / 2}
 }
 
 // evidence formats the number of seeds and the confidence interval.
@@ -100,10 +123,6 @@ func (c *Change) text() string {
 
 // relative returns the change as a share or a factor, or "" if it has none.
 func (c *Change) relative() string {
-	word := "more"
-	if c.Difference < 0 {
-		word = "less"
-	}
 	share := math.Abs(c.share(c.Difference))
 	switch {
 	case share == 0 || math.IsInf(share, 0) || math.IsNaN(share):
@@ -111,22 +130,31 @@ func (c *Change) relative() string {
 	case share >= manyTimes:
 		return fmt.Sprintf("%.0f times", share+1)
 	}
-	return percent(share) + " " + word
+	return percent(share) + " " + c.direction()
 }
 
-// amount formats a value with its unit.
-func (m *Metric) amount(value float64) string {
+func (c *Change) direction() string {
+	if c.Difference < 0 {
+		return "less"
+	}
+	return "more"
+}
+
+func (m *Metric) isPercentage() bool { return strings.HasPrefix(m.Unit, unitPercent) }
+
+// amount formats a value with its unit. It has enough digits to stay on its side of each bound.
+func (m *Metric) amount(value float64, bounds ...float64) string {
 	switch {
 	case math.IsInf(value, 0):
 		return "never"
 	case m.Unit == unitSeconds && value != 0 && math.Abs(value) < 1:
-		return fmt.Sprintf("%.3g ms", 1000*value)
-	case m.Unit == unitRequests:
+		return layout.Seconds(value, bounds...)
+	case m.Unit == unitRequests && len(bounds) == 0:
 		return fmt.Sprintf("%.0f %s", value, m.Unit)
 	case m.Unit == "":
-		return layout.Number(value)
+		return layout.Number(value, bounds...)
 	}
-	return layout.Number(value) + " " + m.Unit
+	return layout.Number(value, bounds...) + " " + m.Unit
 }
 
 // percent formats a share.

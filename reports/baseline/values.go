@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -14,6 +15,9 @@ type values struct {
 	changed       int
 	seeds         []uint64
 	before, after []float64
+	// comparable is after without the growth that a longer run or more work explains. growth is that of the first seed that has such a part.
+	comparable []float64
+	growth     *growth
 }
 
 // table has the values of every metric, in the order of Metrics.
@@ -24,9 +28,11 @@ type table struct {
 	lost, added []Metric
 	// cutShort are the metrics that were not compared in some seed, because only a lower bound is known.
 	cutShort []Metric
+	// moreWork names the additional work of the first seed that has any.
+	moreWork string
 }
 
-func (t *table) add(m Metric, seed uint64, before, after float64) {
+func (t *table) add(m Metric, seed uint64, before, after float64) *values {
 	v := t.index[m.Name]
 	if v == nil {
 		v = &values{Metric: m}
@@ -34,46 +40,83 @@ func (t *table) add(m Metric, seed uint64, before, after float64) {
 	}
 	v.atLeast = v.atLeast || m.atLeast
 	v.seeds, v.before, v.after = append(v.seeds, seed), append(v.before, before), append(v.after, after)
+	v.comparable = append(v.comparable, after)
+	return v
 }
 
-// valuesOf pairs the metrics that both runs of a pair have. An absent cumulative metric counts as 0.
+// discount takes a factor of growth out of the value that was added last. That never turns an increase into a decrease.
+func (v *values) discount(g growth, factor float64) {
+	i := len(v.after) - 1
+	if factor <= 1 || v.after[i] <= v.before[i] {
+		return
+	}
+	v.comparable[i] = max(v.before[i], v.after[i]/factor)
+	if v.growth == nil {
+		v.growth = &g
+	}
+}
+
+// valuesOf pairs the metrics that both runs of a pair have.
 func valuesOf(pairs []pair) *table {
 	t := &table{index: map[string]*values{}}
 	for _, p := range pairs {
-		before, earlier := slices.DeleteFunc(Metrics(p.before), p.redefines), map[string]Metric{}
-		for _, m := range before {
-			earlier[m.Name] = m
-		}
-		longer := max(1, countedSeconds(p.after)/max(countedSeconds(p.before), 1e-9))
-		for _, m := range slices.DeleteFunc(Metrics(p.after), p.redefines) {
-			e, known := earlier[m.Name]
-			delete(earlier, m.Name)
-			switch {
-			case m.grows && handlesRequests(&m):
-				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer+p.ownGrowth()))
-			case m.grows:
-				t.add(m, p.after.Seed, e.Value, scaleToBaseline(e.Value, m.Value, longer))
-			case !known:
-				t.added = appendMetric(t.added, m)
-			case e.atLeast || m.atLeast:
-				t.addBounds(e, m, p.after.Seed)
-			default:
-				t.add(m, p.after.Seed, e.Value, m.Value)
-			}
-		}
-		for _, m := range before {
-			switch _, gone := earlier[m.Name]; {
-			case gone && m.grows:
-				t.add(m, p.after.Seed, m.Value, 0)
-			case gone && !m.optional:
-				t.lost = appendMetric(t.lost, m)
-			}
+		before, after := slices.DeleteFunc(Metrics(p.before), p.redefines), slices.DeleteFunc(Metrics(p.after), p.redefines)
+		t.addRun(p.after.Seed, before, after, growthOf(workOf(p.before), workOf(p.after)), p.ownGrowth())
+	}
+	t.finish()
+	return t
+}
+
+// addRun adds the metrics of one seed. An absent cumulative metric counts as 0. own is the result of pair.ownGrowth.
+func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float64) {
+	t.moreWork = cmp.Or(t.moreWork, g.String())
+	earlier := map[string]Metric{}
+	for _, m := range before {
+		earlier[m.Name] = m
+	}
+	for _, m := range after {
+		e, known := earlier[m.Name]
+		delete(earlier, m.Name)
+		switch {
+		case m.grows && handlesRequests(&m):
+			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer+own, g.explains(&m)))
+		case m.grows:
+			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer, g.explains(&m)))
+		case !known:
+			t.added = appendMetric(t.added, m)
+		case e.atLeast || m.atLeast:
+			t.addBounds(e, m, seed)
+		default:
+			t.add(m, seed, e.Value, m.Value).discount(g, g.explains(&m))
 		}
 	}
+	for _, m := range before {
+		switch _, gone := earlier[m.Name]; {
+		case gone && m.grows:
+			t.add(m, seed, m.Value, 0)
+		case gone && !m.optional:
+			t.lost = appendMetric(t.lost, m)
+		}
+	}
+}
+
+// finish must follow the last addRun.
+func (t *table) finish() {
 	t.countChanged()
 	compared := func(m Metric) bool { return t.index[m.Name] != nil }
 	t.lost, t.added = slices.DeleteFunc(t.lost, compared), slices.DeleteFunc(t.added, compared)
-	return t
+}
+
+// changes returns the metrics that differ, those that do not, and the names of the latter.
+func (t *table) changes(threshold float64) (changed, unchanged []*Change, equal []string) {
+	for _, v := range t.all {
+		if slices.Equal(v.before, v.after) {
+			unchanged, equal = append(unchanged, v.change(threshold)), append(equal, v.Name)
+		} else {
+			changed = append(changed, v.change(threshold))
+		}
+	}
+	return changed, unchanged, equal
 }
 
 // addBounds adds values of which one or both are lower bounds, if they show which is greater.
@@ -110,15 +153,6 @@ func (t *table) countChanged() {
 	}
 }
 
-// scaleToBaseline scales a cumulative value to the baseline's duration, so that a longer run does not look like a
-// regression of every client and component.
-func scaleToBaseline(before, after, longer float64) float64 {
-	if after <= before {
-		return after
-	}
-	return max(before, after/longer)
-}
-
 // significance is the probability with which chance alone makes a metric worse. It is lower than usual, because about 50 metrics are compared.
 const significance = .001
 
@@ -134,8 +168,29 @@ func byChance(differences []float64) bool {
 // are shorter.
 const minWithFewSeeds = 1
 
-// change applies the rules in the package's documentation.
+// change describes the measured values. It is a regression only if the comparable values are one.
 func (v *values) change(threshold float64) *Change {
+	measured := v.judge(threshold)
+	if v.growth == nil {
+		return measured
+	}
+	scaled := *v
+	scaled.after = v.comparable
+	fair := scaled.judge(threshold)
+	if fair.Regression && !measured.Regression { // The growth differs between seeds, and hides the regression.
+		return fair
+	}
+	if fair.Regression {
+		measured.bound, measured.moreWork = fair.bound*ratio(fair.After, measured.After), v.growth.String()
+	} else if measured.mayBeWorse() && !fair.mayBeWorse() || measured.Regression {
+		measured.Regression, measured.moreWork = false, v.growth.String()
+		measured.excuse = cmp.Or(measured.moreWork, "a longer or busier run")
+	}
+	return measured
+}
+
+// judge applies the rules in the package's documentation.
+func (v *values) judge(threshold float64) *Change {
 	c := &Change{Metric: v.Metric, Before: statistics.Median(v.before), After: statistics.Median(v.after), Seeds: len(v.before), successRate: v.isSuccessRate()}
 	differences := v.differences()
 	c.Difference = statistics.Median(differences)
@@ -169,7 +224,8 @@ const minErrors = .001
 // 99.9 % means 90 times as many errors.
 func (v *values) isSuccessRate() bool {
 	outside := func(value float64) bool { return !(value >= 0 && value <= 1) }
-	return v.Better == Higher && v.Unit == "" && !slices.ContainsFunc(v.before, outside) && !slices.ContainsFunc(v.after, outside) && statistics.Median(v.before) >= .5
+	return !v.score && v.Better == Higher && v.Unit == "" &&
+		!slices.ContainsFunc(v.before, outside) && !slices.ContainsFunc(v.after, outside) && statistics.Median(v.before) >= .5
 }
 
 // limit is the smallest difference that counts.

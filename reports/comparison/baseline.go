@@ -31,6 +31,24 @@ func (d prose) baseline(scenario string) string {
 	return ""
 }
 
+// Winner returns the candidate that is better than all others in a scenario's deciding metric, or "" if there is none.
+func (d *Document) Winner(scenario string) string {
+	eligible := d.eligible(scenario)
+	if len(eligible) == 0 || len(d.candidates()) < 2 || d.unfit(scenario) > 0 || len(prose{d}.rivals(scenario)) > 0 {
+		return ""
+	}
+	return eligible[0]
+}
+
+// Deciding returns the metric that determines the ranking in a scenario.
+func (d *Document) Deciding(scenario string) *Metric { return d.first(scenario) }
+
+// Failures returns the findings of a run, also if a file of an older release records them only as measures.
+func (r *Run) Failures() []reports.Finding { return r.allFindings() }
+
+// Where continues a metric's title with a point of its axis, as in " at the 99th percentile".
+func (m *Metric) Where(point float64) string { return " at " + m.at(point) }
+
 // challengers returns the measured candidates other than the baseline, by rank.
 func (d prose) challengers(scenario string) []string {
 	baseline := d.baseline(scenario)

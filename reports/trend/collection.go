@@ -10,6 +10,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/internal/harms"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // Collection gathers files. The zero value is empty.
@@ -40,6 +42,7 @@ type group struct {
 	failed  []uint64
 	finding string
 	curves  []*baseline.Curve
+	harms   []sheet.Harm
 }
 
 // Add adds the reports of a file. name is its path below the folder, with slashes.
@@ -74,7 +77,7 @@ func newGroup(runs []*reports.Report) *group {
 	// A run that never began does not know its inputs.
 	first := runs[max(slices.IndexFunc(runs, func(r *reports.Report) bool { return r.Scenario.Hash != "" }), 0)]
 	g := &group{scenario: first.Scenario, mode: first.Mode, settings: first.Cluster.Settings, costs: first.CostTable, curves: baseline.Curves(runs)}
-	g.definitions = first.Definitions
+	g.definitions, g.harms = first.Definitions, harms.Of(runs)
 	for _, r := range runs {
 		g.seeds, g.mayDiffer = append(g.seeds, r.Seed), g.mayDiffer || r.Repeating.MayDiffer()
 		if r.Held() {

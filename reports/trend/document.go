@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
@@ -70,6 +71,8 @@ type Entry struct {
 	Events []Event  `json:"events,omitempty"`
 	// Shifts has the worse ones first.
 	Shifts []Shift `json:"shifts,omitempty"`
+
+	harms []sheet.Harm
 }
 
 // Shift says that a figure has changed.
@@ -79,8 +82,10 @@ type Shift struct {
 	Since  int             `json:"since"`
 	Before baseline.Amount `json:"before"`
 	After  baseline.Amount `json:"after"`
-	// Direction is worse, better, or changed if the metric has no better direction.
+	// Direction is worse, better, or changed if the metric has no better direction or has only grown with MoreWork.
 	Direction Direction `json:"direction"`
+	// MoreWork names the additional work that the input asks for, such as "2 times the pods".
+	MoreWork string `json:"moreWork,omitempty"`
 	// Seeds lists those that Before and After describe, if that is only some. FewSeeds says that the shift may be chance.
 	Seeds    []uint64 `json:"seeds,omitempty"`
 	FewSeeds bool     `json:"fewSeeds,omitempty"`
@@ -140,7 +145,7 @@ func (c *Collection) scenario(name string, nameOf func(*group) string, threshold
 			continue
 		}
 		g := f.groups[at]
-		e.Runs, e.Failed, e.Events = len(g.seeds), g.failed, g.failures()
+		e.Runs, e.Failed, e.Events, e.harms = len(g.seeds), g.failed, g.failures(), g.harms
 		if g.scenario.Hash != "" {
 			if known != nil {
 				e.Events = slices.Concat(e.Events, g.changesSince(known), buildChange(knownBuild, f.Build))
@@ -178,21 +183,24 @@ func (s *Scenario) findShifts() {
 			}
 		}
 	}
-	order := func(a, b Shift) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.size(), a.size())) }
 	for _, e := range s.Entries {
-		sorting.Stable(e.Shifts, order)
+		sorting.Stable(e.Shifts, worstFirst)
 	}
-	sorting.Stable(s.SinceFirst, order)
+	sorting.Stable(s.SinceFirst, worstFirst)
 }
 
 func newShift(c *baseline.Curve, found baseline.Shift) Shift {
 	shift := Shift{Metric: c.Name, Since: found.Since, Before: found.Before, After: found.After, Direction: Better, Seeds: found.Some, FewSeeds: found.FewSeeds, curve: c}
-	if found.Worse {
+	if shift.MoreWork = found.MoreWork; found.Worse {
 		shift.Direction = Worse
-	} else if c.Better == baseline.Neither {
+	} else if c.Better == baseline.Neither || found.MoreWork != "" {
 		shift.Direction = Changed
 	}
 	return shift
+}
+
+func worstFirst(a, b Shift) int {
+	return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.curve.Severity(), a.curve.Severity()), cmp.Compare(b.size(), a.size()))
 }
 
 // rank puts worse before better, and main figures before others.

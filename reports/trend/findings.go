@@ -21,7 +21,7 @@ const (
 // findings returns the trouble of the last reports, the files that cannot be used, and what is still worse than at first.
 func (d *Document) findings() []sheet.Finding {
 	var bad, incomplete, still []sheet.Finding
-	for _, s := range d.Scenarios {
+	for _, s := range slices.SortedStableFunc(slices.Values(d.Scenarios), worstScenarioFirst) {
 		switch {
 		case s.last().isBad():
 			bad = append(bad, d.finding(s, s.last(), s.last().Shifts))

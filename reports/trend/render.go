@@ -37,6 +37,9 @@ func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
 // shownScenarios is the number of scenarios whose figures fit one screen.
 const shownScenarios = 2
 
+// firstCharts is the number of charts beside the findings.
+const firstCharts = 2
+
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	s := &sheet.Sheet{Status: d.Verdict.Status(), Reason: d.answer(), Findings: d.findings()}
 	s.Extent = layout.Count(len(d.Scenarios), "scenario") + " in " + layout.Count(len(d.Reports), "report")
@@ -51,11 +54,16 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 			history.Shown = sheet.Verbose
 		}
 		if drawn {
-			s.Sections = append(s.Sections, sheet.Section{Title: scenario.Name, Shown: sheet.InPage, Charts: d.charts(scenario, curves.IsShown)})
+			charts := d.charts(scenario, curves.IsShown)
+			if first := min(len(charts), firstCharts); i == 0 && first > 0 && len(s.Findings) > 0 {
+				s.Page.Beside, charts = []sheet.Section{{Title: scenario.Name, Charts: charts[:first]}}, charts[first:]
+			}
+			s.Sections = append(s.Sections, sheet.Section{Title: scenario.Name, Shown: sheet.InPage, Charts: charts})
 		}
 		s.Sections = append(s.Sections, figures, history, all)
 	}
 	s.Sections = append(s.Sections, d.reportTable())
+	d.addHarms(s)
 	if !d.comparesLastReport() {
 		s.Next = []sheet.Fact{{Label: "next", Text: "store another report of the same scenarios in the folder"}}
 	}
@@ -108,17 +116,14 @@ func (s *Scenario) lastTrouble() int {
 // answer returns the headline.
 func (d *Document) answer() string {
 	var bad, lost []string
-	stillWorse := ""
 	for _, s := range d.Scenarios {
-		if stillWorse == "" && len(s.SinceFirst) > 0 {
-			stillWorse = fmt.Sprintf("nothing new, but %s became worse in report %d, and has not recovered", s.Name, s.firstWorsening(s.SinceFirst[0].curve).Report+1)
-		}
 		if s.last().isBad() {
 			bad = append(bad, s.Name)
 		} else if s.hasJustLost() {
 			lost = append(lost, s.Name)
 		}
 	}
+	old, stillWorse := d.worst((*Scenario).oldShifts)
 	switch unusable := len(d.unusable()); {
 	case len(bad) > 0:
 		return "the last report of " + abridge(bad) + " " + d.trouble()
@@ -128,8 +133,9 @@ func (d *Document) answer() string {
 		return fmt.Sprintf("the trend is incomplete: %s cannot be used", layout.Count(unusable, "file"))
 	case !d.comparesLastReport():
 		return "no trend yet for the last report: none of its scenarios is in an earlier one"
-	case stillWorse != "":
-		return stillWorse
+	case stillWorse:
+		since := old.scenario.firstWorsening(old.curve).Report + 1
+		return fmt.Sprintf("nothing new, but %s became worse in report %d, and has not recovered", old.scenario.Name, since)
 	case d.lastTrouble() >= 0:
 		return fmt.Sprintf("the last report is no worse than the first; report %d of %d had a failed run or a worse figure", d.lastTrouble()+1, len(d.Reports))
 	}
@@ -220,6 +226,9 @@ func (s *Scenario) sentence(shift *Shift) string {
 	default:
 		text += fmt.Sprintf(" (%+.0f %%)", math.Copysign(100*size, float64(shift.After-shift.Before)))
 	}
+	if shift.MoreWork != "" {
+		text += ", for " + shift.MoreWork
+	}
 	if shift.Seeds != nil {
 		text += ", with the seeds " + layout.Numbers(shift.Seeds)
 	}
@@ -279,7 +288,8 @@ func (s *Scenario) figureTable() sheet.Section {
 				spark += string(levels[int(math.Round(float64(p.Median)/highest*float64(len(levels)-1)))])
 			}
 		}
-		table.Table = append(table.Table, sheet.Cells(c.Title, spark, c.Median(c.Points[len(c.Points)-1])))
+		last := sheet.Cell{Text: c.Median(c.Points[len(c.Points)-1]), Status: s.status(c)}
+		table.Table = append(table.Table, append(sheet.Cells(c.Title, spark), last))
 	}
 	return table
 }
@@ -287,7 +297,7 @@ func (s *Scenario) figureTable() sheet.Section {
 // namedMarks is how many marks a legend names: the last ones. The list below the charts has all.
 const namedMarks = 6
 
-// charts draws the selected curves. Those with the most recent shift come first.
+// charts draws the selected curves. The most harmful come first, and then those with the most recent shift.
 func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []template.HTML {
 	x := chart.Around(float64(s.Entries[0].Report+1), float64(s.last().Report+1), "report")
 	var places []curves.Place
@@ -297,7 +307,7 @@ func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []te
 		x.Ticks = append(x.Ticks, chart.Tick{At: at, Label: d.tick(e.Report)})
 	}
 	var charts []*chart.Lines
-	latest := map[*chart.Lines]int{}
+	latest, harm := map[*chart.Lines]int{}, map[*chart.Lines]int{}
 	for _, family := range curves.Families(s.Curves, selected) {
 		c := family.Chart(x, places)
 		for i, e := range s.Entries {
@@ -313,9 +323,9 @@ func (d *Document) charts(s *Scenario, selected func(*baseline.Curve) bool) []te
 		for i := range max(len(c.Marks)-namedMarks, 0) {
 			c.Marks[i].Name = ""
 		}
-		charts = append(charts, c)
+		charts, harm[c] = append(charts, c), s.harmOf(family)
 	}
-	slices.SortStableFunc(charts, func(a, b *chart.Lines) int { return latest[b] - latest[a] })
+	slices.SortStableFunc(charts, func(a, b *chart.Lines) int { return cmp.Or(harm[b]-harm[a], latest[b]-latest[a]) })
 	all := make([]template.HTML, len(charts))
 	for i, c := range charts {
 		all[i] = c.HTML()

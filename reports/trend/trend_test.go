@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // runs returns eight runs of each of the scenarios shop and bank, after a change to those of shop.
@@ -98,6 +99,38 @@ func TestOrder(t *testing.T) {
 		}
 		if d := c.Document(test.order, .1); fmt.Sprintf("%s %s", d.Order, d.Reports[0].File) != test.want {
 			t.Errorf("%+v: by %s, %+v", test, d.Order, d.Reports)
+		}
+	}
+}
+
+func TestTheHeadingNamesTheWorst(t *testing.T) {
+	losing := func(lost int64) func(*reports.Report) {
+		return func(r *reports.Report) {
+			r.Traffic = []reports.Traffic{{Step: "buy", Sent: 100, Succeeded: 100 - lost, Failed: lost}}
+		}
+	}
+	both := func(r *reports.Report) {
+		slow(r)
+		losing(30)(r)
+	}
+	for _, test := range []struct {
+		reports []func(*reports.Report)
+		tone    sheet.Status
+		want    string
+	}{
+		{[]func(*reports.Report){nil, nil}, sheet.Held, "no figure has become worse"},
+		{[]func(*reports.Report){losing(25), losing(25)}, sheet.Harmed, "but in the last report of shop, 200 of 800 requests (25 %) were lost"},
+		{[]func(*reports.Report){nil, slow, slow}, sheet.Harmed, "has not recovered: start-up time of pods p99 rose from 2 s to 4.01 s"},
+		{[]func(*reports.Report){nil, slow}, sheet.Failed, "for shop, start-up time of pods p99 rose from 2 s to 4.01 s"},
+		{[]func(*reports.Report){losing(25), both}, sheet.Failed, "for shop, share of lost requests of step buy rose from 25 % to 30 %"},
+		{[]func(*reports.Report){losing(30), both}, sheet.Failed, "also, in the last report of shop, 240 of 800 requests (30 %) were lost"},
+	} {
+		var c Collection
+		for i, change := range test.reports {
+			c.Add(fmt.Sprintf("%d.json", i), runs(change))
+		}
+		if s := c.Document(ByName, .1).Sheet(); s.Tone() != test.tone || !strings.Contains(s.Heading(), test.want) {
+			t.Errorf("%s: %s, want %s and %q", s.Tone(), s.Heading(), test.tone, test.want)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -31,7 +34,8 @@ func (a *app) reportDiffCommand() *cobra.Command {
 		Short: "Show what has become worse since earlier runs",
 		Long: `Compare the reports that run --json or test --json wrote with earlier ones, scenario by scenario, on the seeds that both have.
 A metric is worse if it has changed by more than the threshold, and by more than chance explains. For each regression, the
-output says which metric changed, by how much, and from which step on.
+output says which metric changed, by how much, and from which step on. With two files of compare --json, it compares each
+candidate, and says whether the winner has changed. See help baselines.
 
 Exit status: 0 nothing is worse; 1 something is, or nothing could be compared; 2 bad files or flags.`,
 		Example: `  fauxkube report diff main.json branch.json
@@ -53,17 +57,13 @@ func diffReports(a *app, before, after string, threshold float64) error {
 	}
 	defer files.discard()
 	summary := a.newSummary()
-	earlier, err := readReports(before)
+	compared, err := compareFiles(before, after, threshold)
 	if err != nil {
 		return files.abort(summary, err)
 	}
-	later, err := readReports(after)
-	if err != nil {
-		return files.abort(summary, err)
-	}
-	compared := baseline.Compare(earlier, later, threshold)
+	compared.NameFiles(before, after)
 	summary.Tallies = append(summary.Tallies, compared.Tally())
-	if err := files.write(result{sheet: compared.Sheet(), summary: summary}); err != nil {
+	if err := files.write(result{sheet: drawnIfWanted(files, compared), summary: summary}); err != nil {
 		return err
 	}
 	if compared.Regressed() {
@@ -72,17 +72,70 @@ func diffReports(a *app, before, after string, threshold float64) error {
 	return nil
 }
 
-// readReports reads what --json wrote.
-func readReports(path string) ([]*reports.Report, error) {
-	data, err := format.ReadReports(path)
+// stored is what --json wrote: the reports of runs, or a comparison.
+type stored struct {
+	runs       []*reports.Report
+	comparison *comparison.Document
+}
+
+func (s stored) kind() string {
+	if s.comparison != nil {
+		return "a comparison"
+	}
+	return "a report of runs"
+}
+
+// compareFiles compares two files of the same kind.
+func compareFiles(before, after string, threshold float64) (*baseline.Result, error) {
+	earlier, err := readStored(before)
 	if err != nil {
 		return nil, err
 	}
-	all, err := baseline.Parse(data)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+	later, err := readStored(after)
+	switch {
+	case err != nil:
+		return nil, err
+	case earlier.kind() != later.kind():
+		return nil, fmt.Errorf("%s is %s, but %s is %s: want two files of run --json or test --json, or two of compare --json",
+			before, earlier.kind(), after, later.kind())
+	case earlier.comparison != nil:
+		return baseline.CompareCandidates(earlier.comparison, later.comparison, threshold), nil
 	}
-	return all, nil
+	return baseline.Compare(earlier.runs, later.runs, threshold), nil
+}
+
+func readStored(path string) (s stored, err error) {
+	data, err := format.ReadReports(path)
+	if err != nil {
+		return s, err
+	}
+	if strings.HasPrefix(versionOf(data), "fauxkube.dev/comparison/") {
+		s.comparison, err = comparison.Decode(bytes.NewReader(data))
+	} else {
+		s.runs, err = baseline.Parse(data)
+	}
+	if err != nil {
+		return s, fmt.Errorf("%s: %w", path, err)
+	}
+	return s, nil
+}
+
+// versionOf returns the version of a JSON object, or "".
+func versionOf(data []byte) string {
+	var object struct{ Version string }
+	if json.NewDecoder(bytes.NewReader(data)).Decode(&object) != nil {
+		return ""
+	}
+	return object.Version
+}
+
+// readReports reads a baseline of runs.
+func readReports(path string) ([]*reports.Report, error) {
+	s, err := readStored(path)
+	if err == nil && s.comparison != nil {
+		err = fmt.Errorf("%s is a comparison: want a file of run --json or test --json; report diff takes two comparisons", path)
+	}
+	return s.runs, err
 }
 
 func addThreshold(c *cobra.Command, threshold *share) {

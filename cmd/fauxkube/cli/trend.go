@@ -1,10 +1,8 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -143,10 +141,8 @@ func collectFile(found *trend.Collection, path, name string) {
 		found.Add(name, runs)
 		return
 	}
-	var other struct{ Version string }
-	isOurs := json.NewDecoder(bytes.NewReader(data)).Decode(&other) == nil && strings.HasPrefix(other.Version, "fauxkube.dev/")
-	if isOurs && !strings.HasPrefix(other.Version, "fauxkube.dev/report/") {
-		found.Skip(name, "it is a "+other.Version)
+	if version := versionOf(data); strings.HasPrefix(version, "fauxkube.dev/") && !strings.HasPrefix(version, "fauxkube.dev/report/") {
+		found.Skip(name, "it is a "+version)
 	} else {
 		found.Fail(name, err.Error())
 	}

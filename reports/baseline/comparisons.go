@@ -1,0 +1,193 @@
+package baseline
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/internal/harms"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// CompareCandidates compares each candidate of a comparison with the same candidate of an earlier one, in each scenario. The result has a
+// Scenario for each such pair. threshold is a share, such as 0.1.
+func CompareCandidates(before, after *comparison.Document, threshold float64) *Result {
+	r := &Result{Threshold: threshold, sides: [2]side{comparisonSide(before), comparisonSide(after)}}
+	earlier, later := candidatesOf(before), candidatesOf(after)
+	for _, c := range later {
+		s := &Scenario{Name: c.name(), candidate: c.candidate, group: c.scenario.Name}
+		r.Scenarios = append(r.Scenarios, s)
+		r.harms = append(r.harms, harms.In("the new comparison", c.harms())...)
+		if i := slices.IndexFunc(earlier, c.is); i >= 0 {
+			s.compareCandidate(earlier[i], c, threshold)
+		} else {
+			s.note(reports.Skipped, codeScenarioNotCompared, "not in the baseline, and not compared")
+		}
+	}
+	for _, c := range earlier {
+		if !slices.ContainsFunc(later, c.is) {
+			s := &Scenario{Name: c.name(), candidate: c.candidate, group: c.scenario.Name}
+			s.note(reports.Skipped, codeScenarioNotCompared, "only in the baseline, and not compared")
+			r.Scenarios = append(r.Scenarios, s)
+		}
+	}
+	if r.runs() == 0 {
+		r.Problems = append(r.Problems, "nothing was compared: no run has a counterpart of the same scenario, candidate and seed")
+	}
+	for _, h := range after.Sheet().Harms {
+		h.InReason = false
+		r.harms = append(r.harms, h)
+	}
+	r.compareScenarios(before, after)
+	return r
+}
+
+// compareScenarios finds the winners, and what has changed about the scenarios themselves.
+func (r *Result) compareScenarios(before, after *comparison.Document) {
+	for _, is := range after.Scenarios {
+		i := slices.IndexFunc(before.Scenarios, func(x comparison.Scenario) bool { return x.Name == is.Name })
+		if i < 0 {
+			continue
+		}
+		was := before.Scenarios[i]
+		if was.CostTable != is.CostTable && was.CostTable != "" && is.CostTable != "" {
+			r.OtherCosts = appendNew(r.OtherCosts, fmt.Sprintf(otherCostsFormat, is.CostTable, was.CostTable))
+		}
+		r.winners = append(r.winners, winners{is.Name, before.Winner(is.Name), after.Winner(is.Name), was.Hash != is.Hash})
+	}
+}
+
+// candidateRuns are the runs of one candidate in one scenario.
+type candidateRuns struct {
+	document  *comparison.Document
+	scenario  comparison.Scenario
+	candidate string
+	runs      []comparison.Run
+}
+
+func candidatesOf(d *comparison.Document) (all []*candidateRuns) {
+	for _, scenario := range d.Scenarios {
+		for _, name := range d.Schedulers {
+			c := &candidateRuns{document: d, scenario: scenario, candidate: name}
+			for _, run := range d.Runs() {
+				if run.Scenario == scenario.Name && run.Scheduler == name {
+					c.runs = append(c.runs, run)
+				}
+			}
+			if len(c.runs) > 0 {
+				all = append(all, c)
+			}
+		}
+	}
+	return all
+}
+
+func (c *candidateRuns) name() string { return c.candidate + " on " + c.scenario.Name }
+
+func (c *candidateRuns) is(other *candidateRuns) bool {
+	return c.candidate == other.candidate && c.scenario.Name == other.scenario.Name
+}
+
+func (c *candidateRuns) find(seed uint64) *comparison.Run {
+	if i := slices.IndexFunc(c.runs, func(r comparison.Run) bool { return r.Seed == seed }); i >= 0 {
+		return &c.runs[i]
+	}
+	return nil
+}
+
+// compareCandidate pairs the runs by seed, and compares their findings and metrics.
+func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold float64) {
+	var m matching
+	t := &table{index: map[string]*values{}}
+	for i := range before.runs {
+		if seed := before.runs[i].Seed; after.find(seed) == nil {
+			m.missing = append(m.missing, seed)
+		}
+	}
+	for i := range after.runs {
+		is := &after.runs[i]
+		was := before.find(is.Seed)
+		if was == nil {
+			m.added = append(m.added, is.Seed)
+			continue
+		}
+		s.Seeds = append(s.Seeds, is.Seed)
+		m.addFindings(is.Seed, was.Failures(), is.Failures())
+		t.addRun(is.Seed, before.metrics(was), after.metrics(is), noGrowth, 0)
+	}
+	t.finish()
+	s.report(&m)
+	s.reportMissing(t.lost, false)
+	s.noteUnknown(t, nil, nil)
+	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
+	s.rank()
+}
+
+// addFindings records a seed whose run has a finding that the earlier run lacks.
+func (m *matching) addFindings(seed uint64, before, after []reports.Finding) {
+	i := slices.IndexFunc(after, func(f reports.Finding) bool {
+		return !slices.ContainsFunc(before, func(known reports.Finding) bool { return known.Key() == f.Key() })
+	})
+	switch {
+	case i < 0:
+	case len(before) == 0:
+		m.broke.add(seed, reports.Answer{Text: after[i].String()})
+	default:
+		m.worse.add(seed, reports.Answer{Text: after[i].String()})
+	}
+}
+
+// metrics returns the values of a run that the comparison's tables show.
+func (c *candidateRuns) metrics(run *comparison.Run) (all []Metric) {
+	for i := range c.document.Metrics {
+		described := &c.document.Metrics[i]
+		for _, measure := range run.Measures {
+			if measure.Metric == described.Name && isShownAt(described, measure.At) {
+				all = append(all, c.metric(described, measure))
+			}
+		}
+	}
+	return all
+}
+
+func isShownAt(m *comparison.Metric, at *float64) bool {
+	return at == nil || slices.Contains(m.At, *at) || m.JudgedAt != nil && *m.JudgedAt == *at
+}
+
+func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.Measure) Metric {
+	d := c.document
+	m := Metric{
+		Name: described.Name, title: described.Title, Value: measure.Value, Unit: described.Unit, Better: Better(described.Better),
+		least: math.Pow10(-described.Digits) / 2, steady: c.scenario.Exact, loss: c.countsLostWork(described), score: true,
+	}
+	if measure.At != nil {
+		m.Name += fmt.Sprintf(" at %g", *measure.At)
+		m.title += described.Where(*measure.At)
+	}
+	if slices.Contains(d.Bounds, c.candidate) || c.candidate == d.Reference {
+		m.Better = Neither
+	}
+	if m.Unit == "ms" {
+		m.Value, m.Unit, m.least = m.Value/1000, unitSeconds, minLatency
+	}
+	isJudged := measure.At == nil || described.JudgedAt != nil && *described.JudgedAt == *measure.At
+	m.main = isJudged && described == d.Deciding(c.scenario.Name)
+	return m
+}
+
+// countsLostWork reports whether a metric counts pods or jobs that did not run.
+func (c *candidateRuns) countsLostWork(m *comparison.Metric) bool {
+	guards := func(other comparison.Metric) bool { return other.Guard == m.Name }
+	return m.Better == comparison.Lower && slices.ContainsFunc(c.document.Metrics, guards)
+}
+
+// harms returns the harm of the candidate's failed runs, if it has any.
+func (c *candidateRuns) harms() []sheet.Harm {
+	failed := slices.DeleteFunc(slices.Clone(c.runs), func(r comparison.Run) bool { return len(r.Failures()) == 0 })
+	if len(failed) == 0 {
+		return nil
+	}
+	return []sheet.Harm{harms.Failure(len(failed), len(c.runs), c.name()+": "+failed[0].Failures()[0].String())}
+}

@@ -1,0 +1,61 @@
+package baseline
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// contest compares two candidates with the given waiting times on eight seeds. The runs of those that are named fail.
+func contest(spread, pack float64, failing ...string) *comparison.Document {
+	h := comparison.Header{Schedulers: []string{"spread", "pack"}, Scenarios: []comparison.Scenario{{Name: "week"}}}
+	var all []comparison.Run
+	for seed := range uint64(8) {
+		h.Seeds = append(h.Seeds, seed)
+		for i, seconds := range []float64{spread, pack} {
+			run := comparison.Run{Scheduler: h.Schedulers[i], Scenario: "week", Seed: seed}
+			run.Measures = []comparison.Measure{{Metric: "wait", Value: seconds + float64(seed%2)}}
+			if slices.Contains(failing, run.Scheduler) {
+				run.Findings = []reports.Finding{{Code: "stuck", Object: "pod/a", Message: "is stuck"}}
+			}
+			all = append(all, run)
+		}
+	}
+	metric := comparison.Metric{Name: "wait", Title: "waiting time", Unit: "s", Difference: "s", Better: comparison.Lower, Digits: 1}
+	return comparison.New(h, []comparison.Metric{metric}, all)
+}
+
+func TestTwoComparisons(t *testing.T) {
+	other := contest(20, 30)
+	other.Scenarios[0].Name = "month"
+	for _, x := range []struct {
+		before, after *comparison.Document
+		tone          sheet.Status
+		want          string
+	}{
+		{contest(20, 30), contest(20, 30), sheet.Held, "all simulated metrics of 16 runs are equal"},
+		{contest(20, 30), contest(20, 10), sheet.Held, "the winner on week is now pack, and was spread; nothing is worse"},
+		{contest(20, 21), contest(20, 20), sheet.Held, "spread no longer wins on week"},
+		{contest(20, 30), contest(20, 60), sheet.Failed, "1 regression: for pack, waiting time rose from 30.5 s to 60.5 s (98 % more)"},
+		{contest(20, 30), contest(40, 30), sheet.Failed, "to 40.5 s (98 % more); the winner on week is now pack, and was spread"},
+		{contest(20, 30), contest(20, 30, "pack"), sheet.Failed, "pack on week now fails with 8 seeds"},
+		{contest(20, 30, "pack"), contest(20, 30, "pack"), sheet.Harmed, "8 of 8 runs did not hold (pack on week: "},
+		{contest(20, 30), other, sheet.Undecided, "nothing could be compared"},
+	} {
+		r := CompareCandidates(x.before, x.after, DefaultThreshold)
+		s := r.Page()
+		if s.Tone() != x.tone || !strings.Contains(s.Heading(), x.want) {
+			t.Errorf("%s: %s, want %s and %q", s.Tone(), s.Heading(), x.tone, x.want)
+		}
+		if drawn := len(slices.Concat(s.Page.Beside, s.Page.Overview)[0].Charts) > 0; drawn == (x.tone == sheet.Undecided) {
+			t.Errorf("%s: drawn is %t", x.want, drawn)
+		}
+		if r.Regressed() != (x.tone == sheet.Failed || x.tone == sheet.Undecided) {
+			t.Errorf("%s: the regressions are %q", x.want, r.Regressions())
+		}
+	}
+}
