@@ -75,7 +75,8 @@ func TestRegressions(t *testing.T) {
 			slower([]float64{1, .9, 5, 1.1}[r.Seed%4])(r)
 		}), []string{
 			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
-			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms (with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
+			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms " +
+				"(with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
 		}},
 		{"one seed, and chance with the others", runs(20, nil), runs(20, func(r *reports.Report) {
 			slower(1.01)(r)
@@ -247,7 +248,8 @@ func TestEqualNames(t *testing.T) {
 		})
 	}
 	got := Compare(append(in("a.yaml", nil), in("b.yaml", slower(3))...), append(in("a.yaml", slower(3)), in("b.yaml", slower(3))...), DefaultThreshold).Regressions()
-	if len(got) != 2 || !strings.HasPrefix(got[0], "shop (a.yaml): scheduling p50") || !strings.HasPrefix(got[1], "shop (a.yaml): scheduling p99") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "shop (a.yaml): scheduling p50") ||
+		!strings.HasPrefix(got[1], "shop (a.yaml): scheduling p99") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -281,7 +283,8 @@ func TestEqualNamesInOtherFolders(t *testing.T) {
 	} {
 		result := Compare(in(nil, x.before...), in(slower(3), x.after...), DefaultThreshold)
 		got := result.Regressions()
-		if (x.want == "") != (len(got) == 0) || slices.ContainsFunc(got, func(text string) bool { return !strings.HasPrefix(text, x.want) }) {
+		isOther := func(text string) bool { return !strings.HasPrefix(text, x.want) }
+		if (x.want == "") != (len(got) == 0) || slices.ContainsFunc(got, isOther) {
 			t.Errorf("%s: got %q, want %q", x.name, got, x.want)
 		}
 	}
@@ -344,7 +347,8 @@ func TestDoubtsAreMentioned(t *testing.T) {
 		want          string
 	}{
 		{"one seed", nil, func(r *reports.Report) { slower(1.01)(r); with(slower(500), 3)(r) },
-			"far worse with few seeds, which may be chance: scheduling p50 is 505 times what it was in the baseline: 3.54 s, was 7 ms (with 1 of 8 seeds: 3)"},
+			"far worse with few seeds, which may be chance: " +
+				"scheduling p50 is 505 times what it was in the baseline: 3.54 s, was 7 ms (with 1 of 8 seeds: 3)"},
 		{"all seeds but one", spread, func(r *reports.Report) {
 			spread(r)
 			with(func(r *reports.Report) { *r.Timeline[0].Convergence += 60 }, 1, 2, 3, 4, 5, 6, 7)(r)

@@ -102,19 +102,12 @@ func (r *Result) chart(f family) *chart.Pairs {
 	}
 	p := &chart.Pairs{Caption: caption, X: f.axis(), Old: "old: " + before}
 	for i, c := range f {
-		was, is := c.amounts()
-		note, key := strings.TrimSuffix(was, " "+c.Unit)+" → "+is, c.key("new: "+after)
-		if c.Unit == unitSeconds {
-			note = was + " → " + is // One of them may be in ms.
-		}
-		if change := c.relative(); change != "" {
-			note = fmt.Sprintf("%s (%s)", note, change)
-		}
+		key := c.key("new: " + after)
 		if c.Some != nil {
 			names[i] += fmt.Sprintf(" (%d of %d seeds)", len(c.Some), c.Seeds)
 		}
 		p.Keys = append(p.Keys, key)
-		p.Rows = append(p.Rows, chart.Pair{Name: names[i], Note: note, Old: c.Before, New: c.After, Color: key.Color})
+		p.Rows = append(p.Rows, chart.Pair{Name: names[i], Note: c.note(), Old: c.Before, New: c.After, Color: key.Color})
 	}
 	return p
 }
@@ -125,6 +118,22 @@ func (r *Result) hasSeveral() bool {
 	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return cmp.Or(s.group, s.Name) != cmp.Or(first.group, first.Name) })
 }
 
+// note has the two values in a short form, which leaves room for the bars.
+func (c *Change) note() string {
+	was, is := c.amounts()
+	if number, unit, _ := strings.Cut(was, " "); strings.HasSuffix(is, " "+unit) {
+		was = number
+	}
+	switch size := c.size(); {
+	case size < .005 || math.IsInf(size, 0):
+		return was + " → " + is
+	case size >= manyTimes:
+		return fmt.Sprintf("%s → %s (%s)", was, is, c.relative())
+	default:
+		return fmt.Sprintf("%s → %s (%+.0f %%)", was, is, math.Copysign(100*size, c.Difference))
+	}
+}
+
 // key explains the colour of the new value.
 func (c *Change) key(name string) chart.Key {
 	switch {
@@ -132,8 +141,6 @@ func (c *Change) key(name string) chart.Key {
 		return chart.Key{Name: name + ", worse", Color: chart.Bad}
 	case c.Clear && c.isWorse(-c.Difference):
 		return chart.Key{Name: name + ", better", Color: chart.Good}
-	case c.excuse != "":
-		return chart.Key{Name: name + ", " + c.excuse, Color: chart.Nth(0)}
 	}
 	return chart.Key{Name: name, Color: chart.Nth(0)}
 }

@@ -93,7 +93,8 @@ func (s *Scenario) report(m *matching) {
 		s.broke = fmt.Sprintf("%s now fails with %s: %s", s.Name, layout.Count(len(f.seeds), "seed"), f.first.Text)
 	}
 	if f := m.worse; len(f.seeds) > 0 {
-		s.problem(codeNewFailure, f.seeds, fmt.Sprintf("has a finding with %s that the baseline lacks: %s", seedList(f.seeds), describe(f.first)))
+		text := fmt.Sprintf("has a finding with %s that the baseline lacks: %s", seedList(f.seeds), describe(f.first))
+		s.problem(codeNewFailure, f.seeds, text)
 		s.broke = cmp.Or(s.broke, fmt.Sprintf("%s fails in a new way: %s", s.Name, f.first.Text))
 	}
 	for _, note := range []struct {

@@ -52,6 +52,8 @@ type Metric struct {
 	steady bool
 	// atLeast is true if Value is only a lower bound.
 	atLeast bool
+	// unmet is true if Value is the time at which an expectation was given up.
+	unmet bool
 	// title is shown in place of Name, which may contain a hash.
 	title string
 	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
@@ -292,9 +294,13 @@ func expectations(r *reports.Report) (all []Metric) {
 		if e.Kind != "eventually" || e.At == nil {
 			continue
 		}
-		all = append(all, Metric{Name: ExpectationName(e.ID), title: ExpectationName(e.Title()), Value: *e.At, Unit: unitSeconds, declared: true})
+		m := Metric{Value: *e.At, Unit: unitSeconds, declared: true, unmet: e.Verdict != reports.Held}
+		m.Name, m.title = ExpectationName(e.ID), ExpectationName(e.Title())
+		all = append(all, m)
 		if began, known := firstEvaluated(r, e.ID); known {
-			all = append(all, Metric{Name: timeUntil + e.ID, title: timeUntil + e.Title(), Value: *e.At - began, Unit: unitSeconds, Better: Lower, Step: stepEndedBy(r, began), least: minConvergence, declared: true})
+			m.Name, m.title, m.Value = timeUntil+e.ID, timeUntil+e.Title(), *e.At-began
+			m.Better, m.Step, m.least = Lower, stepEndedBy(r, began), minConvergence
+			all = append(all, m)
 		}
 	}
 	return all

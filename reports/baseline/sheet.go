@@ -116,7 +116,8 @@ func (r *Result) tabulateFailures(s *sheet.Sheet) {
 	if len(rows) > 0 {
 		s.Findings = slices.DeleteFunc(s.Findings, func(f sheet.Finding) bool { return told[f.Text] })
 		s.Sections = slices.Insert(s.Sections, 0, sheet.Section{
-			Title: "Held in the baseline, but not now, so no metrics were judged", Shown: sheet.EvenQuiet, Table: sheet.Table([]string{"scenario", "seeds"}, rows),
+			Title: "Held in the baseline, but not now, so no metrics were judged", Shown: sheet.EvenQuiet,
+			Table: sheet.Table([]string{"scenario", "seeds"}, rows),
 		})
 	}
 }
@@ -130,7 +131,7 @@ func (r *Result) worst() (sheet.Harm, bool) {
 	}
 	all := r.collect((*Scenario).worse, worstFirst)
 	if len(all) == 0 {
-		return sheet.Harm{}, false
+		return r.firstProblem()
 	}
 	worst := all[0]
 	text := worst.brief()
@@ -144,6 +145,24 @@ func (r *Result) worst() (sheet.Harm, bool) {
 		text += fmt.Sprintf(", and p50 from %s to %s", was, is)
 	}
 	return sheet.Harm{Severity: worst.severity(), Size: math.Inf(1), Text: text, InReason: true}, true
+}
+
+// briefProblems continue the name of a scenario in a heading.
+var briefProblems = map[reports.Code]string{
+	codeNotRepeated:   "has other figures, although its inputs are the same",
+	codeMetricGone:    "no longer has all metrics of the baseline",
+	codeOutdated:      "needs a new baseline",
+	codeNotComparable: "cannot be compared",
+}
+
+// firstProblem is like worst if no metric is worse, and no run fails.
+func (r *Result) firstProblem() (sheet.Harm, bool) {
+	for _, s := range r.Scenarios {
+		if len(s.findings) > 0 && len(r.Problems) == 0 {
+			return sheet.Harm{Size: math.Inf(1), Text: s.Name + " " + briefProblems[s.findings[0].Code], InReason: true}, true
+		}
+	}
+	return sheet.Harm{}, false
 }
 
 // regressionsByCause has one finding for the metrics that have been worse since the same step, or else for the percentiles of a

@@ -83,7 +83,7 @@ func (c *Change) amounts() (was, is string) {
 		bounds := between(c.Before, c.After)
 		was, is = c.amount(c.Before, bounds...), c.amount(c.After, bounds...)
 	}
-	if c.atLeast && !math.IsInf(c.After, 0) {
+	if (c.atLeast || c.unmet) && !math.IsInf(c.After, 0) {
 		is = "at least " + is
 	}
 	return was, is

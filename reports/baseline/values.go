@@ -15,7 +15,7 @@ type values struct {
 	changed       int
 	seeds         []uint64
 	before, after []float64
-	// comparable is after without the growth that a longer run or more work explains. growth is that of the first seed that has such a part.
+	// comparable is after without the growth that a longer run or more work explains. growth is that of the first such seed.
 	comparable []float64
 	growth     *growth
 }

@@ -77,8 +77,8 @@ func TestMoreWorkIsNoRegression(t *testing.T) {
 func TestMoreWorkIsShownWithTheMeasuredValues(t *testing.T) {
 	before := load{"a", 10, 2, 20, 4, 20, false}.runs()
 	for want, after := range map[string]load{
-		"(3 times the pods) metric was is change API requests of kube-controller-manager 20 requests 60 requests": {"b", 30, 2, 60, 4, 20, false},
-		"405 requests, was 125 requests (8 seeds), which is more than 3 times the pods explain":                   {"b", 30, 2, 60, 6, 20, false},
+		"(3 times the pods) metric was is change API requests of kube-controller-manager 20 requests 60": {"b", 30, 2, 60, 4, 20, false},
+		"405 requests, was 125 requests (8 seeds), which is more than 3 times the pods explain":          {"b", 30, 2, 60, 6, 20, false},
 	} {
 		if got := onOneLine(t, Compare(before, after.runs(), DefaultThreshold).Sheet(), 200); !strings.Contains(got, want) {
 			t.Errorf("%q is not in %s", want, got)

@@ -271,7 +271,9 @@ const sparkLength = 20
 
 func (s *Scenario) figureTable() sheet.Section {
 	table := sheet.Section{Title: s.Name, Shown: sheet.AsText}
-	for _, c := range curves.InText(s.Curves) {
+	shown := curves.InText(s.Curves)
+	slices.SortStableFunc(shown, func(a, b *baseline.Curve) int { return s.harmOf(curves.Family{b}) - s.harmOf(curves.Family{a}) })
+	for _, c := range shown {
 		if table.Table == nil {
 			table.Table = [][]sheet.Cell{sheet.Cells("figure", "course", "last")}
 		}
