@@ -253,7 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	for path, text := range documents(t) {
-		if slices.Contains([]string{tutorial, huntGuide, drillGuide, projectGuide, operatorTutorial, controlPlaneGuide}, path) {
+		if slices.Contains([]string{tutorial, huntGuide, drillGuide, projectGuide, operatorTutorial, controlPlaneGuide, ciGuide}, path) {
 			continue
 		}
 		page := &sampledPage{path: path, text: text}
@@ -280,6 +280,10 @@ const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 const controlPlaneGuide = "cmd/fauxkube/docs/control-plane.md"
 
 func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
+
+const ciGuide = "cmd/fauxkube/docs/ci.md"
+
+func TestDocumentedBaselineWorks(t *testing.T) { followGuide(t, ciGuide) }
 
 func TestDocumentedProjectWorks(t *testing.T) { followGuide(t, projectGuide) }
 
