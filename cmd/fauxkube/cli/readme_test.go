@@ -253,6 +253,7 @@ func anchors(text string) []string {
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	followed := []string{tutorial, huntGuide, drillGuide, compareGuide, autoscalingGuide, projectGuide, operatorTutorial, controlPlaneGuide}
+	followed = append(followed, ciGuide)
 	for path, text := range documents(t) {
 		if slices.Contains(followed, path) {
 			continue
@@ -283,6 +284,10 @@ const operatorTutorial = "cmd/fauxkube/docs/operators.md"
 const controlPlaneGuide = "cmd/fauxkube/docs/control-plane.md"
 
 func TestDocumentedTutorialWorks(t *testing.T) { followGuide(t, tutorial) }
+
+const ciGuide = "cmd/fauxkube/docs/ci.md"
+
+func TestDocumentedBaselineWorks(t *testing.T) { followGuide(t, ciGuide) }
 
 func TestDocumentedProjectWorks(t *testing.T) { followGuide(t, projectGuide) }
 
