@@ -357,13 +357,15 @@ check-pages: build
 	@test -n "$(CHROMIUM)" || { sudo=$$(test "$$(id -u)" = 0 || echo sudo); $$sudo apt-get update && $$sudo apt-get install -y chromium; }
 	cd cmd/fauxkube/internal/browser && $(GO) vet -tags long . && $(GO) test -count 1 -tags long -timeout 30m . -browser '$(or $(CHROMIUM),chromium)' -keep $(CURDIR)/bin/pages
 
-# The picture in the README: the first screen of a run's page. That run is meant to fail.
+# The pictures in the README: the first screens of a run's page and of a drill's. The run is meant to fail.
+SCREENSHOT = '$(or $(CHROMIUM),chromium)' --headless $$(test "$$(id -u)" != 0 || echo --no-sandbox) --hide-scrollbars --window-size=1280,800
 .PHONY: picture
 picture: build
 	mkdir -p bin/pages
 	cd cmd/fauxkube/internal/browser/testdata && { $(CURDIR)/bin/fauxkube run sale.yaml --quiet --html $(CURDIR)/bin/pages/sale.html; test $$? = 1; }
-	'$(or $(CHROMIUM),chromium)' --headless $$(test "$$(id -u)" != 0 || echo --no-sandbox) --hide-scrollbars --window-size=1280,690 \
-	  --screenshot=$(CURDIR)/.github/page.png file://$(CURDIR)/bin/pages/sale.html
+	$(SCREENSHOT) --screenshot=$(CURDIR)/.github/page.png file://$(CURDIR)/bin/pages/sale.html
+	bin/fauxkube drill -f scenarios/examples/shop.yaml --quiet --html bin/pages/drill.html
+	$(SCREENSHOT) --screenshot=$(CURDIR)/.github/drill.png file://$(CURDIR)/bin/pages/drill.html
 
 clean:
 	rm -rf bin dist

@@ -95,7 +95,7 @@ func (r *Result) drawnWeakness(w *weakness, status sheet.Status) drawnTrial {
 
 // charts returns one for the replicas, and one for the requests if any were lost.
 func (t *drawnTrial) charts() []template.HTML {
-	end := max(t.before.end(), t.after.end(), 1) * 1.15
+	end := max(t.before.end(), t.after.end(), 1) * 1.05 // The margin shows the last value.
 	serving := sheet.TimeChart{Caption: t.counted, Since: t.since, End: end}
 	lost := sheet.TimeChart{Caption: fmt.Sprintf("Requests lost so far, of %d a second", clients.Rate), Since: t.since, End: end}
 	add := func(c *course, name string, status sheet.Status) {

@@ -2,6 +2,7 @@
 //
 //	Rows         a row for each name, with a median, an interval and single values on one axis
 //	Percentiles  a bar for each name, divided at its percentiles
+//	Pairs        an old and a new value for each name
 //	Lines        curves with intervals over two axes
 //	Boxes        rectangles over two axes
 //	Strip        values over time, as a part of a timeline
