@@ -36,10 +36,6 @@ func CompareCandidates(before, after *comparison.Document, threshold float64) *R
 	if r.runs() == 0 {
 		r.Problems = append(r.Problems, "nothing was compared: no run has a counterpart of the same scenario, candidate and seed")
 	}
-	for _, h := range after.Sheet().Harms {
-		h.InReason = false
-		r.harms = append(r.harms, h)
-	}
 	r.compareScenarios(before, after)
 	return r
 }
@@ -183,11 +179,18 @@ func (c *candidateRuns) countsLostWork(m *comparison.Metric) bool {
 	return m.Better == comparison.Lower && slices.ContainsFunc(c.document.Metrics, guards)
 }
 
-// harms returns the harm of the candidate's failed runs, if it has any.
-func (c *candidateRuns) harms() []sheet.Harm {
+// harms returns the candidate's failed runs, and the pods or jobs that it did not run.
+func (c *candidateRuns) harms() (all []sheet.Harm) {
 	failed := slices.DeleteFunc(slices.Clone(c.runs), func(r comparison.Run) bool { return len(r.Failures()) == 0 })
-	if len(failed) == 0 {
-		return nil
+	if len(failed) > 0 {
+		all = append(all, harms.Failure(len(failed), len(c.runs), c.name()+": "+failed[0].Failures()[0].String()))
 	}
-	return []sheet.Harm{harms.Failure(len(failed), len(c.runs), c.name()+": "+failed[0].Failures()[0].String())}
+	for i := range c.document.Metrics {
+		m := &c.document.Metrics[i]
+		if x := c.document.Summary(c.scenario.Name, c.candidate, m.Name, m.JudgedAt); c.countsLostWork(m) && x != nil && x.Median > 0 {
+			text := fmt.Sprintf("%s left work undone (%s: %s)", c.name(), m.Title, m.Amount(x.Median))
+			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: x.Median, Text: text})
+		}
+	}
+	return all
 }

@@ -73,7 +73,7 @@ func TestHarmsThatTheBaselineHadTooAreNotGreen(t *testing.T) {
 		want string
 	}{
 		{answered(0, 0), sheet.Held, "all simulated metrics of 8 runs are equal"},
-		{answered(250, 0), sheet.Harmed, "but in the new report, 2,000 of 8,000 requests (25 %) were lost"},
+		{answered(250, 0), sheet.Harmed, "but in the new report, 250 of 1,000 requests were lost"},
 		{with(stuck, 3), sheet.Harmed, "but in the new report, 1 of 8 runs did not hold"},
 	} {
 		r := Compare(runs(8, x.edit), runs(8, x.edit), DefaultThreshold)
@@ -187,20 +187,26 @@ func TestTheWorstIsNamedAndChangesAreOrdered(t *testing.T) {
 			t.Fatalf("the tables have %d of %d changes", shown, len(p.factors))
 		}
 		text := printed(t, s, rapid.IntRange(80, 200).Draw(t, "columns"))
-		if heading, _, _ := strings.Cut(text, "\n\n"); !strings.Contains(strings.Join(strings.Fields(heading), " "), p.worst) {
+		if heading, _, _ := strings.Cut(text, "\n\n"); !strings.Contains(withoutSpaces(heading), withoutSpaces(p.worst)) {
 			t.Fatalf("the heading lacks %q:\n%s", p.worst, text)
 		}
 		checkRowsDiffer(t, text, s)
 	})
 }
 
+// withoutSpaces undoes wrapping, which may break a long word.
+func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
+
 // rowName matches the row of a latency up to its old value.
 var rowName = regexp.MustCompile(`^  wait_.*?  1 s  `)
 
-// checkRowsDiffer checks that no two rows of a terminal have the same name, and that the first of the worse rows is there.
+// checkRowsDiffer checks that no two rows of a table have the same name, and that the first of the worse rows is there.
 func checkRowsDiffer(t *rapid.T, text string, s *sheet.Sheet) {
 	var names []string
 	for line := range strings.Lines(text) {
+		if line == "\n" {
+			names = nil
+		}
 		if name := rowName.FindString(line); name != "" && !strings.Contains(line, " rose ") {
 			name = strings.Join(strings.Fields(name), " ")
 			if slices.Contains(names, name) {

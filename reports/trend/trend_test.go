@@ -119,11 +119,11 @@ func TestTheHeadingNamesTheWorst(t *testing.T) {
 		want    string
 	}{
 		{[]func(*reports.Report){nil, nil}, sheet.Held, "no figure has become worse"},
-		{[]func(*reports.Report){losing(25), losing(25)}, sheet.Harmed, "last report of shop, 200 of 800 requests (25 %) were lost"},
+		{[]func(*reports.Report){losing(25), losing(25)}, sheet.Harmed, "last report of shop, 25 of 100 requests were lost"},
 		{[]func(*reports.Report){nil, slow, slow}, sheet.Harmed, "has not recovered: start-up time of pods p99 rose from 2 s to 4.01 s"},
 		{[]func(*reports.Report){nil, slow}, sheet.Failed, "for shop, start-up time of pods p99 rose from 2 s to 4.01 s"},
 		{[]func(*reports.Report){losing(25), both}, sheet.Failed, "for shop, share of lost requests of step buy rose from 25 % to 30 %"},
-		{[]func(*reports.Report){losing(30), both}, sheet.Failed, "also, in the last report of shop, 240 of 800 requests (30 %) were lost"},
+		{[]func(*reports.Report){losing(30), both}, sheet.Failed, "also, in the last report of shop, 30 of 100 requests were lost"},
 	} {
 		var c Collection
 		for i, change := range test.reports {

@@ -12,23 +12,19 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// Of returns the harms of the runs of one scenario, the worst first. Their texts do not name the scenario.
+// Of returns the failure of the runs of one scenario, if any, and their worst harm of each severity.
 func Of(runs []*reports.Report) (all []sheet.Harm) {
 	failed := slices.DeleteFunc(slices.Clone(runs), (*reports.Report).Held)
 	if len(failed) > 0 {
 		all = append(all, Failure(len(failed), len(runs), failed[0].Answer().Text))
 	}
-	all = append(all, lostRequests(runs)...)
-	for _, h := range reports.SuiteSheet(runs).Harms {
-		if h.InReason = false; h.Severity != sheet.Loss || !slices.ContainsFunc(all, isLoss) {
-			all = append(all, h)
-		}
+	others := slices.SortedStableFunc(slices.Values(reports.SuiteSheet(runs).Harms), WorstFirst)
+	for _, h := range slices.CompactFunc(others, func(a, b sheet.Harm) bool { return a.Severity == b.Severity }) {
+		h.InReason = false
+		all = append(all, h)
 	}
-	slices.SortStableFunc(all, WorstFirst)
 	return all
 }
-
-func isLoss(h sheet.Harm) bool { return h.Severity == sheet.Loss }
 
 // Failure returns the harm of runs that did not hold. Only an outage of the control plane is worse.
 func Failure(failed, runs int, why string) sheet.Harm {
@@ -38,23 +34,6 @@ func Failure(failed, runs int, why string) sheet.Harm {
 
 // IsFailure reports whether Failure has made a harm.
 func IsFailure(h sheet.Harm) bool { return h.Severity == sheet.Outage && h.Size == math.MaxFloat64 }
-
-func lostRequests(runs []*reports.Report) []sheet.Harm {
-	var lost, due int64
-	for _, r := range runs {
-		for i := range r.Traffic {
-			t := &r.Traffic[i]
-			lost += t.Failed + t.Unsent
-			due += t.Failed + t.Unsent + t.Succeeded
-		}
-	}
-	if lost <= 0 {
-		return nil
-	}
-	share := float64(lost) / float64(max(due, lost))
-	text := fmt.Sprintf("%s of %s requests (%s) were lost", layout.Grouped(lost), layout.Grouped(due), layout.Percent(share))
-	return []sheet.Harm{{Severity: sheet.Loss, Size: share, Text: text}}
-}
 
 // WorstFirst orders harms as sheet.Sheet.WorstHarm does.
 func WorstFirst(a, b sheet.Harm) int {
