@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"slices"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Route leads packets for a range of addresses to an instance.
@@ -16,7 +17,7 @@ type Route struct {
 
 // Routes lists the routes, sorted by their ranges.
 func (c *Cloud) Routes() []Route {
-	ranges := slices.SortedFunc(maps.Keys(c.routes), netip.Prefix.Compare)
+	ranges := sorting.Sorted(maps.Keys(c.routes), netip.Prefix.Compare)
 	all := make([]Route, len(ranges))
 	for i, to := range ranges {
 		all[i] = Route{CIDR: to.String(), Node: c.target(to)}

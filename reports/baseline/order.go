@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // size is the change as a fraction of the earlier value. It is infinite if that is zero, or if either value is infinite.
@@ -44,7 +45,7 @@ func worstFirst(a, b *Change) int { return cmp.Or(a.class()-b.class(), largestFi
 
 // rank sorts the changes, and mentions the largest that may be chance.
 func (s *Scenario) rank() {
-	slices.SortStableFunc(s.Changes, worstFirst)
+	sorting.Stable(s.Changes, worstFirst)
 	if text := s.doubt(); text != "" {
 		s.note(reports.Remark, codePossibleRegression, text)
 	}
@@ -63,7 +64,7 @@ func (r *Result) collect(some func(*Scenario) []*Change, order func(a, b *Change
 			all = append(all, changeIn{c, s})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b changeIn) int { return order(a.Change, b.Change) })
+	sorting.Stable(all, func(a, b changeIn) int { return order(a.Change, b.Change) })
 	return all
 }
 

@@ -1,6 +1,8 @@
 package disk
 
-import "slices"
+import (
+	"github.com/fauxkube/fauxkube/sim/sorting"
+)
 
 // State is the result of verifying a record's checksum.
 type State uint8
@@ -53,7 +55,7 @@ func (c *content) records() []Record {
 		all[i].left += e.Length
 		all[i].rotten = all[i].rotten || e.Rotten
 	}
-	slices.SortStableFunc(all, func(a, b found) int {
+	sorting.Stable(all, func(a, b found) int {
 		if a.record.Offset != b.record.Offset {
 			return int(min(max(a.record.Offset-b.record.Offset, -1), 1))
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // rules is lib/time/zoneinfo.zip of the Go distribution: the IANA time zone database, which is in the public domain. To update
-// it, copy the file of a newer one.
+// it, unpack the file of a newer one and pack it again with zip -9, because Go does not compress it.
 //
 //go:embed zoneinfo.zip
 var rules []byte

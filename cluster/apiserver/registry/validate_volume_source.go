@@ -25,14 +25,16 @@ func source[T any](u *sources, name string, v *T, check func(*T, *field.Path) fi
 
 // renamedSource is source for a field that upstream spells in one way if it is a second source, and in another for its own errors.
 func renamedSource[T any](u *sources, asSecond, name string, v *T, check func(*T, *field.Path) field.ErrorList) bool {
-	switch {
-	case v == nil:
-		return false
-	case u.found:
+	return v != nil && u.add(asSecond, name, func(at *field.Path) field.ErrorList { return check(v, at) })
+}
+
+// add is the part of renamedSource that the compiler need not repeat for each type.
+func (u *sources) add(asSecond, name string, check func(*field.Path) field.ErrorList) bool {
+	if u.found {
 		u.errs = append(u.errs, field.Forbidden(u.at.Child(asSecond), "may not specify more than 1 volume type"))
 		return false
 	}
-	u.found, u.errs = true, append(u.errs, check(v, u.at.Child(name))...)
+	u.found, u.errs = true, append(u.errs, check(u.at.Child(name))...)
 	return true
 }
 

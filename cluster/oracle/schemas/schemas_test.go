@@ -1,8 +1,12 @@
 package schemas
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"flag"
+	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -21,9 +25,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-var rewrite = flag.Bool("rewrite", false, "generate builtin.yaml")
+var rewrite = flag.Bool("rewrite", false, "generate builtin.yaml.gz")
 
-const file = "../../apiserver/ownership/builtin.yaml"
+const file = "../../apiserver/ownership/builtin.yaml.gz"
 
 func TestSchemasMatchUpstream(t *testing.T) {
 	used := closure{all: upstream(t), types: map[string]schema.TypeDef{}}
@@ -42,13 +46,32 @@ func TestSchemasMatchUpstream(t *testing.T) {
 		want = append(want, line...)
 	}
 	if *rewrite {
-		check(t, os.WriteFile(file, want, 0o644))
+		check(t, os.WriteFile(file, compressed(t, want), 0o644))
 	}
-	got, err := os.ReadFile(file)
-	check(t, err)
-	if !slices.Equal(got, want) {
+	if !slices.Equal(stored(t), want) {
 		t.Errorf("%s is out of date: run this test with -rewrite", file)
 	}
+}
+
+func compressed(t *testing.T, text []byte) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	_, err := w.Write(text)
+	check(t, errors.Join(err, w.Close()))
+	return b.Bytes()
+}
+
+// stored returns the text of the file.
+func stored(t *testing.T) []byte {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	check(t, err)
+	r, err := gzip.NewReader(bytes.NewReader(data))
+	check(t, err)
+	text, err := io.ReadAll(r)
+	check(t, err)
+	return text
 }
 
 // upstreamFolder returns where the source of Kubernetes is.

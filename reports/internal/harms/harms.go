@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Of returns the failure of the runs of one scenario, if any, and their worst harm of each severity.
@@ -18,7 +19,7 @@ func Of(runs []*reports.Report) (all []sheet.Harm) {
 	if len(failed) > 0 {
 		all = append(all, Failure(len(failed), len(runs), failed[0].Answer().Text))
 	}
-	others := slices.SortedStableFunc(slices.Values(reports.SuiteSheet(runs).Harms), WorstFirst)
+	others := sorting.Sorted(slices.Values(reports.SuiteSheet(runs).Harms), WorstFirst)
 	for _, h := range slices.CompactFunc(others, func(a, b sheet.Harm) bool { return a.Severity == b.Severity }) {
 		h.InReason = false
 		all = append(all, h)
@@ -52,7 +53,7 @@ func In(place string, harms []sheet.Harm) (all []sheet.Harm) {
 // Section lists harms, the worst first.
 func Section(title string, harms []sheet.Harm) sheet.Section {
 	s := sheet.Section{Title: title}
-	for _, h := range slices.SortedStableFunc(slices.Values(harms), WorstFirst) {
+	for _, h := range sorting.Sorted(slices.Values(harms), WorstFirst) {
 		s.Lines = append(s.Lines, sheet.Line{Text: h.Text, Status: sheet.Harmed})
 	}
 	return s
