@@ -40,6 +40,7 @@ func (r *Report) Figures() []Figure {
 	c.history("answer history", r.AnswerHistory)
 	c.history("job history", r.JobHistory)
 	c.phases()
+	c.outages()
 	return c.all
 }
 

@@ -132,3 +132,9 @@ func (t *tables) lines(title string, lines []sheet.Line) {
 		t.sections = append(t.sections, sheet.Section{Title: title, Lines: lines})
 	}
 }
+
+func (c *figureList) outages() {
+	for _, o := range c.run.Outages {
+		c.row("outages", o.Workload.String(), "duration", &o.From, o.Seconds, "s")
+	}
+}

@@ -41,3 +41,9 @@ func TestCellsThatDifferStillDifferInAnyWidth(t *testing.T) {
 		}
 	})
 }
+
+func TestAFigureStaysWithItsUnit(t *testing.T) {
+	if got, want := strings.Join(Wrap("it lost 63.1 %, after 4 s", "", "", 13), "|"), "it lost|63.1 %, after|4 s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

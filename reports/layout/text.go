@@ -53,7 +53,7 @@ func Wrap(text, first, others string, width int) []string {
 		lines = append(lines, line)
 		line, used, empty = others, Width(others), true
 	}
-	for _, word := range strings.Fields(Printable(text)) {
+	for _, word := range wordsOf(text) {
 		needed := Width(word)
 		if !empty && used+1+needed > width {
 			end()
@@ -73,6 +73,19 @@ func Wrap(text, first, others string, width int) []string {
 		line, used, empty = line+word, used+needed, false
 	}
 	return append(lines, line)
+}
+
+// wordsOf splits a text at its spaces, except for those before a percent sign or the unit of a duration.
+func wordsOf(text string) (words []string) {
+	for word := range strings.FieldsSeq(Printable(text)) {
+		unit := strings.TrimRight(word, ".,;:)")
+		if last := len(words) - 1; last >= 0 && (unit == "%" || unit == "s" || unit == "ms") {
+			words[last] += " " + word
+		} else {
+			words = append(words, word)
+		}
+	}
+	return words
 }
 
 // Limit returns the first n lines. An ellipsis indicates that there were more.

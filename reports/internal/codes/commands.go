@@ -182,6 +182,8 @@ var baselines = []Row{
 		Meaning: "the baseline has the scenario from another file, in another mode, or without these seeds"},
 	{Code: "nothing-compared", Kind: Finding, Meaning: "a comparison with a baseline, or of candidates, had nothing to compare"},
 	{Code: "possible-regression", Meaning: "a metric is worse, but the difference is not statistically significant"},
+	{Code: "winner-changed", Meaning: "the winner of a scenario is not that of the earlier comparison"},
+	{Code: "other-workload", Meaning: "a scenario or a trace differs between two comparisons"},
 	{Code: "few-seeds", Meaning: "there are too few seeds for a statistical test or an interval"},
 	{Code: "scenario-not-compared", Meaning: "a scenario is only in the baseline, or is missing from it"},
 	{Code: "seeds-not-run", Meaning: "only the baseline has these seeds"},

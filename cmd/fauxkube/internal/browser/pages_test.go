@@ -63,6 +63,27 @@ var pages = []struct {
 	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{`1 of \d+ causes`, `spot instances`, `another pool`}},
 	{name: "comparison", commands: []command{{0, "compare packing --scheduler default,most-allocated --seeds 1-6 --html PAGE"}}, first: []string{`most-allocated`}},
 	{name: "sweep", commands: []command{{1, "run scale-up --vary nodes=1,2,10 --seeds 1-2 --html PAGE"}}, first: []string{`breaks at nodes=1`}},
+	{name: "sweep-overload", commands: []command{
+		{0, "init --examples"},
+		{0, "run scenarios/examples/web-load.yaml --vary rate=100,400,800 --html PAGE"},
+	}, first: []string{`requests are lost from rate=400 on`, `the workers of shop/web`}},
+	{name: "drill-held", commands: []command{
+		{0, "init --examples"},
+		{0, "drill -f scenarios/examples/shop.yaml --html PAGE"},
+	}, first: []string{`the loss of a zone costs deployment/shop [\d,]+ requests`, `preStop`}},
+	{name: "drill-change", commands: []command{
+		{0, "init --examples"},
+		{1, "drill -f scenarios/examples/shop-next.yaml --from scenarios/examples/shop.yaml --html PAGE"},
+	}, first: []string{`without endpoints`}},
+	{name: "diff", commands: []command{
+		{0, "run scale-up --seeds 1-2 --json a.json"},
+		{1, "run scale-up --seeds 1-2 --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --json b.json"},
+		{1, "report diff a.json b.json --html PAGE"},
+	}, first: []string{`a\.json`, `b\.json`, `the worst:`}},
+	{name: "diff-comparisons", commands: []command{
+		{0, "compare packing --scheduler default,bin-packing --seeds 6 --json c.json"},
+		{0, "report diff c.json c.json --html PAGE"},
+	}, first: []string{`are equal`}},
 	{name: "trend", commands: []command{
 		{0, "run scale-up --seeds 1-2 --json stored/1.json"},
 		{0, "run scale-up --seeds 1-2 --json stored/2.json"},
