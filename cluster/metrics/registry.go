@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Registry contains the metrics of a simulation. Each simulation has its own.
@@ -213,7 +215,7 @@ func (r *Registry) labels(labelPairs []string) []Label {
 			labels = append(labels, c)
 		}
 	}
-	slices.SortFunc(labels, func(a, b Label) int { return cmp.Compare(a.Name, b.Name) })
+	sorting.Sort(labels, func(a, b Label) int { return cmp.Compare(a.Name, b.Name) })
 	return labels
 }
 

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // hiddenTimes are the times of entries, in Unix seconds and in ascending order.
@@ -53,7 +54,7 @@ func (times hiddenTimes) restore(entries Entries, now time.Time) Entries {
 }
 
 func sortEntries(entries Entries) {
-	slices.SortFunc(entries, func(a, b metav1.ManagedFieldsEntry) int {
+	sorting.Sort(entries, func(a, b metav1.ManagedFieldsEntry) int {
 		return cmp.Or(cmp.Compare(a.Operation, b.Operation), cmp.Compare(seconds(a), seconds(b)), compareManagers(a, b))
 	})
 }
@@ -77,7 +78,7 @@ func compareManagers(a, b metav1.ManagedFieldsEntry) int {
 
 // EqualExceptTimes reports whether the same managers own the same fields.
 func EqualExceptTimes(a, b Entries) bool {
-	a, b = slices.SortedFunc(slices.Values(a), compareManagers), slices.SortedFunc(slices.Values(b), compareManagers)
+	a, b = sorting.Sorted(slices.Values(a), compareManagers), sorting.Sorted(slices.Values(b), compareManagers)
 	return slices.EqualFunc(a, b, func(x, y metav1.ManagedFieldsEntry) bool {
 		return compareManagers(x, y) == 0 && bytes.Equal(x.FieldsV1.GetRawBytes(), y.FieldsV1.GetRawBytes())
 	})

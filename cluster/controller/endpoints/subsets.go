@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // capacity is how many addresses an Endpoints object may hold (maxCapacity).
@@ -156,7 +157,7 @@ func sorted(subsets []corev1.EndpointSubset) []corev1.EndpointSubset {
 
 func sortByHash[T any](s []T) {
 	if len(s) > 1 {
-		slices.SortFunc(s, func(a, b T) int { return strings.Compare(endpointutil.Hash(a), endpointutil.Hash(b)) })
+		sorting.Sort(s, func(a, b T) int { return strings.Compare(endpointutil.Hash(a), endpointutil.Hash(b)) })
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // endpointKey tells endpoints apart: one with the same addresses, host name and pod is updated in place.
@@ -133,7 +134,7 @@ func portsOf(service *corev1.Service, pod *corev1.Pod) []discoveryv1.EndpointPor
 		})
 	}
 	if len(ports) > 1 {
-		slices.SortFunc(ports, func(a, b discoveryv1.EndpointPort) int {
+		sorting.Sort(ports, func(a, b discoveryv1.EndpointPort) int {
 			return strings.Compare(endpointutil.Hash(a), endpointutil.Hash(b))
 		})
 	}
