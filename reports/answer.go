@@ -218,8 +218,8 @@ func (m *Measure) Reading() *Reading {
 	if len(limits) == 1 {
 		r.Limit = &limits[0]
 	}
-	r.Seen, r.Wanted = m.Title()+" was "+r.Value, m.Bound+" was wanted"
 	r.Value += unitsOfMetrics[namedUnit.FindString(m.Metric)]
+	r.Seen, r.Wanted = m.Title()+" was "+r.Value, m.Bound+" was wanted"
 	return r
 }
 

@@ -35,6 +35,13 @@ func (t *tables) sentences(title string, shown sheet.Shown, texts ...string) {
 	}
 }
 
+// lines adds a section that all renderings have, unless it would be empty.
+func (t *tables) lines(title string, lines []sheet.Line) {
+	if len(lines) > 0 {
+		t.sections = append(t.sections, sheet.Section{Title: title, Lines: lines})
+	}
+}
+
 func milliseconds(v float64) string { return layout.Seconds(v / 1000) }
 
 // details adds the tables of --verbose.

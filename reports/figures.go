@@ -53,6 +53,13 @@ func (c *figureList) row(table, name, labels string, at *float64, value float64,
 	c.all = append(c.all, Figure{table, name, labels, at, value, unit})
 }
 
+// timeIfAny adds a duration that older reports lack.
+func (c *figureList) timeIfAny(table, name, labels string, seconds float64) {
+	if seconds > 0 {
+		c.row(table, name, labels, nil, seconds, "s")
+	}
+}
+
 type namedCount struct {
 	label string
 	value int64
@@ -234,6 +241,7 @@ func (c *figureList) traffic() {
 		if t.Ended != nil {
 			c.row("traffic", t.Step, "ended", nil, *t.Ended, "s")
 		}
+		c.timeIfAny("traffic", t.Step, "lasted", t.Lasted)
 		if t.Succeeded > 0 {
 			c.row("traffic", t.Step, "mean", nil, t.Mean, "s")
 			c.row("traffic", t.Step, "p50", nil, t.P50, "s")
@@ -256,6 +264,11 @@ func (c *figureList) applications() {
 		})
 		c.row("applications", a.Name, "cpu", nil, a.CPU, "s")
 		c.row("applications", a.Name, "throttled", nil, a.Throttled, "s")
+		c.timeIfAny("applications", a.Name, "busy", a.Busy)
+		c.timeIfAny("applications", a.Name, "waited for a worker", a.ForWorker)
+		c.timeIfAny("applications", a.Name, "waited for the CPU limit", a.ForCPULimit)
+		c.timeIfAny("applications", a.Name, "waited for the node's CPU", a.ForNodeCPU)
+		c.timeIfAny("applications", a.Name, "waited for calls", a.ForCalls)
 	}
 }
 

@@ -27,15 +27,9 @@ func (o Outage) String() string {
 
 // Harms returns the bad things that have happened in the run, whether or not they have failed it.
 func (r *Report) Harms() []sheet.Harm {
-	lead, all := r.Lead(), r.lostJobs()
+	all := slices.Concat(r.lostRequests(), r.lostJobs())
 	for _, o := range r.Outages {
-		named := lead != nil && (slices.Contains(lead.Objects, o.Workload) || r.topicOf(lead) == TopicUnready && len(r.Outages) == 1)
-		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String(), InReason: named})
-	}
-	if lost, due := r.lostRequests(); lost > 0 {
-		text := fmt.Sprintf("%s of %s requests %s lost", layout.Grouped(lost), layout.Grouped(due), wasOrWere(lost))
-		share := float64(lost) / float64(due)
-		all = append(all, sheet.Harm{Severity: sheet.Loss, Size: share, Text: text, InReason: r.topicOf(lead) == TopicLost})
+		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
 	if len(r.Saturated()) > 0 {
 		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: "the control plane was saturated", InReason: true})
@@ -43,21 +37,32 @@ func (r *Report) Harms() []sheet.Harm {
 	return all
 }
 
-// topicOf returns the topic of a finding's reading, if it has one. f may be nil.
-func (r *Report) topicOf(f *Finding) Topic {
-	if f == nil || f.Undecided || r.ReadingOf(f) == nil {
-		return ""
+// lostRequests returns one harm for the requests of all steps, or for those to a store that runs alone. Its size is the lost share.
+func (r *Report) lostRequests() []sheet.Harm {
+	var lost, all int64
+	for i := range r.Traffic {
+		lost += r.Traffic[i].Lost()
+		all += r.Traffic[i].Decided()
 	}
-	return r.ReadingOf(f).Topic
+	if l := r.StoreLoad; l != nil {
+		lost += l.Failed + l.Refused
+		all += l.Failed + l.Refused + l.Answered
+	}
+	if lost <= 0 {
+		return nil
+	}
+	text := fmt.Sprintf("%s of %s %s lost", layout.Grouped(lost), layout.GroupedCount(all, "request"), wasOrWere(lost))
+	return []sheet.Harm{{Severity: sheet.Loss, Size: float64(lost) / float64(max(all, lost)), Text: text, InReason: r.failsForAllLosses()}}
 }
 
-// lostRequests counts the requests of all steps that failed or could not be sent, and all that were due.
-func (r *Report) lostRequests() (lost, due int64) {
-	for i := range r.Traffic {
-		t := &r.Traffic[i]
-		lost, due = lost+t.Failed+t.Unsent, due+t.Sent+t.Unsent
+// failsForAllLosses reports whether the run's first finding is about all its lost requests, and not about a step or a cause among several.
+func (r *Report) failsForAllLosses() bool {
+	lead := r.Lead()
+	if lead == nil || lead.Undecided || len(r.Traffic) != 1 {
+		return false
 	}
-	return lost, max(due, lost)
+	reading := r.ReadingOf(lead)
+	return reading != nil && reading.Topic == TopicLost && reading.Key == "" && reading.Since == ""
 }
 
 func (r *Report) lostJobs() (all []sheet.Harm) {
@@ -75,62 +80,6 @@ func wasOrWere(n int64) string {
 		return "was"
 	}
 	return "were"
-}
-
-// harms returns those of all runs. isLead says that the reason of the suite is about this scenario.
-func (g *group) harms(isLead bool) (all []sheet.Harm) {
-	for _, r := range g.runs {
-		for _, h := range r.Harms() {
-			if len(g.runs) > 1 {
-				h.Text += fmt.Sprintf(" with seed %d", r.Seed)
-			}
-			h.InReason = h.InReason && (isLead || h.Severity == sheet.Degradation) // The reason names saturation in any scenario.
-			all = append(all, h)
-		}
-	}
-	return all
-}
-
-// addHarms adds the harms of scenarios to the sheet of their suite. If there are any, the last table, which has a row for each scenario,
-// gets a column with the worst.
-func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
-	column := []sheet.Cell{{Text: "worst harm"}}
-	for i, g := range all {
-		own, cell := sheet.Sheet{Harms: g.harms(i == 0)}, sheet.Cell{}
-		if worst, found := own.WorstHarm(); found {
-			cell = sheet.Cell{Text: worst.Text, Status: sheet.Harmed}
-		}
-		for _, h := range own.Harms {
-			if len(all) > 1 {
-				h.Text += " in " + g.name
-			}
-			s.Harms = append(s.Harms, h)
-		}
-		column = append(column, cell)
-	}
-	if len(s.Harms) == 0 || len(all) == 1 { // The heading has the worst of a single scenario.
-		return
-	}
-	table := t.sections[len(t.sections)-1].Table
-	for i, cell := range column {
-		table[i] = append(table[i], cell)
-	}
-}
-
-// outages lists those of a run, the longest first.
-func (t *tables) outages(r *Report) {
-	var lines []sheet.Line
-	for _, o := range r.Outages {
-		lines = append(lines, sheet.Line{Text: o.String() + ", from " + layout.Moment(o.From), Status: sheet.Harmed})
-	}
-	t.lines("Outages", lines)
-}
-
-// lines adds a section that all renderings have, unless it would be empty.
-func (t *tables) lines(title string, lines []sheet.Line) {
-	if len(lines) > 0 {
-		t.sections = append(t.sections, sheet.Section{Title: title, Lines: lines})
-	}
 }
 
 func (c *figureList) outages() {

@@ -17,20 +17,21 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 	for want, change := range map[string]func(*Report){
 		"1 expectation met, and no built-in check failed": func(r *Report) { r.Traffic = []Traffic{{Sent: 10, Succeeded: 10}} },
 		"1 expectation met, but 1,200 of 4,800 requests were lost": func(r *Report) {
-			r.Traffic = []Traffic{{Step: "a", Sent: 4000, Failed: 1000}, {Step: "b", Sent: 600, Unsent: 200}}
+			r.Traffic = []Traffic{{Step: "a", Succeeded: 3000, Failed: 1000}, {Step: "b", Succeeded: 600, Unsent: 200}}
 		},
 		"1 expectation met, but deployment/shop/web had no serving replica for 37s, and 1 of 10 requests was lost": func(r *Report) {
-			r.Outages, r.Traffic = []Outage{{Workload: web, Seconds: 37}}, []Traffic{{Sent: 10, Failed: 1}}
+			r.Outages, r.Traffic = []Outage{{Workload: web, Seconds: 37}}, []Traffic{{Succeeded: 9, Failed: 1}}
 		},
 		"1 expectation met, but 3 of 20 jobs did not finish": func(r *Report) {
 			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 20, "jobs_never_fit": 1, "jobs_unfinished": 2}}}
 		},
+		"1 expectation met, but 3 of 10 requests were lost": func(r *Report) { r.StoreLoad = &StoreLoad{Answered: 7, Failed: 1, Refused: 2} },
 		"90 % succeeded; all were wanted": func(r *Report) {
-			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Sent: 10, Failed: 1}}
+			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Succeeded: 9, Failed: 1}}
 			r.Expectations[0].Reading = &Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: TopicLost}
 		},
 		"p99 was 2s; 1s was wanted; also, 5 of 10 requests were lost": func(r *Report) {
-			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Sent: 10, Failed: 5}}
+			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Succeeded: 5, Failed: 5}}
 			r.Expectations[0].Reading = &Reading{Seen: "p99 was 2s", Wanted: "1s was wanted", Subject: "a", Topic: TopicSlow}
 		},
 	} {
@@ -50,6 +51,7 @@ func TestRunsAndSuitesNeverHideTheirWorstHarm(t *testing.T) {
 			r, _ := anyReport(t, uint64(seed))
 			lost, down := max(0, rapid.Int64Range(-5000, 5000).Draw(t, "lost")), max(0, rapid.IntRange(-99, 50).Draw(t, "down"))
 			r.Traffic = []Traffic{{Step: "customers", Sent: 5000, Failed: lost, Succeeded: 5000 - lost}}
+			drawReadings(t, r)
 			if down > 0 {
 				r.Outages = []Outage{{Workload: web, Seconds: float64(down)}}
 			}
@@ -73,4 +75,16 @@ func TestRunsAndSuitesNeverHideTheirWorstHarm(t *testing.T) {
 			t.Fatalf("it is %s:\n%s", s.Tone(), &b)
 		}
 	})
+}
+
+// drawReadings lets the expectations of a run read its replicas, all its losses, or only those with one cause.
+func drawReadings(t *rapid.T, r *Report) {
+	for i := range r.Expectations {
+		r.Expectations[i].Reading = rapid.SampledFrom([]*Reading{
+			nil,
+			{Subject: "web", Topic: TopicUnready, Seen: "2 replicas were ready"},
+			{Subject: "customers", Topic: TopicLost, Key: "timeout", Seen: "1 request timed out"},
+			{Subject: "customers", Topic: TopicLost, Seen: layout.Grouped(r.Traffic[0].Failed) + " of 5,000 requests failed"},
+		}).Draw(t, "reading")
+	}
 }

@@ -135,17 +135,22 @@ func (r *Report) inWords(f *Finding) string {
 	return r.NameSteps(worded.called(name))
 }
 
-// joinErrors puts the errors of a command, one in each line, into one line. It leaves out those that it has already.
+// joinErrors puts the errors of a command, one in each line, into one line. It leaves out repeated ones. The first line may begin with
+// the command.
 func joinErrors(lines string) (joined string) {
+	var seen []string
 	for line := range strings.Lines(lines) {
 		line = strings.TrimSpace(line)
+		isFirst := len(seen) > 0 && strings.HasSuffix(seen[0], ": "+line) //wording:allow It only avoids saying the same twice.
 		switch {
-		case strings.Contains(joined, line): //wording:allow It only avoids saying the same twice.
+		case line == "", isFirst, slices.Contains(seen, line):
+			continue
 		case joined == "" || strings.HasSuffix(joined, ":"):
 			joined = strings.TrimSpace(joined + " " + line)
 		default:
 			joined += "; " + line
 		}
+		seen = append(seen, line)
 	}
 	return joined
 }

@@ -54,8 +54,8 @@ func TestOnlyChecksAreSaidToHold(t *testing.T) {
 
 func TestTheErrorsOfAStepAreSeparatedAndShownOnce(t *testing.T) {
 	r := sample(1, Held)
-	r.Timeline[0].Verdict, r.Timeline[0].Error = Failed, "kubectl apply: no namespace\nno namespace\ninvalid:\n  a port\n"
-	if got, want := r.Sheet().Findings[0].Text, "kubectl apply: no namespace; invalid: a port"; !strings.HasSuffix(got, want) {
+	r.Timeline[0].Verdict, r.Timeline[0].Error = Failed, "kubectl apply: no namespace\nno namespace\ninvalid:\n  port 80\n  port 8\n"
+	if got, want := r.Sheet().Findings[0].Text, "kubectl apply: no namespace; invalid: port 80; port 8"; !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -112,9 +112,15 @@ func (r *Report) NoteTraffic(format string, args ...any) {
 	r.AddNote(Note{Kind: Remark, Code: codePlainText, Subject: text, Message: text, Traffic: true})
 }
 
+// Lost counts the requests that have failed, and those that could not be sent.
+func (t *Traffic) Lost() int64 { return t.Failed + t.Unsent }
+
+// Decided counts the requests that have succeeded or were lost. It leaves out those that were still open when the run ended.
+func (t *Traffic) Decided() int64 { return t.Succeeded + t.Lost() }
+
 // SuccessRate is rounded down, so that 100 % means that no request was lost or not sent.
 func (t *Traffic) SuccessRate() string {
-	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Succeeded+t.Failed+t.Unsent, 1))/1000)
+	return fmt.Sprintf("%.3f %%", float64(100_000*t.Succeeded/max(t.Decided(), 1))/1000)
 }
 
 // namedTraffic returns an entry of Traffic with a name for a step that has none.
@@ -156,7 +162,7 @@ func (g *group) traffic(prefix string) (lines []sheet.Line) {
 			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", layout.Grouped(o.fewest), layout.Grouped(o.most), o.worst)
 		}
 		line := sheet.Line{Text: prefix + text}
-		if o.sum.Failed+o.sum.Unsent > 0 {
+		if o.sum.Lost() > 0 {
 			line.Status = sheet.Harmed
 		}
 		lines = append(lines, line)

@@ -156,7 +156,7 @@ func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.
 	d := c.document
 	m := Metric{
 		Name: described.Name, title: described.Title, Value: measure.Value, Unit: described.Unit, Better: Better(described.Better),
-		least: math.Pow10(-described.Digits) / 2, steady: c.scenario.Exact, loss: c.countsLostWork(described), score: true,
+		least: math.Pow10(-described.Digits) / 2, steady: c.scenario.Exact, loss: c.document.CountsLostWork(described), score: true,
 	}
 	if measure.At != nil {
 		m.Name += fmt.Sprintf(" at %g", *measure.At)
@@ -173,24 +173,15 @@ func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.
 	return m
 }
 
-// countsLostWork reports whether a metric counts pods or jobs that did not run.
-func (c *candidateRuns) countsLostWork(m *comparison.Metric) bool {
-	guards := func(other comparison.Metric) bool { return other.Guard == m.Name }
-	return m.Better == comparison.Lower && slices.ContainsFunc(c.document.Metrics, guards)
-}
-
 // harms returns the candidate's failed runs, and the pods or jobs that it did not run.
 func (c *candidateRuns) harms() (all []sheet.Harm) {
 	failed := slices.DeleteFunc(slices.Clone(c.runs), func(r comparison.Run) bool { return len(r.Failures()) == 0 })
 	if len(failed) > 0 {
 		all = append(all, harms.Failure(len(failed), len(c.runs), c.name()+": "+failed[0].Failures()[0].String()))
 	}
-	for i := range c.document.Metrics {
-		m := &c.document.Metrics[i]
-		if x := c.document.Summary(c.scenario.Name, c.candidate, m.Name, m.JudgedAt); c.countsLostWork(m) && x != nil && x.Median > 0 {
-			text := fmt.Sprintf("%s left work undone (%s: %s)", c.name(), m.Title, m.Amount(x.Median))
-			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: x.Median, Text: text})
-		}
+	for _, h := range c.document.LostWork(c.scenario.Name, c.candidate) {
+		h.Text = c.name() + " " + h.Text
+		all = append(all, h)
 	}
 	return all
 }

@@ -16,8 +16,7 @@ func traffic(r *reports.Report) (all []Metric) {
 			m.Name, m.title, m.Better, m.declared = name+" of step "+t.Step, name+" of step "+titles.of(t.Step), Lower, true
 			all = append(all, m)
 		}
-		lost := t.Failed + t.Unsent
-		share := 100 * float64(lost) / float64(max(lost+t.Succeeded, 1))
+		share := 100 * float64(t.Lost()) / float64(max(t.Decided(), 1))
 		add("share of lost requests", Metric{Value: share, Unit: unitPercent, main: true, loss: true})
 		add("retries", Metric{Value: float64(t.Retries), Unit: unitRequests, least: minShare * float64(t.Sent)})
 		if t.Succeeded == 0 {

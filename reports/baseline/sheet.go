@@ -3,7 +3,6 @@ package baseline
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -16,18 +15,18 @@ func (r *Result) Sheet() *sheet.Sheet {
 	s := r.sheet()
 	own := r.harms
 	if r.broke() { // The reason names a run that has failed.
-		own = slices.DeleteFunc(slices.Clone(own), harms.IsFailure)
+		own = slices.DeleteFunc(slices.Clone(own), func(h sheet.Harm) bool { return h.Severity == sheet.FailedRuns })
 	}
-	s.Harms = append(s.Harms, own...)
+	s.Harms = slices.Concat(own, s.Harms)
 	sections := slices.Concat([]sheet.Section{r.winnerTable()}, s.Sections, []sheet.Section{r.sideTable()})
-	if len(own) > 1 { // The heading has room for one.
+	if len(own) > 1 { // The heading names only the worst of each severity.
 		sections = slices.Insert(sections, 0, harms.Section("Harms, whether or not the baseline had them", own))
 	}
 	s.Sections = slices.DeleteFunc(sections, func(x sheet.Section) bool { return len(x.Table)+len(x.Lines) == 0 })
 	return s
 }
 
-// sheet leaves out what the sheet of the later runs has.
+// sheet returns only what the comparison has found. It leaves out the harms of the later runs.
 func (r *Result) sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Reason: r.reason(), Sections: r.changes()}
 	if worst, found := r.worst(); found {
@@ -126,7 +125,7 @@ func (r *Result) tabulateFailures(s *sheet.Sheet) {
 func (r *Result) worst() (sheet.Harm, bool) {
 	for _, s := range r.Scenarios {
 		if s.broke != "" {
-			return sheet.Harm{Severity: sheet.Outage, Size: math.Inf(1), Text: s.broke, InReason: true}, true
+			return sheet.Harm{Severity: sheet.FailedRuns, Text: s.broke, InReason: true}, true
 		}
 	}
 	all := r.collect((*Scenario).worse, worstFirst)
@@ -144,7 +143,7 @@ func (r *Result) worst() (sheet.Harm, bool) {
 		was, is := all[i].amounts()
 		text += fmt.Sprintf(", and p50 from %s to %s", was, is)
 	}
-	return sheet.Harm{Severity: worst.severity(), Size: math.Inf(1), Text: text, InReason: true}, true
+	return sheet.Harm{Severity: worst.severity(), Text: text, InReason: true}, true
 }
 
 // briefProblems continue the name of a scenario in a heading.
@@ -159,7 +158,7 @@ var briefProblems = map[reports.Code]string{
 func (r *Result) firstProblem() (sheet.Harm, bool) {
 	for _, s := range r.Scenarios {
 		if len(s.findings) > 0 && len(r.Problems) == 0 {
-			return sheet.Harm{Size: math.Inf(1), Text: s.Name + " " + briefProblems[s.findings[0].Code], InReason: true}, true
+			return sheet.Harm{Text: s.Name + " " + briefProblems[s.findings[0].Code], InReason: true}, true
 		}
 	}
 	return sheet.Harm{}, false

@@ -124,7 +124,16 @@ func growthBetween(before, after *Point, earlierSeed, laterSeed uint64) growth {
 }
 
 // Severity says how bad it is if the metric becomes worse.
-func (c *Curve) Severity() sheet.Severity { return (&Change{Metric: c.metric}).severity() }
+func (c *Curve) Severity() sheet.Severity {
+	v := values{Metric: c.metric}
+	for _, p := range c.Points {
+		if p != nil {
+			v.after = append(v.after, float64(p.Median))
+		}
+	}
+	v.before = v.after[:min(len(v.after), 1)]
+	return (&Change{Metric: c.metric, successRate: len(v.before) > 0 && v.isSuccessRate()}).severity()
+}
 
 // Optional reports whether a run may lack the metric although nothing has changed about what is measured.
 func (c *Curve) Optional() bool { return c.metric.optional || c.metric.grows }

@@ -1,13 +1,45 @@
 package comparison
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// harms returns what is bad in a scenario that has a result: candidates that cannot win, and the price of the winner's lead.
+// harms returns what is bad in a scenario that has a result: work that is left undone, candidates that cannot win, and the price
+// of the winner's lead.
 func (d prose) harms(scenario string) []sheet.Harm {
-	return append(d.handicaps(scenario), d.price(scenario)...)
+	return slices.Concat(d.leftByLeader(scenario), d.handicaps(scenario), d.price(scenario))
+}
+
+// leftByLeader returns the work that even the best candidate has left undone.
+func (d prose) leftByLeader(scenario string) (all []sheet.Harm) {
+	if eligible := d.eligible(scenario); d.Partial == "" && len(eligible) > 0 {
+		for _, h := range d.LostWork(scenario, eligible[0]) {
+			h.Text = d.where(scenario) + eligible[0] + " " + h.Text
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// CountsLostWork reports whether a metric counts pods or jobs that did not run.
+func (d *Document) CountsLostWork(m *Metric) bool {
+	return m.Better == Lower && slices.ContainsFunc(d.Metrics, func(other Metric) bool { return other.Guard == m.Name })
+}
+
+// LostWork returns the pods or jobs that a candidate did not run. Each text continues a sentence that begins with the candidate.
+func (d *Document) LostWork(scenario, candidate string) (all []sheet.Harm) {
+	for i := range d.Metrics {
+		m := &d.Metrics[i]
+		if x := d.Summary(scenario, candidate, m.Name, m.JudgedAt); d.CountsLostWork(m) && x != nil && x.Median > 0 {
+			text := fmt.Sprintf("left work undone (%s: %s)", m.Title, m.Amount(x.Median))
+			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: x.Median, Text: text})
+		}
+	}
+	return all
 }
 
 // handicaps has a harm for each candidate that fails, or leaves work undone. It has none if the heading is about the lack of a result.
@@ -16,11 +48,12 @@ func (d prose) handicaps(scenario string) (all []sheet.Harm) {
 		return nil
 	}
 	for _, name := range d.candidates() {
-		h := sheet.Harm{Severity: sheet.Loss, Size: float64(len(d.failingSeeds(scenario, name)))}
+		text := d.where(scenario) + name + " " + d.whyExcluded(scenario, name)
 		switch d.exclusion(scenario, name, d.first(scenario)).Code {
-		case CodeRunsFail, CodePlacesLess:
-			h.Text = d.where(scenario) + name + " " + d.whyExcluded(scenario, name)
-			all = append(all, h)
+		case CodeRunsFail:
+			all = append(all, sheet.Harm{Severity: sheet.FailedRuns, Size: float64(len(d.failingSeeds(scenario, name))), Text: text})
+		case CodePlacesLess:
+			all = append(all, sheet.Harm{Severity: sheet.Loss, Text: text})
 		}
 	}
 	return all

@@ -36,3 +36,10 @@ func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
 		}
 	})
 }
+
+func TestWorkThatAllCandidatesLeaveUndoneIsAHarm(t *testing.T) {
+	s := cheapAndDear(t, Metric{Name: "pending", Title: "pods pending", Better: Lower}, func(r *Run) { r.Measures[1].Value = 7 }).Sheet()
+	if want := "but cheap left work undone (pods pending: 7)"; !strings.HasSuffix(s.Heading(), want) || s.Tone() != sheet.Harmed {
+		t.Errorf("%s: %s; want %q", s.Tone(), s.Heading(), want)
+	}
+}

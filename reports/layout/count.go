@@ -13,6 +13,14 @@ func Count(n int, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
+// GroupedCount is Count with commas between thousands.
+func GroupedCount(n int64, thing string) string {
+	if n != 1 {
+		thing += "s"
+	}
+	return Grouped(n) + " " + thing
+}
+
 // shownNumbers is how many numbers a list names.
 const shownNumbers = 8
 

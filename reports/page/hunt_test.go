@@ -5,6 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 )
 
@@ -42,4 +45,15 @@ func TestHuntsSayWhenAndWhy(t *testing.T) {
 	if err := h.WriteHTML(&b); err != nil || !strings.Contains(b.String(), "At 3") || !strings.Contains(b.String(), "n-0 lost power") {
 		t.Errorf("%v:\n%s", err, b.String())
 	}
+}
+
+func TestAHuntIsGreenOnlyIfNothingBroke(t *testing.T) {
+	findings := rapid.SampledFrom([]HuntFinding{{Title: "a"}, {Title: "b", Beyond: "2 nodes"}, {Title: "c", Filtered: true}})
+	rapid.Check(t, func(t *rapid.T) {
+		h := Hunt{Findings: rapid.SliceOfN(findings, 0, 9).Draw(t, "findings")}
+		s := h.Sheet()
+		if nothing := len(h.Findings) == 0; (s.Tone() == sheet.Held) != nothing || (s.Heading() == "nothing broke") != nothing {
+			t.Fatalf("%s: %s", s.Tone(), s.Heading())
+		}
+	})
 }

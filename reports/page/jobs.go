@@ -59,10 +59,10 @@ func jobTiles(r *reports.Report, suffix string) (all []sheet.Section) {
 		done := m["jobs"] - leftOut - unfinished
 		tiles := []tile{{Value: count(done) + " of " + count(m["jobs"]), Name: "jobs done"}}
 		if unfinished > 0 {
-			tiles = append(tiles, tile{counted(int64(unfinished), "job"), "failed or unfinished", true})
+			tiles = append(tiles, tile{layout.GroupedCount(int64(unfinished), "job"), "failed or unfinished", true})
 		}
 		if leftOut > 0 {
-			tiles = append(tiles, tile{counted(int64(leftOut), "job"), "left out: never fit", true})
+			tiles = append(tiles, tile{layout.GroupedCount(int64(leftOut), "job"), "left out: never fit", true})
 		}
 		if done > 0 {
 			tiles = append(tiles,

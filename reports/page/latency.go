@@ -94,7 +94,7 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s, %s", l.Title, counted(l.Count, "sample")),
+		Caption: fmt.Sprintf("%s, %s", l.Title, layout.GroupedCount(l.Count, "sample")),
 		Y:       chart.Shares.Axis(0, 1, 2),
 	}
 	least, most := math.Inf(1), 0.0

@@ -176,25 +176,25 @@ func byScenario(runs []*reports.Report, compared *baseline.Result) (all []*group
 			i, all = len(all), append(all, &group{shown: r, state: state})
 		}
 		g := all[i]
-		if g.runs = append(g.runs, r); order(state) < order(g.state) || g.state == "held" && losses(r) > losses(g.shown) {
+		g.runs = append(g.runs, r)
+		if order(state) < order(g.state) || state == "held" && g.state == "held" && mostHarmedFirst(r, g.shown) < 0 {
 			g.shown, g.state = r, state
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *group) int {
 		if a.state == "held" && b.state == "held" {
-			return cmp.Compare(losses(b.shown), losses(a.shown))
+			return mostHarmedFirst(a.shown, b.shown)
 		}
 		return order(a.state) - order(b.state)
 	})
 	return all
 }
 
-// losses counts the requests that were lost or not sent.
-func losses(r *reports.Report) (n int64) {
-	for i := range r.Traffic {
-		n += r.Traffic[i].Failed + r.Traffic[i].Unsent
-	}
-	return n
+// mostHarmedFirst orders runs as a heading orders their harms.
+func mostHarmedFirst(a, b *reports.Report) int {
+	x, y := sheet.WorstOfEach(a.Harms()), sheet.WorstOfEach(b.Harms())
+	common := min(len(x), len(y))
+	return cmp.Or(slices.CompareFunc(x[:common], y[:common], sheet.WorstFirst), len(y)-len(x))
 }
 
 // failedSeeds says with which seeds the scenario failed, or is empty.

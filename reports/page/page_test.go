@@ -195,7 +195,7 @@ func TestRequestsOverTime(t *testing.T) {
 	first := firstScreen(written(t, r))
 	for _, want := range []string{
 		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
-		"7 requests lost, up to 1.75/s", "M0.0 100.0H200.0V12.5H300.0V100.0H1000.0",
+		"7 requests failed, up to 1.75/s", "M0.0 100.0H200.0V12.5H300.0V100.0H1000.0",
 	} {
 		if !strings.Contains(first, want) {
 			t.Errorf("the first screen lacks %q", want)

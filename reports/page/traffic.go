@@ -9,8 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // traffic draws the throughput, the errors and the latencies of all steps with requests.
@@ -63,14 +61,14 @@ func (s *series) throughput(tracks ...chart.Track) graph {
 }
 
 func (s *series) errors(r *reports.Report) graph {
-	var lost, unsent int64
+	var failed, unsent int64
 	for i := range r.Traffic {
-		lost, unsent = lost+r.Traffic[i].Failed, unsent+r.Traffic[i].Unsent
+		failed, unsent = failed+r.Traffic[i].Failed, unsent+r.Traffic[i].Unsent
 	}
-	strip := &chart.Strip{Name: "Errors", Summary: "no request was lost"}
-	if lost > 0 {
-		t := chart.Track{Name: "lost", Color: chart.Bad, Values: s.rates(reports.LineLost), Filled: true}
-		strip.Summary, strip.Tracks = fmt.Sprintf("%s lost, up to %s", counted(lost, "request"), rate(peak(t))), []chart.Track{t}
+	strip := &chart.Strip{Name: "Errors", Summary: "no request failed"}
+	if failed > 0 {
+		t := chart.Track{Name: "failed", Color: chart.Bad, Values: s.rates(reports.LineLost), Filled: true}
+		strip.Summary, strip.Tracks = fmt.Sprintf("%s failed, up to %s", layout.GroupedCount(failed, "request"), rate(peak(t))), []chart.Track{t}
 	}
 	if unsent > 0 {
 		strip.Summary += fmt.Sprintf("; %s not sent", layout.Grouped(unsent))
@@ -107,61 +105,6 @@ func (s *series) latency(tracks ...chart.Track) []graph {
 		strip.Y, strip.Name = chart.LogDurations(least, most), strip.Name+", logarithmic"
 	}
 	return []graph{s.draw(strip, milliseconds)}
-}
-
-// tile is a figure on the first screen. Bad says that it shows a harm.
-type tile struct {
-	Value, Name string
-	Bad         bool
-}
-
-// shownSteps is the number of steps with requests that get tiles.
-const shownSteps = 2
-
-// trafficTiles has the totals of the steps that lost most. The table of traffic has all steps. suffix ends each title.
-func trafficTiles(r *reports.Report, suffix string) (all []sheet.Section) {
-	steps := slices.Clone(r.Traffic)
-	sorting.Stable(steps, func(a, b reports.Traffic) int { return cmp.Compare(b.Failed+b.Unsent, a.Failed+a.Unsent) })
-	for i := range steps[:min(len(steps), shownSteps)] {
-		t := &steps[i]
-		all = append(all, sheet.Section{Title: "Requests of " + r.NameSteps(t.Step) + suffix, HTML: render("tiles", tilesOfStep(r, t))})
-	}
-	return all
-}
-
-func tilesOfStep(r *reports.Report, t *reports.Traffic) []tile {
-	lost := tile{layout.Grouped(t.Failed), "requests lost", t.Failed > 0}
-	if lost.Bad {
-		lost.Name = "lost, " + layout.Percent(float64(t.Failed)/float64(max(t.Sent, 1))) + " of all"
-	}
-	all := []tile{{Value: layout.Grouped(t.Sent), Name: "requests sent"}, lost}
-	if t.Unsent > 0 {
-		all = append(all, tile{layout.Grouped(t.Unsent), "requests not sent", true})
-	}
-	if i := slices.IndexFunc(r.Timeline, func(s reports.Step) bool { return s.ID == t.Step && s.Started != nil }); i >= 0 {
-		if length := lastsUntil(r, &r.Timeline[i]) - *r.Timeline[i].Started; length > 0 {
-			all = append(all, tile{Value: rate(float64(t.Succeeded) / length), Name: "mean throughput"})
-		}
-	}
-	if t.Succeeded == 0 {
-		return all
-	}
-	of := map[bool]string{true: " of the successful", false: " latency"}[t.Failed+t.Unsent > 0]
-	all = append(all, tile{Value: layout.Seconds(t.P50), Name: "p50" + of})
-	for _, q := range quantilesOf(r, reports.Distribution{Step: t.Step}) {
-		if q.share == .95 {
-			all = append(all, tile{Value: layout.Seconds(q.seconds), Name: "p95" + of})
-		}
-	}
-	return append(all, tile{Value: layout.Seconds(t.P99), Name: "p99" + of})
-}
-
-// counted is layout.Count with commas between thousands.
-func counted(n int64, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return layout.Grouped(n) + " " + noun
 }
 
 // trafficNote says what the charts of requests stand for, or is empty if there are none.

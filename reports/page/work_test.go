@@ -54,7 +54,7 @@ func TestThroughputErrorsAndPercentilesAreOnTheFirstScreen(t *testing.T) {
 		"4,000 requests sent 1,000 lost, 25 % of all 75/s mean throughput",
 		"20 ms p50 of the successful 90 ms p95 of the successful 400 ms p99",
 		"Throughput up to 100/s succeeded sent 0/s 50/s 100/s",
-		"Errors 1,000 requests lost, up to 100/s lost 0/s 100/s",
+		"Errors 1,000 requests failed, up to 100/s failed 0/s 100/s",
 		"Latency p99 up to 450 ms p99 p95 p50 0 s 200 ms 400 ms 600 ms",
 		"600 ms 0s 10s 20s 30s 40s the whole cluster", "0s 10s 20s 30s 40s fault a step begins requests in intervals of 10s")
 	requireAll(t, first, `class="panel failed"><b>1,000`, `class="began" style="left:0%"`, `class="shade" style="left:25%;width:50%"`,
@@ -66,7 +66,7 @@ func TestOlderReportsShowTheirMeanLatency(t *testing.T) {
 	r := serving()
 	r.AnswerHistory, r.Distributions = nil, nil
 	text := words(firstScreen(written(t, r)))
-	requireAll(t, text, "Throughput up to 100/s", "1,000 requests lost", "mean up to 35 ms")
+	requireAll(t, text, "Throughput up to 100/s", "1,000 requests failed", "mean up to 35 ms")
 	if strings.Contains(text, "p95") {
 		t.Errorf("the page has a percentile that the report lacks: %s", text)
 	}

@@ -50,7 +50,10 @@ func crowdedSheet(t *rapid.T) *Sheet {
 		s.Sections = append(s.Sections, section)
 	}
 	for i := range upTo(4) {
-		s.Harms = append(s.Harms, Harm{Severity: Severity(upTo(3)), Size: float64(i), Text: fmt.Sprintf("%sharm-%d.", text(), i)})
+		h := Harm{Severity: Severity(upTo(3)), Size: float64(i), Text: fmt.Sprintf("%sharm-%d.", text(), i), InReason: upTo(3) == 0}
+		if s.Harms = append(s.Harms, h); h.InReason {
+			s.Reason += h.Text
+		}
 	}
 	return s
 }
@@ -67,11 +70,19 @@ func TestNoRenderingHidesTheWorstHarm(t *testing.T) {
 		if len(s.Harms) == 0 {
 			return
 		}
-		worst := slices.MaxFunc(s.Harms, func(a, b Harm) int { return int(a.Severity-b.Severity)*10 + int(a.Size-b.Size) })
+		worst := map[Severity]string{}
+		for _, h := range s.Harms { // Their sizes grow.
+			worst[h.Severity] = h.Text
+		}
+		if len(worst) > 1 {
+			delete(worst, Degradation)
+		}
 		for output, end := range map[string]string{terminal: "\n\n", page: "</h1>", render(t, s.WriteMarkdown): "\n"} {
 			heading, _, _ := strings.Cut(output, end)
-			if !strings.Contains(strings.Join(strings.Fields(heading), " "), worst.Text) {
-				t.Fatalf("%q is not in the heading of\n%s", worst.Text, output)
+			for _, text := range worst {
+				if !strings.Contains(strings.Join(strings.Fields(heading), " "), text) {
+					t.Fatalf("%q is not in the heading of\n%s", text, output)
+				}
 			}
 		}
 	})

@@ -20,10 +20,14 @@ func (s *Sheet) continued(reason string, clauses []string) string {
 	switch {
 	case reason == "" || rest == "":
 		return cmp.Or(reason, rest)
-	case s.Status == Failed, hasBut, slices.ContainsFunc(s.Harms, func(h Harm) bool { return h.InReason }):
+	case s.Status == Failed, hasBut, s.hasHarmInReason():
 		return reason + "; also, " + rest
 	}
 	return reason + ", but " + rest
+}
+
+func (s *Sheet) hasHarmInReason() bool {
+	return slices.ContainsFunc(s.Harms, func(h Harm) bool { return h.InReason })
 }
 
 // harmClauses returns the texts of the harms that the heading adds to the reason.

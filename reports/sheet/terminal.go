@@ -129,8 +129,8 @@ func (t *terminal) verdict(s *Sheet) {
 		short.Subject = layout.Shorten(layout.OneLine(s.Subject), t.text/2)
 	}
 	lines := t.first
-	if worst, harmed := s.WorstHarm(); harmed && !t.Verbose { // The reason gives way to the harms, which are never cut.
-		if !worst.InReason {
+	if len(s.Harms) > 0 && !t.Verbose { // The reason gives way to the harms, which are never cut.
+		if !s.hasHarmInReason() {
 			short.Reason = layout.Cut(layout.OneLine(s.Reason), t.first*t.text*2/3)
 		}
 		needed := labelled(short.Subject, short.continued(short.Reason, short.harmClauses()))

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -40,6 +41,8 @@ type Document struct {
 	Whole  *Check            `json:"whole"`
 	Checks []*Check          `json:"checks"`
 	Curves []*baseline.Curve `json:"curves"`
+	// Harms are what the heading names. Documents of older versions lack them.
+	Harms []sheet.Harm `json:"harms,omitempty"`
 	// Notes are about the sweep. Tallies has the findings and notes of the runs, for each value.
 	Notes   []reports.Note   `json:"notes,omitempty"`
 	Tallies []*reports.Tally `json:"subjects"`
@@ -79,6 +82,7 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 		text := "a real controller is not known to repeat, so figures and verdicts can differ between values by chance, also with the same seed"
 		d.Notes = append(d.Notes, reports.Note{Kind: reports.Remark, Code: reports.CodeMayNotRepeat, Message: text})
 	}
+	d.Harms = d.harms(d.overview().limits)
 	d.Verdict = (&reports.Summary{Tallies: d.Subjects()}).Verdict()
 	return d
 }

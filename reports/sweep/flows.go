@@ -93,7 +93,7 @@ func readRequests(r *reports.Report) (all []*reading) {
 		t := &r.Traffic[i]
 		one := &reading{
 			label: stepLabel(r, t.Step, i, ofRequests, requestsPerSecond), traffic: t,
-			lost: t.Failed + t.Unsent, all: t.Succeeded + t.Failed + t.Unsent, delay: t.Mean,
+			lost: t.Lost(), all: t.Decided(), delay: t.Mean,
 			lossCurves: []string{"share of lost requests of step " + t.Step}, shortages: requestShortages(r, t),
 		}
 		if sending := sendingSeconds(r, t); sending > 0 && t.Lasted > 0 {

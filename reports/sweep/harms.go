@@ -48,6 +48,9 @@ func (d *Document) outageHarm() []sheet.Harm {
 	return []sheet.Harm{{Severity: sheet.Outage, Size: longest.Seconds, Text: text}}
 }
 
+// fewLosses is the share of losses below which the limit of a throughput may matter more than they do.
+const fewLosses = .05
+
 func (d *Document) lossHarm(l *limit) string {
 	things, verb := string(l.things), "are lost"
 	if l.things == ofJobs {
@@ -64,7 +67,11 @@ func (d *Document) lossHarm(l *limit) string {
 			text = "up to " + text
 		}
 	}
-	if l.worstAt(l.worst).overloadShare() < .5 { // What is saturated is not the main cause.
+	if l.plateau != nil && l.worstShare() < fewLosses {
+		knee := l.plateau.values[0]
+		return text + ", and the " + l.throughput.Title + " " + d.plateauText(l) + d.saturationClause(l, knee)
+	}
+	if worst := l.worstAt(l.worst); worst.traffic != nil && worst.overloadShare() < .5 { // What is saturated is not the main cause.
 		return text
 	}
 	return text + d.saturationClause(l, l.worst)
@@ -151,73 +158,4 @@ func (d *Document) plateauText(l *limit) string {
 		text += fmt.Sprintf(", and falls to %s at %s", c.Median(last), d.Values[values[len(values)-1]])
 	}
 	return text
-}
-
-// limitFindings explains the limits. Jobs that do not finish have a finding of a check, a note or a curve instead.
-func (d *Document) limitFindings(limits []*limit) (all []sheet.Finding) {
-	for _, l := range limits {
-		var f sheet.Finding
-		var shown *reports.Report
-		switch {
-		case len(l.losing) > 0 && l.things == ofRequests:
-			f.Text, shown = l.title+" loses requests "+d.where(l.losing), l.worstAt(l.worst).run
-			f.Facts = append(d.saturationFacts(l), d.lossFacts(l)...)
-		case l.plateau != nil:
-			f.Text, shown = "the "+l.throughput.Title+" "+d.plateauText(l), l.readings[l.plateau.values[0]][0].run
-			f.Facts = d.saturationFacts(l)
-		default:
-			continue
-		}
-		if l.saturated != nil {
-			f.Facts, shown = append(f.Facts, sheet.Fact{Label: "try", Text: l.saturated.shortages[0].advice}), l.saturated.run
-		}
-		f.Facts = append(f.Facts, sheet.Repeat(shown.Repeat))
-		all = append(all, f)
-	}
-	return all
-}
-
-func (d *Document) saturationFacts(l *limit) []sheet.Fact {
-	if l.saturated == nil {
-		return nil
-	}
-	first := l.saturated.shortages[0]
-	text := fmt.Sprintf("%s, at %s: %s", first.name, d.setting(l.saturatedAt), first.evidence)
-	for _, s := range l.saturated.shortages[1:] {
-		text += "; also " + s.name
-	}
-	return []sheet.Fact{{Label: "saturated", Text: text}}
-}
-
-func (d *Document) lossFacts(l *limit) (all []sheet.Fact) {
-	if l.plateau != nil {
-		all = append(all, sheet.Fact{Label: "throughput", Text: d.plateauText(l)})
-	}
-	r := l.worstAt(l.worst)
-	text := fmt.Sprintf("%s with seed %d lost %s of %s requests%s",
-		d.setting(l.worst), r.run.Seed, layout.Grouped(r.lost), layout.Grouped(r.all), r.mainLoss())
-	return append(all, sheet.Fact{Label: "worst run", Text: text})
-}
-
-// mainLoss says how the largest group of lost requests was lost, if that is known.
-func (r *reading) mainLoss() string {
-	t := r.traffic
-	if t == nil {
-		return ""
-	}
-	count, how := t.Unsent, "because no client ran"
-	if len(t.Losses) > 0 && t.Losses[0].Count > count {
-		l := &t.Losses[0]
-		count, how = l.Count, fmt.Sprintf("%s (%s)", l.When, l.Cause)
-		if l.After != "" {
-			how += ", after step " + l.After
-		}
-	}
-	switch count {
-	case 0:
-		return ""
-	case r.lost:
-		return ", all " + how
-	}
-	return fmt.Sprintf(", %s of them %s", layout.Grouped(count), how)
 }

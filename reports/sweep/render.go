@@ -34,7 +34,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	o := d.overview()
 	s := &sheet.Sheet{
 		Status: d.Verdict.Status(), Subject: d.Scenario, Reason: d.describeRange(d.Whole), Question: d.Question,
-		Harms: d.harms(o.limits), Findings: append(d.causes(), d.limitFindings(o.limits)...),
+		Harms: slices.Clone(d.Harms), Findings: append(d.causes(), d.limitFindings(o.limits)...),
 		Extent:   fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
 		Sections: []sheet.Section{o.textTable()},
 	}

@@ -3,7 +3,6 @@ package trend
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -60,26 +59,30 @@ func (d *Document) addHarms(to *sheet.Sheet) {
 	for _, s := range d.Scenarios {
 		all = append(all, harms.In(d.place(s), s.last().harms)...)
 	}
-	if len(all) > 1 { // The heading has room for one.
+	if len(all) > 1 { // The heading names only the worst of each severity.
 		to.Sections = slices.Insert(to.Sections, 0, harms.Section("Harms, whether or not earlier reports had them", all))
 	}
+	var named []sheet.Harm // These come last, so that they hide no other harm.
 	if worst, found := d.worst((*Scenario).lastShifts); found {
 		text := worst.brief(worst.scenario.lastShifts())
 		if len(d.Scenarios) > 1 {
 			text = "for " + worst.scenario.Name + ", " + text
 		}
 		to.Reason += ": " + text
-		all = append(all, sheet.Harm{Severity: worst.curve.Severity(), Size: math.Inf(1), Text: text, InReason: true})
+		named = []sheet.Harm{{Severity: worst.curve.Severity(), Text: text, InReason: true}}
 	}
 	if worst, found := d.worst((*Scenario).oldShifts); found {
 		text := worst.brief(worst.scenario.oldShifts())
-		h := sheet.Harm{Severity: worst.curve.Severity(), Size: math.MaxFloat64, Text: "since the first report, " + text}
-		if h.InReason = d.Verdict == reports.Held; h.InReason {
+		h := sheet.Harm{Severity: worst.curve.Severity(), Text: "since the first report, " + text, InReason: d.Verdict == reports.Held}
+		if h.InReason {
 			to.Reason += ": " + text
 		}
-		all = append(all, h)
+		isNew := func(s Shift) bool { return s.curve == worst.curve && s.Direction == Worse }
+		if !slices.ContainsFunc(worst.scenario.lastShifts(), isNew) { // Otherwise the reason is about this figure, or about a worse one.
+			all = append(all, h)
+		}
 	}
-	to.Harms = all
+	to.Harms = append(all, named...)
 }
 
 // place names the last report of a scenario.

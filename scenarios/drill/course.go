@@ -41,7 +41,7 @@ func newSample(at time.Duration, count float64) sample {
 	return sample{Seconds: at.Round(time.Millisecond).Seconds(), Count: count}
 }
 
-// course returns that of a workload which has lost a number of requests.
+// course returns the course of a workload in the trial. lost is the total of its lost requests.
 func (a *attempt) course(workload, lost int) *course {
 	t := a.tracker
 	stretches := a.meter.Stretches(t.inventory.workloads[workload].ref)

@@ -59,10 +59,9 @@ func (r *Result) drawnTrials() (all []drawnTrial) {
 			all = append(all, t)
 		}
 	}
-	if worst := r.worstOutcome(); worst != nil && !r.isNamed(worst) { // The heading names it.
-		t := r.drawnWeakness(worst, sheet.Harmed)
-		if !slices.ContainsFunc(all, func(other drawnTrial) bool { return other.before == t.before }) {
-			all = append(all, t)
+	for _, worst := range r.worstOutcomes() { // The heading names them.
+		if !slices.ContainsFunc(r.Causes, func(c *Cause) bool { return !c.Accepted && c.standsFor(worst) }) {
+			all = append(all, r.drawnWeakness(worst, sheet.Harmed))
 		}
 	}
 	return slices.DeleteFunc(all, func(t drawnTrial) bool { return t.before == nil })
@@ -107,7 +106,7 @@ func (t *drawnTrial) charts() []template.HTML {
 		add(t.before, "", t.status)
 	} else {
 		add(t.before, "without the fix", t.status)
-		add(t.after, "with the fix", sheet.Held)
+		add(t.after, "with the fix", "") // It may still do harm, so it is not green.
 	}
 	if t.before.lost()+t.after.lost() == 0 {
 		return []template.HTML{serving.HTML()}

@@ -51,9 +51,11 @@ type card struct {
 	Harms                []harmCount
 	// Harmed are those that do not survive. The harm to NotCounted of them could not be avoided.
 	Harmed, NotCounted int
-	// Short is the number of those that only lack replicas for a time. Lost is the most requests that one has lost, and Loser its name.
-	Short, Lost int
-	Loser       string
+	// Short is the number of those that only lack replicas for a time.
+	Short int
+	// Lost is the most requests that a workload has lost, and Loser is that workload.
+	Lost  int64
+	Loser string
 	// Worse is the number of workloads that a change makes worse.
 	Worse int
 	// Fails says that such a trial fails the drill.
@@ -172,8 +174,8 @@ func (w *workloadRow) add(column int, c *cell) {
 
 func (c *card) add(workload string, o Outcome, harm Harm) {
 	c.Workloads++
-	if o.LostRequests > c.Lost {
-		c.Lost, c.Loser = o.LostRequests, workload
+	if lost := int64(o.LostRequests); lost > c.Lost {
+		c.Lost, c.Loser = lost, workload
 	}
 	if harm == HarmInterrupted {
 		c.Short++

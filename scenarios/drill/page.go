@@ -37,7 +37,7 @@ func (r *Result) Page() (*sheet.Sheet, error) {
 	if r.NotReady != nil || r.Trials == 0 {
 		return s, nil
 	}
-	functions := template.FuncMap{"harm": Harm.words, "requests": requestCount, "count": layout.Count}
+	functions := template.FuncMap{"harm": Harm.words, "grouped": layout.GroupedCount, "count": layout.Count}
 	t, err := template.New("drill").Funcs(functions).Parse(drawingsText)
 	if err != nil {
 		return nil, err

@@ -25,13 +25,14 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	v := newOverview(r)
 	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.sheetFindings(), Extent: r.extent()}
-	s.Reason, s.Harms = v.reason(), r.harms()
+	s.Reason = v.reason()
 	r.withFirstRun(s)
 	if r.unfinished {
 		s.Reason = "the drill did not finish; " + s.Reason
 	}
 	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), []sheet.Section{r.fixSection()}, r.conclusions())
 	r.addNotes(s)
+	s.Harms = r.harms(s.Heading())
 	if r.patchFolder != "" {
 		s.Next = append(s.Next, sheet.Fact{Label: "wrote", Text: fmt.Sprintf("%s to the kustomize component %s", layout.Count(len(r.patches), "change"), r.patchFolder)})
 	} else if len(r.patches) > 0 {

@@ -3,15 +3,17 @@ package drill
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
-// harms returns the worst that the trials have done to the control plane and to a workload, whether or not that fails the drill.
-func (r *Result) harms() (all []sheet.Harm) {
+// harms returns the worst that the trials have done to the control plane and to workloads, whether or not that fails the drill.
+// heading is that of the sheet without them.
+func (r *Result) harms(heading string) (all []sheet.Harm) {
 	if places := r.stopsControlPlane(); len(places) > 0 {
 		text := "the loss of the " + places[0] + " stops the control plane"
 		if len(places) > 1 {
@@ -19,8 +21,12 @@ func (r *Result) harms() (all []sheet.Harm) {
 		}
 		all = append(all, sheet.Harm{Severity: sheet.ControlPlaneOutage, Text: text})
 	}
-	if w := r.worstOutcome(); w != nil {
-		all = append(all, w.asHarm(r.isNamed(w)))
+	for _, w := range r.worstOutcomes() {
+		h := w.asHarm()
+		h.InReason = slices.ContainsFunc(r.Causes, func(c *Cause) bool {
+			return c.standsFor(w) && strings.Contains(heading, c.Effect) //wording:allow It only avoids saying the same twice.
+		})
+		all = append(all, h)
 	}
 	return all
 }
@@ -38,10 +44,37 @@ func (r *Result) stopsControlPlane() (places []string) {
 	return places
 }
 
-// worstOutcome returns the outcome with the most serious harm, or else with most lost requests, or nil if there is neither. It leaves out
-// those that no workload can avoid, and after a change those that are no worse than before.
-func (r *Result) worstOutcome() *weakness {
-	var all []*weakness
+// worstOutcomes returns the outcome with the most serious harm, and that with most lost requests among the others. It leaves out the
+// second if the first lasts for so long that it costs more requests.
+func (r *Result) worstOutcomes() (worst []*weakness) {
+	var serious, mild *weakness
+	for _, w := range r.harmfulOutcomes() {
+		if w.harm.isSerious() {
+			serious = worseOf(serious, w)
+		} else {
+			mild = worseOf(mild, w)
+		}
+	}
+	if serious != nil {
+		worst = append(worst, serious)
+	}
+	if mild != nil && (serious == nil || mild.extent() > serious.extent()*clients.Rate) {
+		worst = append(worst, mild)
+	}
+	return worst
+}
+
+// worseOf returns the worse of two weaknesses, of which the first may be nil.
+func worseOf(a, b *weakness) *weakness {
+	if a == nil || cmp.Or(a.seriousness()-b.seriousness(), cmp.Compare(a.extent(), b.extent())) < 0 {
+		return b
+	}
+	return a
+}
+
+// harmfulOutcomes returns the outcomes with a serious harm or lost requests. It leaves out those that no workload can avoid, and after
+// a change those that are no worse than before.
+func (r *Result) harmfulOutcomes() (all []*weakness) {
 	for _, w := range r.Workloads {
 		for i := range w.Outcomes {
 			o := &w.Outcomes[i]
@@ -54,12 +87,7 @@ func (r *Result) worstOutcome() *weakness {
 			}
 		}
 	}
-	if len(all) == 0 {
-		return nil
-	}
-	return slices.MaxFunc(all, func(a, b *weakness) int {
-		return cmp.Or(a.seriousness()-b.seriousness(), cmp.Compare(a.extent(), b.extent()))
-	})
+	return all
 }
 
 // seriousness is the rank of a serious harm, and 0 for all others.
@@ -70,51 +98,41 @@ func (w *weakness) seriousness() int {
 	return w.harm.rank()
 }
 
-// extent orders weaknesses of equal seriousness.
+// extent orders weaknesses of equal seriousness. It is the duration in seconds of a serious harm, and otherwise the lost requests.
 func (w *weakness) extent() float64 {
 	switch o := w.outcome; {
 	case !w.harm.isSerious():
 		return float64(o.LostRequests)
-	case !o.Recovered:
+	case !o.Recovered, o.Blocked:
 		return forGood.Seconds()
 	default:
 		return cmp.Or(o.DownSeconds, o.RecoverySeconds)
 	}
 }
 
-// isNamed reports whether the heading names a cause that stands for a weakness: its own, or a serious one that is no milder.
-func (r *Result) isNamed(w *weakness) bool {
-	if len(r.Causes) == 0 || len(r.Causes[0].weaknesses) == 0 {
+// aboutEqual is the ratio up to which a harm is not worth naming beside a smaller one of the same kind.
+const aboutEqual = 1.25
+
+// standsFor reports whether the effect of a cause says enough about a weakness, because it is no milder.
+func (c *Cause) standsFor(w *weakness) bool {
+	if len(c.weaknesses) == 0 {
 		return false
 	}
-	lead := r.Causes[0]
-	if failing := r.failing(); lead.Accepted || r.PartlyReady != nil || len(failing) > 0 && r.causeOf(failing[0]) != lead {
-		return false
+	named := &c.weaknesses[0]
+	if !w.harm.isSerious() {
+		return named.workload == w.workload && named.outcome.Trial == w.outcome.Trial
 	}
-	named := &lead.weaknesses[0]
-	if named.harm.isSerious() {
-		return named.seriousness() >= w.seriousness()
-	}
-	return !w.harm.isSerious() && named.workload == w.workload && named.outcome.Trial == w.outcome.Trial
+	return named.seriousness() > w.seriousness() || named.seriousness() == w.seriousness() && w.extent() <= aboutEqual*named.extent()
 }
 
-func (w *weakness) asHarm(isNamed bool) sheet.Harm {
+func (w *weakness) asHarm() sheet.Harm {
 	o, name := w.outcome, w.workload.Name
-	h := sheet.Harm{Severity: sheet.Loss, Size: w.extent(), InReason: isNamed}
 	switch {
 	case !w.harm.isSerious():
-		h.Text = fmt.Sprintf("%s costs %s %s", eventOf(o), name, requestCount(o.LostRequests))
+		lost := layout.GroupedCount(int64(o.LostRequests), "request")
+		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: fmt.Sprintf("%s costs %s %s", eventOf(o), name, lost)}
 	case w.harm.includes(HarmOutage):
-		h.Severity, h.Text = sheet.Outage, effectOf(w, name)
-	default:
-		h.Size, h.Text = math.Inf(1), effectOf(w, name)
+		return sheet.Harm{Severity: sheet.Outage, Size: w.extent(), Text: effectOf(w, name)}
 	}
-	return h
-}
-
-func requestCount(n int) string {
-	if n == 1 {
-		return "1 request"
-	}
-	return layout.Grouped(int64(n)) + " requests"
+	return sheet.Harm{Severity: sheet.Outage, Text: effectOf(w, name)} // Some replicas do not serve, or an operation is blocked.
 }

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // anyResult draws a drill, and returns the texts that its heading must have.
@@ -19,10 +21,10 @@ func anyResult(t *rapid.T) (r *Result, worst []string) {
 	for i := range rapid.IntRange(1, 12).Draw(t, "workloads") {
 		w := &Workload{Name: fmt.Sprintf("deployment/%s/web-%d.", strings.Repeat("team", 1+i), i), Replicas: 3}
 		for _, trial := range []string{nodeLoss, zoneLoss, rollOut} {
-			down, lost := max(0, rapid.IntRange(-999, 59).Draw(t, "down")), max(0, rapid.IntRange(-9999, 9999).Draw(t, "lost"))
+			down, lost := max(0, rapid.IntRange(-299, 59).Draw(t, "down")), max(0, rapid.IntRange(-9999, 9999).Draw(t, "lost"))
 			o := Outcome{Trial: trial, Trials: 1, Lowest: 2, Recovered: true, RecoverySeconds: 99, LostRequests: lost}
 			if down > 0 {
-				o.Lowest, o.DownSeconds = 0, float64(down)
+				o.Lowest, o.DownSeconds, lost = 0, float64(down), 0
 			}
 			w.Outcomes, longest, mostLost = append(w.Outcomes, o), max(longest, down), max(mostLost, lost)
 		}
@@ -36,13 +38,28 @@ func anyResult(t *rapid.T) (r *Result, worst []string) {
 		r.Cluster.SinglePoints = []SinglePoint{{Kind: ZoneLoss, Target: "north", ControlPlaneDown: true}}
 		worst = append(worst, "the loss of the zone north stops the control plane")
 	}
-	switch {
-	case longest > 0:
+	named := drawCause(t, r)
+	if longest > 0 && 4*longest > 5*named { // The cause stands for an outage that is at most a quarter longer.
 		worst = append(worst, fmt.Sprintf(" down for %ds", longest))
-	case mostLost > 0:
-		worst = append(worst, ". "+layout.Grouped(int64(mostLost))+" request")
+	} else if longest > 0 {
+		worst = append(worst, " down for ")
+	}
+	if mostLost > longest*clients.Rate {
+		worst = append(worst, ". "+layout.GroupedCount(int64(mostLost), "request"))
 	}
 	return r, worst
+}
+
+// drawCause gives some results a cause that only warns, which is about any of the outages. It returns the seconds of that outage, or 0.
+func drawCause(t *rapid.T, r *Result) int {
+	outages := slices.DeleteFunc(r.harmfulOutcomes(), func(w *weakness) bool { return w.harm != HarmOutage })
+	if len(outages) == 0 || rapid.Bool().Draw(t, "without a cause") {
+		return 0
+	}
+	w := rapid.SampledFrom(outages).Draw(t, "outage")
+	r.partial = rapid.Bool().Draw(t, "partial")
+	r.Causes = []*Cause{{Warning: true, Effect: effectOf(w, w.workload.Name), weaknesses: []weakness{*w}}}
+	return int(w.outcome.DownSeconds)
 }
 
 func TestNoDrillHidesItsWorstHarm(t *testing.T) {

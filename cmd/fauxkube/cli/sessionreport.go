@@ -15,7 +15,7 @@ func (a *app) printOpening(opening *reports.Report) {
 		return
 	}
 	s := &sheet.Sheet{Status: opening.Verdict().Status(), Subject: "before clients connected", Reason: opening.Sheet().Reason}
-	s.Findings = opening.SheetFindings(opening.Findings())
+	s.Findings, s.Harms = opening.SheetFindings(opening.Findings()), opening.Harms()
 	reports.AddNotes(s, opening.AllNotes()...)
 	printInFull(a, s)
 	fmt.Fprintln(a.out)
@@ -59,6 +59,10 @@ func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
 		})
 	}
 	s.Findings = closing.SheetFindings(findings)
+	for _, h := range closing.Harms() {
+		h.InReason = h.InReason && s.Status == sheet.Failed
+		s.Harms = append(s.Harms, h)
+	}
 	reports.AddNotes(s, notes...)
 	return s
 }

@@ -68,7 +68,7 @@ func (s Scale) Axis(low, high float64, steps int) Axis {
 	step := s.Step((high - low) / float64(steps))
 	const slack = 1e-9 // 0.3 is three steps of 0.1.
 	first, last := math.Floor(low/step+slack), math.Ceil(high/step-slack)
-	a := Axis{From: first * step, To: last * step}
+	a := Axis{From: first * step, To: last * step, Format: s.Format}
 	for i := 0; i <= steps+1 && first+float64(i) <= last; i++ {
 		at := (first + float64(i)) * step
 		a.Ticks = append(a.Ticks, Tick{at, s.Format(at)})

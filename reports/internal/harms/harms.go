@@ -2,9 +2,7 @@
 package harms
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -19,26 +17,17 @@ func Of(runs []*reports.Report) (all []sheet.Harm) {
 	if len(failed) > 0 {
 		all = append(all, Failure(len(failed), len(runs), failed[0].Answer().Text))
 	}
-	others := sorting.Sorted(slices.Values(reports.SuiteSheet(runs).Harms), WorstFirst)
-	for _, h := range slices.CompactFunc(others, func(a, b sheet.Harm) bool { return a.Severity == b.Severity }) {
+	for _, h := range sheet.WorstOfEach(reports.SuiteSheet(runs).Harms) {
 		h.InReason = false
 		all = append(all, h)
 	}
 	return all
 }
 
-// Failure returns the harm of runs that did not hold. Only an outage of the control plane is worse.
+// Failure returns the harm of runs that did not hold.
 func Failure(failed, runs int, why string) sheet.Harm {
 	text := fmt.Sprintf("%d of %s did not hold (%s)", failed, layout.Count(runs, "run"), why)
-	return sheet.Harm{Severity: sheet.Outage, Size: math.MaxFloat64, Text: text}
-}
-
-// IsFailure reports whether Failure has made a harm.
-func IsFailure(h sheet.Harm) bool { return h.Severity == sheet.Outage && h.Size == math.MaxFloat64 }
-
-// WorstFirst orders harms as sheet.Sheet.WorstHarm does.
-func WorstFirst(a, b sheet.Harm) int {
-	return cmp.Or(cmp.Compare(b.Severity, a.Severity), cmp.Compare(b.Size, a.Size))
+	return sheet.Harm{Severity: sheet.FailedRuns, Size: float64(failed) / float64(runs), Text: text}
 }
 
 // In returns harms with the place at which they have happened, such as a report.
@@ -53,7 +42,7 @@ func In(place string, harms []sheet.Harm) (all []sheet.Harm) {
 // Section lists harms, the worst first.
 func Section(title string, harms []sheet.Harm) sheet.Section {
 	s := sheet.Section{Title: title}
-	for _, h := range sorting.Sorted(slices.Values(harms), WorstFirst) {
+	for _, h := range sorting.Sorted(slices.Values(harms), sheet.WorstFirst) {
 		s.Lines = append(s.Lines, sheet.Line{Text: h.Text, Status: sheet.Harmed})
 	}
 	return s

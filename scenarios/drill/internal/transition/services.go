@@ -74,7 +74,7 @@ type spell struct {
 	since   sim.Time
 	longest time.Duration
 	reason  Reason
-	// counts are those of the endpoints whose lack opens it.
+	// counts has the number of endpoints over time. The spell is open while that is 0.
 	counts []Count
 }
 

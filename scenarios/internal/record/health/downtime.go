@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/sorting"
@@ -13,22 +15,35 @@ import (
 type downtime struct {
 	open  bool
 	since sim.Time
-	// longest is the longest period that a serving replica has ended, and from its beginning.
+	// longest is the longest period that has ended, and from its beginning.
 	longest time.Duration
 	from    sim.Time
 }
 
-// set records the counts of a workload. A period is forgotten if it ends because no replica is expected any longer: the pods of a
-// namespace that is being deleted go before their owners.
-func (d *downtime) set(now sim.Time, serving, expected int) {
-	if d.open && serving > 0 && now.Sub(d.since) > d.longest {
+// followDowntime looks at a workload whose counts have changed. The pods of a namespace that is being deleted go before their owners,
+// which is no outage. Nor is it one if a DaemonSet loses its last node.
+func (r *Record) followDowntime(w *Workload) {
+	if w.outage == nil {
+		return
+	}
+	d, now := &w.outage.down, r.now()
+	open := w.Serving == 0 && w.outage.expected > 0 && !r.ending[w.Ref.Namespace]
+	counts := w.Serving > 0 || w.Resource != api.DaemonSets
+	if d.open && !open && counts && now.Sub(d.since) > d.longest {
 		d.longest, d.from = now.Sub(d.since), d.since
 	}
-	open := serving == 0 && expected > 0
 	if open && !d.open {
 		d.since = now
 	}
 	d.open = open
+}
+
+func (r *Record) namespaceChanged(change *cluster.Change) {
+	if change.New != nil && change.New.GetDeletionTimestamp() != nil {
+		r.ending[change.Key] = true
+	} else {
+		delete(r.ending, change.Key)
+	}
 }
 
 // mostOutages limits the size of a report.

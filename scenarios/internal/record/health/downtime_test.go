@@ -16,10 +16,13 @@ func TestReportHasTheLongestTimeWithoutAReplica(t *testing.T) {
 		// from is when the outage begins, and least its shortest duration, in seconds. Both are 0 if there is none.
 		from, least float64
 	}{
-		"the first start":      {},
-		"one of two replicas":  {steps: []string{fill("1m", "one", "20s")}},
-		"scaled to zero":       {steps: []string{"{at: 1m, kubectl: scale deployment web -n shop --replicas=0}"}},
-		"a deleted namespace":  {steps: []string{"{at: 1m, kubectl: delete namespace shop}"}},
+		"the first start":     {},
+		"one of two replicas": {steps: []string{fill("1m", "one", "20s")}},
+		"scaled to zero":      {steps: []string{"{at: 1m, kubectl: scale deployment web -n shop --replicas=0}"}},
+		"a deleted namespace": {steps: []string{"{at: 1m, kubectl: delete namespace shop}"}},
+		"deleted while it is down": {
+			steps: []string{fill("1m", "all", "1m"), "{at: 90s, kubectl: delete deployment web -n shop --wait=false}"}, from: 60, least: 29,
+		},
 		"the longer of two":    {steps: []string{fill("1m", "all", "5s"), fill("3m", "all", "30s")}, from: 180, least: 30},
 		"the first of the two": {steps: []string{fill("1m", "all", "30s"), fill("3m", "all", "5s")}, from: 60, least: 30},
 	} {

@@ -27,11 +27,16 @@ type Record struct {
 	replicated, troubled []*Workload
 	progress             sim.Time
 	listeners            []func(*Workload, *Replica)
+	// ending has the namespaces that are being deleted.
+	ending map[string]bool
 }
 
 // New returns a record that knows only what is passed to Commit.
 func New(now func() sim.Time) *Record {
-	return &Record{now: now, controllers: controllers{}, workloads: map[reports.Ref]*Workload{}, replicas: map[types.UID]*Replica{}}
+	return &Record{
+		now: now, controllers: controllers{}, workloads: map[reports.Ref]*Workload{}, replicas: map[types.UID]*Replica{},
+		ending: map[string]bool{},
+	}
 }
 
 // Of returns the record of a cluster. The first call begins it. Functions that subscribe to the store later find it up to date.
@@ -133,6 +138,8 @@ func (r *Record) Commit(c *cluster.Commit) {
 		switch change := &c.Changes[i]; {
 		case change.Resource == api.Pods:
 			r.podChanged(change)
+		case change.Resource == api.Namespaces:
+			r.namespaceChanged(change)
 		case change.Resource == api.Nodes && r.machines != nil:
 			r.machines.refresh(change.Key)
 		case change.Resource.HasPodTemplate():
@@ -165,6 +172,7 @@ func (r *Record) setObject(w *Workload, o api.Object) {
 	}
 	if desired != w.Desired {
 		w.setCounts(r.now(), w.Serving, desired)
+		r.followDowntime(w)
 		r.notify(w, nil)
 	}
 }
@@ -283,6 +291,7 @@ func (r *Record) setServes(p *Replica, serves bool) {
 		change = 1
 	}
 	w.setCounts(r.now(), w.Serving+change, w.Desired)
+	r.followDowntime(w)
 	r.notify(w, p)
 }
 

@@ -98,7 +98,6 @@ func (w *Workload) setCounts(now sim.Time, serving, desired int) {
 	if o := w.outage; o != nil {
 		o.missing, o.short = w.Outage(now)
 		o.since, o.expected = now, min(desired, max(o.expected, serving))
-		o.down.set(now, serving, o.expected)
 	}
 	w.Serving, w.Desired = serving, desired
 }

@@ -1,0 +1,69 @@
+package reports
+
+import (
+	"fmt"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// harms returns the harms of all runs of a scenario. The reason of the suite is about the run lead, which may be nil.
+func (g *group) harms(lead *Report) (all []sheet.Harm) {
+	for _, r := range g.runs {
+		for _, h := range r.Harms() {
+			if len(g.runs) > 1 {
+				h.Text += fmt.Sprintf(" with seed %d", r.Seed)
+			}
+			h.InReason = h.InReason && (r == lead || h.Severity == sheet.Degradation) // The reason names saturation in any run.
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// leadOf returns the run that suiteReason is about, or nil. That reason must name the first finding of the run.
+func leadOf(all []*group) *Report {
+	if len(all) == 0 || countRuns(all[0].runs).verdict() == Held {
+		return nil
+	}
+	c := all[0].causes()[0][0]
+	if lead := c.run.Lead(); lead == nil || lead.Key() != c.findings[0].Key() {
+		return nil
+	}
+	return c.run
+}
+
+// addHarms adds the harms of scenarios to the sheet of their suite. If there are any, the last table, which has a row for each scenario,
+// gets a column with the worst.
+func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
+	column, lead := []sheet.Cell{{Text: "worst harm"}}, leadOf(all)
+	for _, g := range all {
+		own, cell := sheet.WorstOfEach(g.harms(lead)), sheet.Cell{}
+		if len(own) > 0 {
+			cell = sheet.Cell{Text: own[0].Text, Status: sheet.Harmed}
+		}
+		for _, h := range own {
+			if len(all) > 1 {
+				h.Text += " in " + g.name
+			}
+			s.Harms = append(s.Harms, h)
+		}
+		column = append(column, cell)
+	}
+	if len(s.Harms) == 0 || len(all) == 1 { // The heading has the worst of a single scenario.
+		return
+	}
+	table := t.sections[len(t.sections)-1].Table
+	for i, cell := range column {
+		table[i] = append(table[i], cell)
+	}
+}
+
+// outages lists those of a run, the longest first.
+func (t *tables) outages(r *Report) {
+	var lines []sheet.Line
+	for _, o := range r.Outages {
+		lines = append(lines, sheet.Line{Text: o.String() + ", from " + layout.Moment(o.From), Status: sheet.Harmed})
+	}
+	t.lines("Outages", lines)
+}
