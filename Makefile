@@ -358,7 +358,8 @@ check-pages: build
 	cd cmd/fauxkube/internal/browser && $(GO) vet -tags long . && $(GO) test -count 1 -tags long -timeout 30m . -browser '$(or $(CHROMIUM),chromium)' -keep $(CURDIR)/bin/pages
 
 # The pictures in the README: the first screens of a run's page and of a drill's. The run is meant to fail.
-SCREENSHOT = '$(or $(CHROMIUM),chromium)' --headless $$(test "$$(id -u)" != 0 || echo --no-sandbox) --hide-scrollbars --window-size=1280,800
+SCREENSHOT = '$(or $(CHROMIUM),chromium)' --headless $$(test "$$(id -u)" != 0 || echo --no-sandbox) --hide-scrollbars --window-size=1280,800 \
+  --no-first-run --disable-background-networking --disable-component-update --disable-sync
 .PHONY: picture
 picture: build
 	mkdir -p bin/pages
