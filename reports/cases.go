@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // group contains all runs of a scenario.
@@ -42,6 +43,11 @@ func (g *group) remarks() []string {
 	var all []string
 	for _, line := range g.traffic("") {
 		all = append(all, line.Text)
+	}
+	for _, h := range sheet.WorstOfEach(g.harms(nil)) {
+		if !h.InReason { // Saturation has a place of its own.
+			all = append(all, "harm: "+h.Text)
+		}
 	}
 	for _, n := range g.notes(func(n Note) bool { return n.Code != CodeRequestsSent && !isSaturation(n) }, true) {
 		all = append(all, n.Message)

@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -27,7 +28,7 @@ func (o Outage) String() string {
 
 // Harms returns the bad things that have happened in the run, whether or not they have failed it.
 func (r *Report) Harms() []sheet.Harm {
-	all := slices.Concat(r.lostRequests(), r.lostJobs())
+	all := slices.Concat(r.failingAPI(), r.lostRequests(), r.lostJobs(), r.acceptedUnready(), r.slowRequests())
 	for _, o := range r.Outages {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
@@ -41,8 +42,10 @@ func (r *Report) Harms() []sheet.Harm {
 func (r *Report) lostRequests() []sheet.Harm {
 	var lost, all int64
 	for i := range r.Traffic {
-		lost += r.Traffic[i].Lost()
-		all += r.Traffic[i].Decided()
+		if t := &r.Traffic[i]; !r.isMeantToFail(t) {
+			lost += t.Lost()
+			all += t.Decided()
+		}
 	}
 	if l := r.StoreLoad; l != nil {
 		lost += l.Failed + l.Refused
@@ -53,6 +56,44 @@ func (r *Report) lostRequests() []sheet.Harm {
 	}
 	text := fmt.Sprintf("%s of %s %s lost", layout.Grouped(lost), layout.GroupedCount(all, "request"), wasOrWere(lost))
 	return []sheet.Harm{{Severity: sheet.Loss, Size: float64(lost) / float64(max(all, lost)), Text: text, InReason: r.failsForAllLosses()}}
+}
+
+// isMeantToFail reports whether no request of a step has succeeded, and that has met an expectation about the step. Such a step tests
+// that something is blocked.
+func (r *Report) isMeantToFail(t *Traffic) bool {
+	var met bool
+	for i := range r.Expectations {
+		e := &r.Expectations[i]
+		if e.Reading != nil && e.Reading.Subject == t.Step {
+			if e.Verdict != Held {
+				return false
+			}
+			met = met || wantsNoSuccess(e.Reading, t)
+		}
+	}
+	return t.Succeeded == 0 && met
+}
+
+// wantsNoSuccess reports whether a reading that held has counted the successes or the failures of a step. A limit on its latency or on
+// one cause of losses also holds if all requests fail, but does not ask for that.
+func wantsNoSuccess(reading *Reading, t *Traffic) bool {
+	field := reading.Operand[strings.LastIndex(reading.Operand, ".")+1:] //wording:allow A stored report has only the operand.
+	isFailed := field == "failed" && reading.Limit != nil && *reading.Limit <= float64(t.Failed)
+	return field == "successRate" || field == "succeeded" || isFailed
+}
+
+// acceptedUnready returns a harm if objects were not ready at the end, and the user has accepted that.
+func (r *Report) acceptedUnready() []sheet.Harm {
+	for _, n := range r.NoteValues {
+		if n.Kind == Accepted && n.Code == CodeNotReady && len(n.Objects) > 0 {
+			text := n.Objects[0].String() + " was not ready at the end, which was accepted"
+			if len(n.Objects) > 1 {
+				text += fmt.Sprintf(" (1 of %d objects)", len(n.Objects))
+			}
+			return []sheet.Harm{{Severity: sheet.Degradation, Size: 1, Text: text}}
+		}
+	}
+	return nil
 }
 
 // failsForAllLosses reports whether the run's first finding is about all its lost requests, and not about a step or a cause among several.

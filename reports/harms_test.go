@@ -26,6 +26,27 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 20, "jobs_never_fit": 1, "jobs_unfinished": 2}}}
 		},
 		"1 expectation met, but 3 of 10 requests were lost": func(r *Report) { r.StoreLoad = &StoreLoad{Answered: 7, Failed: 1, Refused: 2} },
+		"1 expectation met, but the API servers failed most requests for about 20s": func(r *Report) {
+			r.History = &History{From: -20, Width: 10, Lines: []Line{
+				{Name: LineRequests, High: Numbers{9, 9, 9, 9, 9, 0, 9, 9}}, {Name: LineErrors, High: Numbers{9, 9, 9, 1, 8, 0, 5, 4}},
+			}}
+		},
+		"1 expectation met, but the median latency of requests ranged from 23 ms to 4 s": func(r *Report) {
+			r.AnswerHistory = &History{Lines: []Line{
+				{Name: LineP50, High: Numbers{0, 23e3, 4e6, 9e6}}, {Name: LineSucceeded, High: Numbers{0, 50, 50, 1}},
+			}}
+		},
+		"1 expectation met, but deployment/shop/web was not ready at the end, which was accepted": func(r *Report) {
+			r.AddNote(Note{Kind: Accepted, Code: CodeNotReady, Objects: []Ref{web}, Message: "accepted"})
+		},
+		"1 expectation met, but 1 of 10 requests was lost": func(r *Report) {
+			r.Traffic = []Traffic{{Step: "allowed", Succeeded: 9, Failed: 1}, {Step: "blocked", Failed: 78}}
+			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").successRate`}
+		},
+		"1 expectation met, but 78 of 78 requests were lost": func(r *Report) {
+			r.Traffic = []Traffic{{Step: "customers", Failed: 78}}
+			r.Expectations[0].Reading = &Reading{Subject: "customers", Operand: `requests("customers").p99`}
+		},
 		"90 % succeeded; all were wanted": func(r *Report) {
 			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Succeeded: 9, Failed: 1}}
 			r.Expectations[0].Reading = &Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: TopicLost}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -34,15 +35,13 @@ func leadOf(all []*group) *Report {
 }
 
 // addHarms adds the harms of scenarios to the sheet of their suite. If there are any, the last table, which has a row for each scenario,
-// gets a column with the worst.
+// gets a column with the worst of each severity.
 func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
-	column, lead := []sheet.Cell{{Text: "worst harm"}}, leadOf(all)
+	column, lead := []sheet.Cell{{Text: "harm"}}, leadOf(all)
 	for _, g := range all {
 		own, cell := sheet.WorstOfEach(g.harms(lead)), sheet.Cell{}
-		if len(own) > 0 {
-			cell = sheet.Cell{Text: own[0].Text, Status: sheet.Harmed}
-		}
 		for _, h := range own {
+			cell = sheet.Cell{Text: strings.TrimPrefix(cell.Text+"; "+h.Text, "; "), Status: sheet.Harmed}
 			if len(all) > 1 {
 				h.Text += " in " + g.name
 			}
@@ -55,6 +54,9 @@ func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
 	}
 	table := t.sections[len(t.sections)-1].Table
 	for i, cell := range column {
+		if verdict := &table[i][1]; verdict.Status == sheet.Held && cell.Status == sheet.Harmed {
+			verdict.Status = sheet.Harmed
+		}
 		table[i] = append(table[i], cell)
 	}
 }

@@ -19,6 +19,8 @@ func traffic(r *reports.Report) (all []Metric) {
 		share := 100 * float64(t.Lost()) / float64(max(t.Decided(), 1))
 		add("share of lost requests", Metric{Value: share, Unit: unitPercent, main: true, loss: true})
 		add("retries", Metric{Value: float64(t.Retries), Unit: unitRequests, least: minShare * float64(t.Sent)})
+		add("successful requests", Metric{Value: float64(t.Succeeded), Unit: unitRequests, optional: true})
+		all[len(all)-1].Better = Neither // Their number follows the load.
 		if t.Succeeded == 0 {
 			continue
 		}

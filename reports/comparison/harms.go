@@ -27,7 +27,8 @@ func (d prose) leftByLeader(scenario string) (all []sheet.Harm) {
 
 // CountsLostWork reports whether a metric counts pods or jobs that did not run.
 func (d *Document) CountsLostWork(m *Metric) bool {
-	return m.Better == Lower && slices.ContainsFunc(d.Metrics, func(other Metric) bool { return other.Guard == m.Name })
+	isGuard := slices.ContainsFunc(d.Metrics, func(other Metric) bool { return other.Guard == m.Name })
+	return m.Name == metricNeverFit || m.Better == Lower && isGuard
 }
 
 // LostWork returns the pods or jobs that a candidate did not run. Each text continues a sentence that begins with the candidate.
@@ -72,6 +73,9 @@ func (d prose) price(scenario string) []sheet.Harm {
 	worse := d.worseIn(scenario, winner, other)
 	if len(worse) == 0 {
 		return nil
+	}
+	if len(d.Scenarios) == 1 { // The heading begins with its name.
+		winner = "it"
 	}
 	text := d.where(scenario) + winner + " is worse in " + worse[0]
 	if len(worse) > 1 {

@@ -127,3 +127,15 @@ func TestHarmGetsRoomBeforeTheFactsOfFindings(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAHeaderGivesWayToTheCells(t *testing.T) {
+	s := &Sheet{Status: Failed, Sections: []Section{{Table: Table(
+		[]string{"workload", "trial (worst of)", "fewest serving", "recovered", "requests lost"},
+		[][]string{{"deployment/shop", "loss of the store's leader", "0 of 3", "after 13s (fails)", "1,300"}},
+	)}}}
+	for width, want := range map[int]string{84: " serving  recovered ", 120: "fewest serving"} {
+		if got := onScreen(t, s, Screen{Width: width}); !strings.Contains(got, want) || strings.Contains(got, "…") {
+			t.Errorf("in %d columns:\n%s", width, got)
+		}
+	}
+}

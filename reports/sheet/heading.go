@@ -20,7 +20,7 @@ func (s *Sheet) continued(reason string, clauses []string) string {
 	switch {
 	case reason == "" || rest == "":
 		return cmp.Or(reason, rest)
-	case s.Status == Failed, hasBut, s.hasHarmInReason():
+	case s.Status == Failed, hasBut:
 		return reason + "; also, " + rest
 	}
 	return reason + ", but " + rest

@@ -1,7 +1,9 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -20,7 +22,43 @@ func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: 1, Text: text})
 		}
 	}
-	return slices.Concat(all, d.outageHarm(), d.controlPlaneHarms())
+	return slices.Concat(all, d.outageHarm(), d.harmsOfRuns(), d.slowValues(), d.controlPlaneHarms())
+}
+
+// harmsOfRuns returns the harms of single runs that no other function here sums up over the values.
+func (d *Document) harmsOfRuns() (all []sheet.Harm) {
+	for i, ofValue := range d.runs {
+		for _, r := range ofValue {
+			for _, h := range r.Harms() {
+				if h.Severity == sheet.ControlPlaneOutage || h.Severity == sheet.Degradation && !h.InReason {
+					h.Text += " at " + d.setting(i)
+					all = append(all, h)
+				}
+			}
+		}
+	}
+	return sheet.WorstOfEach(all)
+}
+
+// slowValues returns a harm for each step whose requests take much longer at one value than at another.
+func (d *Document) slowValues() (all []sheet.Harm) {
+	for _, f := range d.flows {
+		best, worst, at := math.Inf(1), 0.0, 0
+		for i, ofValue := range f.readings {
+			for _, r := range ofValue {
+				if r.traffic != nil && r.delay > worst {
+					worst, at = r.delay, i
+				}
+				best = min(best, cmp.Or(r.delay, best))
+			}
+		}
+		if worst >= reports.SlowSeconds && worst >= reports.MuchSlower*best {
+			const format = "the mean latency of %s grows from %s to %s at %s"
+			text := fmt.Sprintf(format, f.title, layout.Seconds(best), layout.Seconds(worst), d.setting(at))
+			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: worst, Text: text})
+		}
+	}
+	return all
 }
 
 // outageHarm names the longest outage of a workload, if there is one, and the values that have outages.

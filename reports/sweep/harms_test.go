@@ -223,12 +223,12 @@ func TestADocumentFromJSONCanBeDrawn(t *testing.T) {
 func TestWhatAnApplicationIsShortOf(t *testing.T) {
 	database := reports.Application{Name: "db", Busy: 10, ForWorker: 100}
 	for want, all := range map[string][]reports.Application{
-		"the workers of web":                   {{Name: "web", Busy: 10, ForWorker: 100, ForCPULimit: 1}, database},
-		"the CPU limit of web":                 {{Name: "web", Busy: 10, Rejected: 5, ForCPULimit: 3}},
-		"the CPU of the nodes that run web":    {{Name: "web", Busy: 10, ForNodeCPU: 8, ForCPULimit: 1}},
-		"the workers of db,the workers of web": {{Name: "web", Busy: 200, ForWorker: 900, ForCalls: 190}, database},
-		"the queue of web":                     {{Name: "web", Rejected: 5}},
-		"":                                     {{Name: "web", Busy: 10, ForWorker: 1, ForCPULimit: 3}, database},
+		"the workers of web":                 {{Name: "web", Busy: 10, ForWorker: 100, ForCPULimit: 1}, database},
+		"the CPU limit of web":               {{Name: "web", Busy: 10, Rejected: 5, ForCPULimit: 3}},
+		"the CPU of the nodes that run web":  {{Name: "web", Busy: 10, ForNodeCPU: 8, ForCPULimit: 1}},
+		"the workers of db,the calls of web": {{Name: "web", Busy: 200, ForWorker: 900, ForCalls: 190}, database},
+		"the queue of web":                   {{Name: "web", Rejected: 5}},
+		"":                                   {{Name: "web", Busy: 10, ForWorker: 1, ForCPULimit: 3}, database},
 	} {
 		var names []string
 		for _, s := range shortagesBehind(all, "web") {

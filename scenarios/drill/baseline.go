@@ -229,3 +229,11 @@ func (b *baseline) newlyNeedsRepair(w *Workload, kind TrialKind, o *Outcome) boo
 	return b.sameNodes && o.AfterRepair && o.WithoutRoom == 0 && !apart && !o.obstacle.ControlPlane && b.workloads[w.Name].shape.placement != w.shape.placement &&
 		len(before) > 0 && !slices.ContainsFunc(before, func(v *Victim) bool { return v.Outcome.AfterRepair || !v.Outcome.Recovered })
 }
+
+// replicasOf returns the replicas that a workload had before a change of manifests, or 0. b may be nil.
+func (b *baseline) replicasOf(w *Workload) int {
+	if !b.has(w) || !b.sameNodes {
+		return 0
+	}
+	return b.workloads[w.Name].Replicas
+}

@@ -113,6 +113,8 @@ type Workload struct {
 	needsMajority bool
 	// quorum is the workload itself, or the sum of those whose pods form one majority.
 	quorum *Workload
+	// replicasBefore is Replicas in the drill that this one is compared with, or 0.
+	replicasBefore int
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
 

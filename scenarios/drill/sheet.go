@@ -182,6 +182,8 @@ func (v *overview) reason() string {
 		return "all that the change makes worse is accepted"
 	case r.hasNote(func(n reports.Note) bool { return n.Code == manifests.CodeChangeNotJudged }):
 		return "nothing fails, but a part of the change cannot be judged"
+	case v.Compared && len(r.worstOutcomes()) > 0:
+		return "nothing fails"
 	case v.Compared && len(v.Workloads) == 0:
 		return "the change is deployed without harm"
 	case v.Compared && len(v.Workloads) == 1:

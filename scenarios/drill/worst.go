@@ -73,7 +73,7 @@ func worseOf(a, b *weakness) *weakness {
 }
 
 // harmfulOutcomes returns the outcomes with a serious harm or lost requests. It leaves out those that no workload can avoid, and after
-// a change those that are no worse than before.
+// a change those that are no worse than before. Fewer replicas lose more requests with each lost machine.
 func (r *Result) harmfulOutcomes() (all []*weakness) {
 	for _, w := range r.Workloads {
 		for i := range w.Outcomes {
@@ -82,7 +82,8 @@ func (r *Result) harmfulOutcomes() (all []*weakness) {
 			if o.Blocked && found.harm == HarmBlocks {
 				found.code = CodeDrainBlocked
 			}
-			if (found.harm.isSerious() || o.LostRequests > 0) && !o.Unavoidable && (o.Worse || !r.isCompared()) {
+			isNew := o.Worse || !r.isCompared() || !found.harm.isSerious() && w.hasFewerReplicas() && trialKinds[o.Trial].loses()
+			if (found.harm.isSerious() || o.LostRequests > 0) && !o.Unavoidable && isNew {
 				all = append(all, found)
 			}
 		}
@@ -90,12 +91,14 @@ func (r *Result) harmfulOutcomes() (all []*weakness) {
 	return all
 }
 
-// seriousness is the rank of a serious harm, and 0 for all others.
+func (w *Workload) hasFewerReplicas() bool { return w.Replicas < w.replicasBefore }
+
+// seriousness is the rank of a serious harm, and 0 for all others. Outages are equal, whether or not they end with a repair.
 func (w *weakness) seriousness() int {
 	if !w.harm.isSerious() {
 		return 0
 	}
-	return w.harm.rank()
+	return min(w.harm.rank(), HarmOutage.rank())
 }
 
 // extent orders weaknesses of equal seriousness. It is the duration in seconds of a serious harm, and otherwise the lost requests.
@@ -111,7 +114,7 @@ func (w *weakness) extent() float64 {
 }
 
 // aboutEqual is the ratio up to which a harm is not worth naming beside a smaller one of the same kind.
-const aboutEqual = 1.25
+const aboutEqual = 1.05
 
 // standsFor reports whether the effect of a cause says enough about a weakness, because it is no milder.
 func (c *Cause) standsFor(w *weakness) bool {
@@ -129,8 +132,11 @@ func (w *weakness) asHarm() sheet.Harm {
 	o, name := w.outcome, w.workload.Name
 	switch {
 	case !w.harm.isSerious():
-		lost := layout.GroupedCount(int64(o.LostRequests), "request")
-		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: fmt.Sprintf("%s costs %s %s", eventOf(o), name, lost)}
+		text := fmt.Sprintf("%s costs %s %s", eventOf(o), name, layout.GroupedCount(int64(o.LostRequests), "request"))
+		if w.workload.hasFewerReplicas() {
+			text = fmt.Sprintf("with %d instead of %d replicas, %s", w.workload.Replicas, w.workload.replicasBefore, text)
+		}
+		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: text}
 	case w.harm.includes(HarmOutage):
 		return sheet.Harm{Severity: sheet.Outage, Size: w.extent(), Text: effectOf(w, name)}
 	}

@@ -39,7 +39,7 @@ func anyResult(t *rapid.T) (r *Result, worst []string) {
 		worst = append(worst, "the loss of the zone north stops the control plane")
 	}
 	named := drawCause(t, r)
-	if longest > 0 && 4*longest > 5*named { // The cause stands for an outage that is at most a quarter longer.
+	if longest > 0 && 20*longest > 21*named { // The cause stands for an outage that is at most 5 % longer.
 		worst = append(worst, fmt.Sprintf(" down for %ds", longest))
 	} else if longest > 0 {
 		worst = append(worst, " down for ")
@@ -102,5 +102,14 @@ func TestATileIsGreenOnlyIfNothingIsLost(t *testing.T) {
 		if got := strings.Count(page, want); got != times {
 			t.Errorf("the page has %s %d times, want %d", want, got, times)
 		}
+	}
+}
+
+func TestAChangeToFewerReplicasIsNotGreen(t *testing.T) {
+	change := changeOfTrees(t, plain(shop), plain(with(shop, "replicas: 3", "replicas: 2")))
+	s := drillChange(t, change, Options{Skip: allBut(NodeLoss)}).Sheet()
+	const want = "nothing fails, but with 2 instead of 3 replicas, the loss of a node costs deployment/web "
+	if s.Tone() != sheet.Harmed || !strings.HasPrefix(s.Heading(), want) {
+		t.Errorf("%s: %s", s.Tone(), s.Heading())
 	}
 }

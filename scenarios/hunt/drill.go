@@ -61,7 +61,7 @@ func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 
 // addDrill takes in the result of a drill. err is what has cut it short, if anything.
 func (o *Outcome) addDrill(result *drill.Result, err error) {
-	o.Drilled = result.Trials
+	o.Drilled, o.drillHarms = result.Trials, result.Sheet().Harms
 	o.noteOutages(result)
 	for _, n := range result.Notes {
 		if n.Code == drill.CodeAllReplicasLost { // See noteOutages.

@@ -51,6 +51,7 @@ type Outcome struct {
 	announced announced
 	// drillCauses are the findings of the drill that fail the hunt, by cause.
 	drillCauses []sheet.Finding
+	drillHarms  []sheet.Harm
 }
 
 // Found is a finding with everything that the hunt knows about it.

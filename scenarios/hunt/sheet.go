@@ -86,16 +86,24 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	return s
 }
 
-// harms returns what has broken without failing a hunt that holds. Its reason counts these findings, and names the outage.
+// harms returns those of the run without faults and of the drill, and what has broken without failing the hunt. The reason of a hunt that
+// holds counts those findings, and names the outage.
 func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
+	if o.Survey != nil {
+		for _, h := range o.Survey.Harms() {
+			h.Text, h.InReason = "without any added fault, "+h.Text, false
+			all = append(all, h)
+		}
+	}
 	if status != sheet.Held {
-		return nil
+		return all
+	}
+	for _, h := range o.drillHarms {
+		h.Text, h.InReason = "in the drill, "+h.Text, o.Outage != "" && h.Severity == sheet.Outage
+		all = append(all, h)
 	}
 	for _, f := range o.Findings {
 		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: f.Title, InReason: true})
-	}
-	if o.Outage != "" {
-		all = append(all, sheet.Harm{Severity: sheet.Outage, Text: o.Outage, InReason: true})
 	}
 	return all
 }
@@ -165,14 +173,14 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 		if s.Style != "" {
 			all.Style = s.Style
 		}
-		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Tone()}, {Text: s.Reason}, {Text: o.PagePath}}
+		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Tone()}, {Text: s.Heading()}, {Text: o.PagePath}}
 		if s.Status == sheet.Held {
 			held = append(held, row)
 		} else if table = append(table, row); all.Status != sheet.Failed {
 			all.Status = s.Status
 		}
 		if worst, harmed := s.WorstHarm(); harmed {
-			all.Harms = append(all.Harms, sheet.Harm{Severity: worst.Severity, Text: "in " + o.Scenario + ", " + s.Reason})
+			all.Harms = append(all.Harms, sheet.Harm{Severity: worst.Severity, Size: worst.Size, Text: "in " + o.Scenario + ", " + s.Heading()})
 		}
 		for _, f := range s.Findings {
 			f.Text = o.Scenario + ": " + f.Text

@@ -43,7 +43,7 @@ is a separate run from the same start.
 
 Requests flow through each Service, Ingress and load balancer, and lost machines are repaired after 10 minutes. Each
 finding is one cause, ranked by its harm. The drill tries a change for it, and shows the change if it helps. A workload
-that --accept-unready names is tried and shown, but fails the drill only if it blocks a drain.
+named in --accept-unready is still tried. It fails the drill only if it blocks a drain.
 
 With --from, the old version is installed first, and the manifests are deployed over it as their tool would. The drill
 fails if that is refused, never becomes ready or leaves a Service without endpoints, or if a trial has become worse.

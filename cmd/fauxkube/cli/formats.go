@@ -119,8 +119,18 @@ func (w *resultWriter) save(r result) error {
 	if err := w.app.outputs.LateRefusal(); err != nil {
 		return err
 	}
+	noteHarms(r)
 	w.app.saved = &r
 	return w.fill(r)
+}
+
+const codeHarm reports.Code = "harm"
+
+// noteHarms adds the worst harms of the sheet to the summary, so that the formats for programs have what the first line says.
+func noteHarms(r result) {
+	for _, h := range sheet.WorstOfEach(r.sheet.Harms) {
+		r.summary.Notes = append(r.summary.Notes, reports.Note{Kind: reports.Remark, Code: codeHarm, Message: "harm: " + h.Text})
+	}
 }
 
 func (w *resultWriter) fill(r result) (err error) {

@@ -1,0 +1,66 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// shortestAPIOutage is in seconds. The election of a leader of etcd, or the start of an API server, takes less.
+const shortestAPIOutage = 15
+
+// failingAPI returns a harm if the API servers have answered most requests with an error for some time after the boot.
+func (r *Report) failingAPI() []sheet.Harm {
+	requests, errors := r.History.Line(LineRequests), r.History.Line(LineErrors)
+	if requests == nil || errors == nil {
+		return nil
+	}
+	first, longest := -1, 0
+	for i := range min(len(requests.High), len(errors.High)) {
+		switch {
+		case r.History.From+float64(float64(i)*r.History.Width) < 0, requests.High[i] == 0:
+		case 2*errors.High[i] <= requests.High[i]:
+			first = -1
+		case first < 0:
+			first = i
+		default:
+			longest = max(longest, i-first)
+		}
+	}
+	seconds := float64(longest) * r.History.Width
+	if seconds < shortestAPIOutage {
+		return nil
+	}
+	text := "the API servers failed most requests for about " + layout.Moment(seconds)
+	return []sheet.Harm{{Severity: sheet.ControlPlaneOutage, Size: seconds, Text: text}}
+}
+
+// Latency counts as a harm if it reaches SlowSeconds, and is MuchSlower times as long as at its best. Users notice a second.
+const (
+	SlowSeconds = 1
+	MuchSlower  = 10
+)
+
+// fewestAnswers is the number of successful requests from which the median of an interval counts.
+const fewestAnswers = 5
+
+// slowRequests returns a harm if the median latency has been much longer in one interval of the run than in another.
+func (r *Report) slowRequests() []sheet.Harm {
+	medians, answers := r.AnswerHistory.Line(LineP50), r.AnswerHistory.Line(LineSucceeded)
+	if medians == nil || answers == nil {
+		return nil
+	}
+	var best, worst float64
+	for i := range min(len(medians.High), len(answers.High)) {
+		if seconds := float64(medians.High[i]) / 1e6; seconds > 0 && answers.High[i] >= fewestAnswers {
+			best, worst = min(cmp.Or(best, seconds), seconds), max(worst, seconds)
+		}
+	}
+	if worst < SlowSeconds || worst < MuchSlower*best {
+		return nil
+	}
+	text := fmt.Sprintf("the median latency of requests ranged from %s to %s", layout.Seconds(best), layout.Seconds(worst))
+	return []sheet.Harm{{Severity: sheet.Degradation, Size: worst, Text: text}}
+}
