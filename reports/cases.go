@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // group contains all runs of a scenario.
@@ -44,7 +43,7 @@ func (g *group) remarks() []string {
 	for _, line := range g.traffic("") {
 		all = append(all, line.Text)
 	}
-	for _, h := range sheet.WorstOfEach(g.harms(nil)) {
+	for _, h := range g.harms(nil) {
 		if !h.InReason { // Saturation has a place of its own.
 			all = append(all, "harm: "+h.Text)
 		}

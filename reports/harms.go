@@ -28,7 +28,7 @@ func (o Outage) String() string {
 
 // Harms returns the bad things that have happened in the run, whether or not they have failed it.
 func (r *Report) Harms() []sheet.Harm {
-	all := slices.Concat(r.failingAPI(), r.lostRequests(), r.lostJobs(), r.acceptedUnready(), r.slowRequests())
+	all := slices.Concat(r.failingAPI(), r.lostRequests(), r.jobHarms(), r.acceptedUnready(), r.slowRequests())
 	for _, o := range r.Outages {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
@@ -38,24 +38,38 @@ func (r *Report) Harms() []sheet.Harm {
 	return all
 }
 
-// lostRequests returns one harm for the requests of all steps, or for those to a store that runs alone. Its size is the lost share.
+// lostRequests returns one harm, which names the step that has lost most. Its size is the share of all requests that were lost.
 func (r *Report) lostRequests() []sheet.Harm {
-	var lost, all int64
-	for i := range r.Traffic {
-		if t := &r.Traffic[i]; !r.isMeantToFail(t) {
-			lost += t.Lost()
-			all += t.Decided()
+	var worst, all Traffic
+	for _, t := range r.countedTraffic() {
+		all.Succeeded += t.Succeeded
+		all.Failed += t.Lost()
+		if t.Lost() > worst.Lost() {
+			worst = t
 		}
 	}
-	if l := r.StoreLoad; l != nil {
-		lost += l.Failed + l.Refused
-		all += l.Failed + l.Refused + l.Answered
-	}
-	if lost <= 0 {
+	if worst.Lost() == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("%s of %s %s lost", layout.Grouped(lost), layout.GroupedCount(all, "request"), wasOrWere(lost))
-	return []sheet.Harm{{Severity: sheet.Loss, Size: float64(lost) / float64(max(all, lost)), Text: text, InReason: r.failsForAllLosses()}}
+	text := layout.Grouped(worst.Lost()) + " of " + layout.GroupedCount(worst.Decided(), "request")
+	if len(r.Traffic) > 1 {
+		text += " of step " + r.NameSteps(worst.Step)
+	}
+	text += " " + wasOrWere(worst.Lost()) + " lost"
+	others := all.Lost() - worst.Lost()
+	if others > 0 {
+		text += " (and " + layout.Grouped(others) + " of other steps)"
+	}
+	share := float64(all.Lost()) / float64(all.Decided())
+	return []sheet.Harm{{Severity: sheet.Loss, Size: share, Text: text, InReason: others == 0 && r.failsForLossesOf(worst.Step)}}
+}
+
+// countedTraffic returns the steps whose losses are a harm. The requests to a store that runs alone count as one step.
+func (r *Report) countedTraffic() []Traffic {
+	if l := r.StoreLoad; l != nil {
+		return []Traffic{{Succeeded: l.Answered, Failed: l.Failed + l.Refused}}
+	}
+	return slices.DeleteFunc(slices.Clone(r.Traffic), func(t Traffic) bool { return r.isMeantToFail(&t) })
 }
 
 // isMeantToFail reports whether no request of a step has succeeded, and that has met an expectation about the step. Such a step tests
@@ -96,21 +110,30 @@ func (r *Report) acceptedUnready() []sheet.Harm {
 	return nil
 }
 
-// failsForAllLosses reports whether the run's first finding is about all its lost requests, and not about a step or a cause among several.
-func (r *Report) failsForAllLosses() bool {
+// failsForLossesOf reports whether the run's first finding is about all lost requests of a step, and not only those with one cause.
+func (r *Report) failsForLossesOf(step string) bool {
 	lead := r.Lead()
-	if lead == nil || lead.Undecided || len(r.Traffic) != 1 {
+	if lead == nil || lead.Undecided {
 		return false
 	}
 	reading := r.ReadingOf(lead)
-	return reading != nil && reading.Topic == TopicLost && reading.Key == "" && reading.Since == ""
+	return reading != nil && reading.Topic == TopicLost && reading.Subject == step && reading.Key == "" && reading.Since == ""
 }
 
-func (r *Report) lostJobs() (all []sheet.Harm) {
+// A job starves if it waits for so many seconds, and MuchSlower times as long as the average job.
+const starvingSeconds = 600
+
+// jobHarms returns the jobs that did not finish, and the wait of a job that has starved.
+func (r *Report) jobHarms() (all []sheet.Harm) {
 	for _, j := range r.Jobs {
 		if lost, jobs := j.Metrics["jobs_never_fit"]+j.Metrics["jobs_unfinished"], j.Metrics["jobs"]; lost > 0 {
 			text := fmt.Sprintf("%.0f of %s did not finish", lost, layout.Count(int(jobs), "job"))
 			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: lost / max(jobs, lost), Text: text})
+		}
+		longest, mean := j.Metrics["waiting_seconds_max"], j.Metrics["waiting_seconds_mean"]
+		if longest >= max(starvingSeconds, MuchSlower*mean) {
+			text := fmt.Sprintf("a job waited for %s, and the average job for %s", layout.Moment(longest), layout.Moment(mean))
+			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: longest, Text: text})
 		}
 	}
 	return all

@@ -16,7 +16,7 @@ var web = Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}
 func TestARunNamesItsWorstHarm(t *testing.T) {
 	for want, change := range map[string]func(*Report){
 		"1 expectation met, and no built-in check failed": func(r *Report) { r.Traffic = []Traffic{{Sent: 10, Succeeded: 10}} },
-		"1 expectation met, but 1,200 of 4,800 requests were lost": func(r *Report) {
+		"1 expectation met, but 1,000 of 4,000 requests of step a were lost (and 200 of other steps)": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "a", Succeeded: 3000, Failed: 1000}, {Step: "b", Succeeded: 600, Unsent: 200}}
 		},
 		"1 expectation met, but deployment/shop/web had no serving replica for 37s, and 1 of 10 requests was lost": func(r *Report) {
@@ -39,7 +39,7 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"1 expectation met, but deployment/shop/web was not ready at the end, which was accepted": func(r *Report) {
 			r.AddNote(Note{Kind: Accepted, Code: CodeNotReady, Objects: []Ref{web}, Message: "accepted"})
 		},
-		"1 expectation met, but 1 of 10 requests was lost": func(r *Report) {
+		"1 expectation met, but 1 of 10 requests of step allowed was lost": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "allowed", Succeeded: 9, Failed: 1}, {Step: "blocked", Failed: 78}}
 			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").successRate`}
 		},
@@ -47,8 +47,11 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 			r.Traffic = []Traffic{{Step: "customers", Failed: 78}}
 			r.Expectations[0].Reading = &Reading{Subject: "customers", Operand: `requests("customers").p99`}
 		},
+		"1 expectation met, but a job waited for 59m23s, and the average job for 2m24s": func(r *Report) {
+			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 26, "waiting_seconds_max": 3563, "waiting_seconds_mean": 144}}}
+		},
 		"90 % succeeded; all were wanted": func(r *Report) {
-			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Succeeded: 9, Failed: 1}}
+			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Step: "a", Succeeded: 9, Failed: 1}}
 			r.Expectations[0].Reading = &Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: TopicLost}
 		},
 		"p99 was 2s; 1s was wanted; also, 5 of 10 requests were lost": func(r *Report) {

@@ -8,18 +8,27 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// harms returns the harms of all runs of a scenario. The reason of the suite is about the run lead, which may be nil.
-func (g *group) harms(lead *Report) (all []sheet.Harm) {
+// harms returns the worst harm of each severity in the runs of a scenario. The reason of the suite is about the run lead, which may be nil.
+func (g *group) harms(lead *Report) []sheet.Harm {
+	var all []sheet.Harm
+	harmed := map[sheet.Severity]int{}
 	for _, r := range g.runs {
-		for _, h := range r.Harms() {
-			if len(g.runs) > 1 {
-				h.Text += fmt.Sprintf(" with seed %d", r.Seed)
-			}
+		for _, h := range sheet.WorstOfEach(r.Harms()) {
 			h.InReason = h.InReason && (r == lead || h.Severity == sheet.Degradation) // The reason names saturation in any run.
 			all = append(all, h)
+			harmed[h.Severity]++
 		}
 	}
-	return all
+	worst := sheet.WorstOfEach(all)
+	for i := range worst {
+		switch n := harmed[worst[i].Severity]; {
+		case n > 1:
+			worst[i].Text += fmt.Sprintf(" (the worst of %d such runs)", n)
+		case len(g.runs) > 1:
+			worst[i].Text += fmt.Sprintf(" (in 1 of %d runs)", len(g.runs))
+		}
+	}
+	return worst
 }
 
 // leadOf returns the run that suiteReason is about, or nil. That reason must name the first finding of the run.
@@ -39,11 +48,11 @@ func leadOf(all []*group) *Report {
 func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
 	column, lead := []sheet.Cell{{Text: "harm"}}, leadOf(all)
 	for _, g := range all {
-		own, cell := sheet.WorstOfEach(g.harms(lead)), sheet.Cell{}
-		for _, h := range own {
+		var cell sheet.Cell
+		for _, h := range g.harms(lead) {
 			cell = sheet.Cell{Text: strings.TrimPrefix(cell.Text+"; "+h.Text, "; "), Status: sheet.Harmed}
 			if len(all) > 1 {
-				h.Text += " in " + g.name
+				h.Text = "in " + g.name + ", " + h.Text
 			}
 			s.Harms = append(s.Harms, h)
 		}

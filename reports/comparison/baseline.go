@@ -114,7 +114,10 @@ func (d prose) reservations(scenario string) (lines []string) {
 
 // losses returns a sentence with the other metrics in which a is worse than b, if there are any.
 func (d prose) losses(scenario, a, b string) []string {
-	worse := d.worseIn(scenario, a, b)
+	var worse []string
+	for _, m := range d.worseIn(scenario, a, b) {
+		worse = append(worse, m.Title+m.point())
+	}
 	if len(worse) == 0 {
 		return nil
 	}

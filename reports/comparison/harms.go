@@ -1,7 +1,9 @@
 package comparison
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -74,14 +76,25 @@ func (d prose) price(scenario string) []sheet.Harm {
 	if len(worse) == 0 {
 		return nil
 	}
+	verdict := func(m *Metric) Verdict { return d.pair(scenario, m.Name, winner, other) }
+	m := slices.MaxFunc(worse, func(a, b *Metric) int { return cmp.Compare(relativeSize(verdict(a)), relativeSize(verdict(b))) })
+	v, subject := verdict(m), winner
 	if len(d.Scenarios) == 1 { // The heading begins with its name.
-		winner = "it"
+		subject = "it"
 	}
-	text := d.where(scenario) + winner + " is worse in " + worse[0]
+	text := fmt.Sprintf("%s is worse in %s (%s against %s)", subject, m.Title+m.point(), m.Amount(v.MedianA), m.Amount(v.MedianB))
 	if len(worse) > 1 {
 		text += " and " + layout.Count(len(worse)-1, "other metric")
 	}
-	return []sheet.Harm{{Severity: sheet.Degradation, Size: float64(len(worse)), Text: text}}
+	return []sheet.Harm{{Severity: sheet.Degradation, Size: relativeSize(v), Text: d.where(scenario) + text}}
+}
+
+// relativeSize is the difference of two medians as a share of the larger one.
+func relativeSize(v Verdict) float64 {
+	if v.MedianA == v.MedianB {
+		return 0
+	}
+	return math.Abs(v.MedianA-v.MedianB) / max(math.Abs(v.MedianA), math.Abs(v.MedianB))
 }
 
 // where begins a clause about one of several scenarios.
@@ -92,12 +105,12 @@ func (d prose) where(scenario string) string {
 	return "in " + scenario + ", "
 }
 
-// worseIn returns the titles of the metrics, other than the deciding one, in which a is worse than b.
-func (d prose) worseIn(scenario, a, b string) (titles []string) {
+// worseIn returns the metrics, other than the deciding one, in which a is worse than b.
+func (d prose) worseIn(scenario, a, b string) (all []*Metric) {
 	for _, m := range d.judged() {
 		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
-			titles = append(titles, m.Title+m.point())
+			all = append(all, m)
 		}
 	}
-	return titles
+	return all
 }

@@ -29,7 +29,7 @@ func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
 		case failing != "":
 			want = failing + " fails"
 		case extra > 0:
-			want = "but it is worse in waste"
+			want = "but it is worse in waste (15 against 10)"
 		}
 		if !strings.Contains(s.Heading(), want) || (s.Tone() == sheet.Done) != (want == "") {
 			rt.Fatalf("%s: %s; want %q", s.Tone(), s.Heading(), want)

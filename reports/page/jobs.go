@@ -67,6 +67,7 @@ func jobTiles(r *reports.Report, suffix string) (all []sheet.Section) {
 		if done > 0 {
 			tiles = append(tiles,
 				tile{Value: layout.Moment(m["waiting_seconds_mean"]), Name: "mean waiting time"},
+				tile{Value: layout.Moment(m["waiting_seconds_max"]), Name: "longest waiting time"},
 				tile{Value: layout.Moment(m["makespan_seconds"]), Name: "from first to last job"})
 		}
 		all = append(all, sheet.Section{Title: "Jobs of " + r.NameSteps(j.Step) + suffix, HTML: render("tiles", tiles)})

@@ -187,6 +187,9 @@ func (d *Document) describeRange(c *Check) string {
 		if c.Results[0].Verdict == reports.Held {
 			return fmt.Sprintf("holds up to %s=%s, and breaks at %s", d.Name, b.Holds, b.Fails)
 		}
+		if len(failed) > 1 {
+			return fmt.Sprintf("fails up to %s=%s, and holds from %s on", d.Name, b.Fails, b.Holds)
+		}
 		return fmt.Sprintf("breaks at %s=%s, and holds from %s on", d.Name, b.Fails, b.Holds)
 	}
 	var clauses []string

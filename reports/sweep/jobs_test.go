@@ -37,7 +37,7 @@ func TestAValueThatLeavesOutMoreJobsFails(t *testing.T) {
 	}{
 		{
 			d: replays("aaa", 3, 1, 0), verdict: reports.Failed, in: "a: 1 of 4 jobs can never fit; at n=3, all fit",
-			whole: "breaks at n=2, and holds from 3 on", expectation: "holds at n=3; is not decided at 1, 2",
+			whole: "fails up to n=2, and holds from 3 on", expectation: "holds at n=3; is not decided at 1, 2",
 		},
 		{
 			d: replays("aa", 1, 3), verdict: reports.Failed, in: "a: 3 of 4 jobs can never fit; at n=1, 2 of them can",

@@ -35,3 +35,13 @@ func TestNoTrendHidesTheLossesOfItsLastReport(t *testing.T) {
 		}
 	})
 }
+
+func TestShortCommitsKeepWhatTellsThemApart(t *testing.T) {
+	for commit, want := range map[string]string{
+		"0123456789abcdef0123": "01234567", "build104": "build104", "nightly-build-104": "nightl…d-104",
+	} {
+		if got := shortCommit(commit); got != want {
+			t.Errorf("%s has become %s, want %s", commit, got, want)
+		}
+	}
+}

@@ -74,8 +74,14 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	return s
 }
 
-// commitLength is how much of a commit's hash is shown.
-const commitLength = 8
+// shortCommit returns the start of a hash. Other names, such as those of builds, often differ only at their end, and keep it.
+func shortCommit(commit string) string {
+	const hashLength, nameLength = 8, 12
+	if len(commit) > nameLength && strings.Trim(commit, "0123456789abcdef") == "" {
+		return commit[:hashLength]
+	}
+	return layout.Shorten(commit, nameLength)
+}
 
 const timeLayout = "2006-01-02 15:04"
 
@@ -83,8 +89,8 @@ const timeLayout = "2006-01-02 15:04"
 func (d *Document) title(report int) string {
 	r := &d.Reports[report]
 	parts := []string{r.File}
-	if commit := []rune(r.Commit); len(commit) > 0 {
-		parts = append(parts, "commit "+string(commit[:min(len(commit), commitLength)]))
+	if r.Commit != "" {
+		parts = append(parts, "commit "+shortCommit(r.Commit))
 	}
 	if !r.Time.IsZero() {
 		parts = append(parts, r.Time.Format(timeLayout))
@@ -96,7 +102,7 @@ func (d *Document) title(report int) string {
 func (d *Document) tick(report int) string {
 	switch r := &d.Reports[report]; {
 	case r.Commit != "":
-		return fmt.Sprintf("%d: %.7s", report+1, r.Commit)
+		return fmt.Sprintf("%d: %s", report+1, shortCommit(r.Commit))
 	case !r.Time.IsZero():
 		return fmt.Sprintf("%d: %s", report+1, r.Time.Format("Jan 2"))
 	}

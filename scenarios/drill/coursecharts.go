@@ -59,10 +59,16 @@ func (r *Result) drawnTrials() (all []drawnTrial) {
 			all = append(all, t)
 		}
 	}
-	for _, worst := range r.worstOutcomes() { // The heading names them.
+	var named []drawnTrial
+	for _, worst := range r.worstOutcomes() {
 		if !slices.ContainsFunc(r.Causes, func(c *Cause) bool { return !c.Accepted && c.standsFor(worst) }) {
-			all = append(all, r.drawnWeakness(worst, sheet.Harmed))
+			named = append(named, r.drawnWeakness(worst, sheet.Harmed))
 		}
+	}
+	if r.Failed() {
+		all = append(all, named...)
+	} else { // The heading begins with them.
+		all = append(named, all...)
 	}
 	return slices.DeleteFunc(all, func(t drawnTrial) bool { return t.before == nil })
 }

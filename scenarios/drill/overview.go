@@ -64,6 +64,9 @@ type card struct {
 	Warning string
 }
 
+// IsOfPools reports whether the card is about the loss of pools.
+func (c *card) IsOfPools() bool { return c.Trial == poolLoss }
+
 type harmCount struct {
 	Harm      Harm
 	Workloads int

@@ -53,7 +53,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned is better than %s: %s instead of %s in %s", r.Today, r.Goal.Amount(v.MedianA), r.Goal.Amount(v.MedianB), r.Goal.Title)
 		if losses := r.losses(); len(losses) > 0 {
 			s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: sheet.Lines("It is worse in " + strings.Join(losses, ", ") + ".")}}
-			s.Harms = []sheet.Harm{{Severity: sheet.Degradation, Text: "it is worse in " + layout.Count(len(losses), "other metric")}}
+			s.Harms = harmOf(losses)
 		}
 	case NothingBetter:
 		s.Reason = fmt.Sprintf("nothing is better than today's scheduler (%s) in %s", r.Today, r.Goal.Title)
@@ -87,6 +87,15 @@ func (r *Result) Sheet() *sheet.Sheet {
 	s.Sections = append(s.Sections, scorings, r.evidence(), sheet.Section{Title: "Configuration", Shown: sheet.Verbose, Code: r.Configuration})
 	reports.AddNotes(s, r.Notes...)
 	return s
+}
+
+// harmOf names the first of the metrics that are worse, and counts the others.
+func harmOf(losses []string) []sheet.Harm {
+	text := "it is worse in " + losses[0]
+	if len(losses) > 1 {
+		text += " and " + layout.Count(len(losses)-1, "other metric")
+	}
+	return []sheet.Harm{{Severity: sheet.Degradation, Text: text}}
 }
 
 // evidence has the test of the winner, and its constraints.
