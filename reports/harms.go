@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -69,12 +70,20 @@ func (r *Report) countedTraffic() []Traffic {
 	if l := r.StoreLoad; l != nil {
 		return []Traffic{{Succeeded: l.Answered, Failed: l.Failed + l.Refused}}
 	}
-	return slices.DeleteFunc(slices.Clone(r.Traffic), func(t Traffic) bool { return r.isMeantToFail(&t) })
+	return slices.DeleteFunc(slices.Clone(r.Traffic), func(t Traffic) bool { return r.IsMeantToBeBlocked(&t) })
 }
 
-// isMeantToFail reports whether no request of a step has succeeded, and that has met an expectation about the step. Such a step tests
-// that something is blocked.
-func (r *Report) isMeantToFail(t *Traffic) bool {
+// codePacketsDenied is the code of the note that NetworkPolicies have dropped packets.
+const codePacketsDenied Code = "packets-denied"
+
+// IsMeantToBeBlocked reports whether a step tests a NetworkPolicy, so that its lost requests are no harm. That is so if a policy has
+// dropped packets, no request of the step got a connection, and the expectations about the step's successes or failures have held.
+func (r *Report) IsMeantToBeBlocked(t *Traffic) bool {
+	isDenial := func(n Note) bool { return n.Code == codePacketsDenied }
+	hadConnection := func(l Loss) bool { return runtime.Moment(l.Moment) != runtime.Connecting }
+	if t.Succeeded+t.Unsent > 0 || slices.ContainsFunc(t.Losses, hadConnection) || !slices.ContainsFunc(r.NoteValues, isDenial) {
+		return false
+	}
 	var met bool
 	for i := range r.Expectations {
 		e := &r.Expectations[i]
@@ -82,18 +91,16 @@ func (r *Report) isMeantToFail(t *Traffic) bool {
 			if e.Verdict != Held {
 				return false
 			}
-			met = met || wantsNoSuccess(e.Reading, t)
+			met = met || countsResults(e.Reading)
 		}
 	}
-	return t.Succeeded == 0 && met
+	return met
 }
 
-// wantsNoSuccess reports whether a reading that held has counted the successes or the failures of a step. A limit on its latency or on
-// one cause of losses also holds if all requests fail, but does not ask for that.
-func wantsNoSuccess(reading *Reading, t *Traffic) bool {
+// countsResults reports whether a reading is about the number of requests that succeeded or failed, and not about their latency.
+func countsResults(reading *Reading) bool {
 	field := reading.Operand[strings.LastIndex(reading.Operand, ".")+1:] //wording:allow A stored report has only the operand.
-	isFailed := field == "failed" && reading.Limit != nil && *reading.Limit <= float64(t.Failed)
-	return field == "successRate" || field == "succeeded" || isFailed
+	return field == "successRate" || field == "succeeded" || field == "failed"
 }
 
 // acceptedUnready returns a harm if objects were not ready at the end, and the user has accepted that.

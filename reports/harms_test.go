@@ -32,6 +32,7 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 			}}
 		},
 		"1 expectation met, but the median latency of requests ranged from 23 ms to 4 s": func(r *Report) {
+			r.Traffic = []Traffic{{Succeeded: 101}}
 			r.AnswerHistory = &History{Lines: []Line{
 				{Name: LineP50, High: Numbers{0, 23e3, 4e6, 9e6}}, {Name: LineSucceeded, High: Numbers{0, 50, 50, 1}},
 			}}
@@ -42,6 +43,15 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"1 expectation met, but 1 of 10 requests of step allowed was lost": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "allowed", Succeeded: 9, Failed: 1}, {Step: "blocked", Failed: 78}}
 			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").successRate`}
+			r.AddNote(Note{Code: codePacketsDenied, Message: "dropped"})
+		},
+		"1 expectation met, but 77 of 77 requests were lost": func(r *Report) {
+			r.Traffic = []Traffic{{Step: "blocked", Failed: 77, Losses: []Loss{{Moment: "handling", Count: 77}}}}
+			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").succeeded`}
+			r.AddNote(Note{Code: codePacketsDenied, Message: "dropped"})
+		},
+		"1 expectation met, but the p99 latency of step b was 4 s, and its median 23 ms": func(r *Report) {
+			r.Traffic = []Traffic{{Step: "a", Succeeded: 99, P50: 1.5, P99: 1.6}, {Step: "b", Succeeded: 99, P50: .023, P99: 4}}
 		},
 		"1 expectation met, but 78 of 78 requests were lost": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "customers", Failed: 78}}

@@ -46,8 +46,24 @@ const (
 // fewestAnswers is the number of successful requests from which the median of an interval counts.
 const fewestAnswers = 5
 
-// slowRequests returns a harm if the median latency has been much longer in one interval of the run than in another.
-func (r *Report) slowRequests() []sheet.Harm {
+// slowRequests returns a harm for each step whose requests were much slower at one time than at another. The history has only the sum
+// of all steps, so several steps are judged by their percentiles.
+func (r *Report) slowRequests() (all []sheet.Harm) {
+	if len(r.Traffic) == 1 {
+		return r.slowInterval()
+	}
+	for i := range r.Traffic {
+		if t := &r.Traffic[i]; t.P99 >= max(SlowSeconds, MuchSlower*t.P50) {
+			const format = "the p99 latency of step %s was %s, and its median %s"
+			text := fmt.Sprintf(format, r.NameSteps(t.Step), layout.Seconds(t.P99), layout.Seconds(t.P50))
+			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: t.P99, Text: text})
+		}
+	}
+	return all
+}
+
+// slowInterval returns a harm if the median latency has been much longer in one interval of the run than in another.
+func (r *Report) slowInterval() []sheet.Harm {
 	medians, answers := r.AnswerHistory.Line(LineP50), r.AnswerHistory.Line(LineSucceeded)
 	if medians == nil || answers == nil {
 		return nil

@@ -39,6 +39,9 @@ func (d *Document) LostWork(scenario, candidate string) (all []sheet.Harm) {
 		m := &d.Metrics[i]
 		if x := d.Summary(scenario, candidate, m.Name, m.JudgedAt); d.CountsLostWork(m) && x != nil && x.Median > 0 {
 			text := fmt.Sprintf("left work undone (%s: %s)", m.Title, m.Amount(x.Median))
+			if m.Name == metricNeverFit {
+				text = "ran without " + layout.Count(int(math.Ceil(x.Median)), "job") + " that can never fit the cluster"
+			}
 			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: x.Median, Text: text})
 		}
 	}

@@ -91,6 +91,9 @@ const requestsPerSecond = "req/s"
 func readRequests(r *reports.Report) (all []*reading) {
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
+		if r.IsMeantToBeBlocked(t) {
+			continue
+		}
 		one := &reading{
 			label: stepLabel(r, t.Step, i, ofRequests, requestsPerSecond), traffic: t,
 			lost: t.Lost(), all: t.Decided(), delay: t.Mean,

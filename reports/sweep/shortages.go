@@ -121,7 +121,8 @@ func applicationShortage(a reports.Application) (s shortage, found bool) {
 	case !queued:
 		return s, false
 	case waitsForCalls(a):
-		s = shortage{name: "the calls of " + a.Name, advice: "a higher pool.max if these calls have a pool, or faster answers to them"}
+		s = shortage{name: "the calls of " + a.Name}
+		s.advice = "faster answers to them, a higher pool.max if they have a pool, or a higher concurrency if they have none"
 		s.evidence = "its workers waited for calls during " + layout.Percent(a.ForCalls/a.Busy) + " of their work"
 	default:
 		s = shortage{name: "the workers of " + a.Name, evidence: queueText(a), advice: "more replicas, or a higher concurrency"}

@@ -230,10 +230,21 @@ func (b *baseline) newlyNeedsRepair(w *Workload, kind TrialKind, o *Outcome) boo
 		len(before) > 0 && !slices.ContainsFunc(before, func(v *Victim) bool { return v.Outcome.AfterRepair || !v.Outcome.Recovered })
 }
 
-// replicasOf returns the replicas that a workload had before a change of manifests, or 0. b may be nil.
-func (b *baseline) replicasOf(w *Workload) int {
-	if !b.has(w) || !b.sameNodes {
-		return 0
+// isScaledDown reports whether a change of manifests has lowered the replicas of a workload. b may be nil.
+func (b *baseline) isScaledDown(w *Workload) bool {
+	return b.has(w) && b.sameNodes && w.Replicas < b.workloads[w.Name].Replicas
+}
+
+// lostBeforeScaleDown returns Workload.lostBefore, for the trials that lose machines. b may be nil.
+func (b *baseline) lostBeforeScaleDown(w *Workload) map[string]int {
+	if !b.isScaledDown(w) {
+		return nil
 	}
-	return b.workloads[w.Name].Replicas
+	lost := map[string]int{}
+	for _, kind := range []TrialKind{NodeLoss, ZoneLoss} {
+		for _, v := range victimsOf(b.trials(), w.Name, kind) {
+			lost[v.Outcome.Trial] = max(lost[v.Outcome.Trial], v.Outcome.LostRequests)
+		}
+	}
+	return lost
 }

@@ -27,7 +27,7 @@ func (d *drill) conclude() {
 	for _, w := range d.inventory.workloads {
 		if !w.isPassive() || len(victims[w.Name]) > 0 {
 			w.sumUp(d.cluster.Trials, victims[w.Name])
-			w.replicasBefore = d.baseline.replicasOf(w)
+			w.lostBefore = d.baseline.lostBeforeScaleDown(w)
 			r.Workloads = append(r.Workloads, w)
 		}
 	}

@@ -72,6 +72,7 @@ func (d *drill) isComparedWith(r *trialResult, kind TrialKind) bool {
 	return slices.ContainsFunc(r.Hits, func(h hit) bool {
 		w := d.inventory.workloads[h.Workload]
 		isHarmed := !h.Recovered || h.Blocked || h.AfterRepair || h.WithoutRoom > 0 || h.Lowest == 0 || w.quorum.needsMajority
+		isHarmed = isHarmed || h.LostRequests > 0 && kind.loses() && d.baseline.isScaledDown(w)
 		losesRequests := h.Avoidable != avoidable{} && !r.Of.Kind.loses()
 		return d.baseline.has(w) && (isHarmed && r.Of.Kind == kind || losesRequests && !kind.loses())
 	})

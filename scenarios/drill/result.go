@@ -113,8 +113,8 @@ type Workload struct {
 	needsMajority bool
 	// quorum is the workload itself, or the sum of those whose pods form one majority.
 	quorum *Workload
-	// replicasBefore is Replicas in the drill that this one is compared with, or 0.
-	replicasBefore int
+	// lostBefore has the most requests that it has lost before a change, by Outcome.Trial. It is nil unless the change has scaled it down.
+	lostBefore map[string]int
 	// accepted is true if the user allows the workload to be unready.
 	accepted bool
 

@@ -73,7 +73,7 @@ func worseOf(a, b *weakness) *weakness {
 }
 
 // harmfulOutcomes returns the outcomes with a serious harm or lost requests. It leaves out those that no workload can avoid, and after
-// a change those that are no worse than before. Fewer replicas lose more requests with each lost machine.
+// a change those that are no worse than before.
 func (r *Result) harmfulOutcomes() (all []*weakness) {
 	for _, w := range r.Workloads {
 		for i := range w.Outcomes {
@@ -82,7 +82,7 @@ func (r *Result) harmfulOutcomes() (all []*weakness) {
 			if o.Blocked && found.harm == HarmBlocks {
 				found.code = CodeDrainBlocked
 			}
-			isNew := o.Worse || !r.isCompared() || !found.harm.isSerious() && w.hasFewerReplicas() && trialKinds[o.Trial].loses()
+			isNew := o.Worse || !r.isCompared() || !found.harm.isSerious() && w.losesMoreThanBefore(o)
 			if (found.harm.isSerious() || o.LostRequests > 0) && !o.Unavoidable && isNew {
 				all = append(all, found)
 			}
@@ -91,7 +91,12 @@ func (r *Result) harmfulOutcomes() (all []*weakness) {
 	return all
 }
 
-func (w *Workload) hasFewerReplicas() bool { return w.Replicas < w.replicasBefore }
+// losesMoreThanBefore reports whether a workload that a change has scaled down loses clearly more requests in a kind of trial.
+func (w *Workload) losesMoreThanBefore(o *Outcome) bool {
+	const clearlyMore = 1.1
+	before, known := w.lostBefore[o.Trial]
+	return known && float64(o.LostRequests) > clearlyMore*float64(before)
+}
 
 // seriousness is the rank of a serious harm, and 0 for all others. Outages are equal, whether or not they end with a repair.
 func (w *weakness) seriousness() int {
@@ -133,8 +138,8 @@ func (w *weakness) asHarm() sheet.Harm {
 	switch {
 	case !w.harm.isSerious():
 		text := fmt.Sprintf("%s costs %s %s", eventOf(o), name, layout.GroupedCount(int64(o.LostRequests), "request"))
-		if w.workload.hasFewerReplicas() {
-			text = fmt.Sprintf("with %d instead of %d replicas, %s", w.workload.Replicas, w.workload.replicasBefore, text)
+		if before, known := w.workload.lostBefore[o.Trial]; known {
+			text = fmt.Sprintf("with fewer replicas, %s instead of %s", text, layout.Grouped(int64(before)))
 		}
 		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: text}
 	case w.harm.includes(HarmOutage):

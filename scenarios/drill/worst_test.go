@@ -108,7 +108,7 @@ func TestATileIsGreenOnlyIfNothingIsLost(t *testing.T) {
 func TestAChangeToFewerReplicasIsNotGreen(t *testing.T) {
 	change := changeOfTrees(t, plain(shop), plain(with(shop, "replicas: 3", "replicas: 2")))
 	s := drillChange(t, change, Options{Skip: allBut(NodeLoss)}).Sheet()
-	const want = "nothing fails, but with 2 instead of 3 replicas, the loss of a node costs deployment/web "
+	const want = "nothing fails, but with fewer replicas, the loss of a node costs deployment/web "
 	if s.Tone() != sheet.Harmed || !strings.HasPrefix(s.Heading(), want) {
 		t.Errorf("%s: %s", s.Tone(), s.Heading())
 	}

@@ -95,15 +95,15 @@ func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 			all = append(all, h)
 		}
 	}
+	for _, h := range o.drillHarms {
+		h.Text, h.InReason = "in the drill, "+h.Text, status == sheet.Held && o.Outage != "" && h.Severity == sheet.Outage
+		all = append(all, h)
+	}
 	if status != sheet.Held {
 		return all
 	}
-	for _, h := range o.drillHarms {
-		h.Text, h.InReason = "in the drill, "+h.Text, o.Outage != "" && h.Severity == sheet.Outage
-		all = append(all, h)
-	}
 	for _, f := range o.Findings {
-		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: f.Title, InReason: true})
+		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: "something broke without failing the hunt (" + f.Title + ")", InReason: true})
 	}
 	return all
 }
@@ -179,8 +179,9 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 		} else if table = append(table, row); all.Status != sheet.Failed {
 			all.Status = s.Status
 		}
-		if worst, harmed := s.WorstHarm(); harmed {
-			all.Harms = append(all.Harms, sheet.Harm{Severity: worst.Severity, Size: worst.Size, Text: "in " + o.Scenario + ", " + s.Heading()})
+		for _, h := range s.Harms {
+			h.Text, h.InReason = "in "+o.Scenario+", "+h.Text, false
+			all.Harms = append(all.Harms, h)
 		}
 		for _, f := range s.Findings {
 			f.Text = o.Scenario + ": " + f.Text

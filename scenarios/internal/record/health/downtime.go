@@ -15,20 +15,20 @@ import (
 type downtime struct {
 	open  bool
 	since sim.Time
-	// longest is the longest period that has ended, and from its beginning.
+	// longest is the duration of the longest period that has ended. That period began at the time from.
 	longest time.Duration
 	from    sim.Time
 }
 
 // followDowntime looks at a workload whose counts have changed. The pods of a namespace that is being deleted go before their owners,
-// which is no outage. Nor is it one if a DaemonSet loses its last node.
+// which is no outage. Nor is it one if a DaemonSet loses its last node, or if pods are deleted just before their owner.
 func (r *Record) followDowntime(w *Workload) {
 	if w.outage == nil {
 		return
 	}
 	d, now := &w.outage.down, r.now()
 	open := w.Serving == 0 && w.outage.expected > 0 && !r.ending[w.Ref.Namespace]
-	counts := w.Serving > 0 || w.Resource != api.DaemonSets
+	counts := w.Serving > 0 || w.Resource != api.DaemonSets && now.Sub(d.since) >= time.Second
 	if d.open && !open && counts && now.Sub(d.since) > d.longest {
 		d.longest, d.from = now.Sub(d.since), d.since
 	}
