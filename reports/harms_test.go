@@ -25,7 +25,9 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"1 expectation met, but 3 of 20 jobs did not finish": func(r *Report) {
 			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 20, "jobs_never_fit": 1, "jobs_unfinished": 2}}}
 		},
-		"1 expectation met, but 3 of 10 requests were lost": func(r *Report) { r.StoreLoad = &StoreLoad{Answered: 7, Failed: 1, Refused: 2} },
+		"1 expectation met, but 3 of 10 requests were lost": func(r *Report) {
+			r.StoreLoad = &StoreLoad{Answered: 7, Failed: 1, Refused: 2}
+		},
 		"1 expectation met, but the API servers failed most requests for about 20s": func(r *Report) {
 			r.History = &History{From: -20, Width: 10, Lines: []Line{
 				{Name: LineRequests, High: Numbers{9, 9, 9, 9, 9, 0, 9, 9}}, {Name: LineErrors, High: Numbers{9, 9, 9, 1, 8, 0, 5, 4}},

@@ -67,7 +67,8 @@ func TestWorkThatACandidateLeavesUndoneIsAHarm(t *testing.T) {
 		all[i].Measures = append(slices.Clone(all[i].Measures), comparison.Measure{Metric: "pending", Value: 3})
 	}
 	d.Metrics[0].Guard = "pending"
-	d = comparison.New(d.Header, append(d.Metrics, comparison.Metric{Name: "pending", Title: "pending pods", Better: comparison.Lower}), all)
+	pending := comparison.Metric{Name: "pending", Title: "pending pods", Better: comparison.Lower}
+	d = comparison.New(d.Header, append(d.Metrics, pending), all)
 	s := CompareCandidates(d, d, DefaultThreshold).Sheet()
 	if want := "spread on week left work undone (pending pods: 3)"; s.Tone() != sheet.Harmed || !strings.Contains(s.Heading(), want) {
 		t.Errorf("%s: %s, want %q", s.Tone(), s.Heading(), want)

@@ -103,7 +103,8 @@ func (h *Hunt) Headline() string {
 	case h.Idle != "":
 		return h.Idle
 	case len(h.Findings) > 0:
-		return layout.Count(len(h.Findings), "thing") + " broke, but only beyond the fault limit or in ways that the hunt was told to accept"
+		const how = "but only beyond the fault limit or in ways that the hunt was told to accept"
+		return layout.Count(len(h.Findings), "thing") + " broke, " + how
 	}
 	return "nothing broke"
 }

@@ -13,15 +13,16 @@ import (
 
 // What goes beyond the budget is no failure, and a hunt without any fault is no success.
 func TestHuntsAreJudged(t *testing.T) {
+	const excused = "1 thing broke, but only beyond the fault limit or in ways that the hunt was told to accept"
 	for _, x := range []struct {
 		hunt     Hunt
 		failed   bool
 		headline string
 	}{
 		{Hunt{}, false, "nothing broke"},
-		{Hunt{Findings: []HuntFinding{{Title: "a", Beyond: "2 nodes"}}}, false, "1 thing broke, but only beyond the fault limit or in ways that the hunt was told to accept"},
+		{Hunt{Findings: []HuntFinding{{Title: "a", Beyond: "2 nodes"}}}, false, excused},
 		{Hunt{Findings: []HuntFinding{{Title: "a <b>"}, {Title: "c", Beyond: "2 nodes"}}}, true, "a &lt;b&gt;"},
-		{Hunt{Findings: []HuntFinding{{Title: "a", Filtered: true}}}, false, "1 thing broke, but only beyond the fault limit or in ways that the hunt was told to accept"},
+		{Hunt{Findings: []HuntFinding{{Title: "a", Filtered: true}}}, false, excused},
 		{Hunt{Idle: "no fault took place"}, true, "no fault took place"},
 		{Hunt{Idle: "never reached", Findings: []HuntFinding{{Title: "a", Beyond: "2 nodes"}, {Title: "c"}}}, true, "c"},
 		{Hunt{Idle: "never reached", Findings: []HuntFinding{{Title: "a", Beyond: "2 nodes"}}}, true, "never reached"},

@@ -68,7 +68,8 @@ func (s *series) errors(r *reports.Report) graph {
 	strip := &chart.Strip{Name: "Errors", Summary: "no request failed"}
 	if failed > 0 {
 		t := chart.Track{Name: "failed", Color: chart.Bad, Values: s.rates(reports.LineLost), Filled: true}
-		strip.Summary, strip.Tracks = fmt.Sprintf("%s failed, up to %s", layout.GroupedCount(failed, "request"), rate(peak(t))), []chart.Track{t}
+		strip.Summary = fmt.Sprintf("%s failed, up to %s", layout.GroupedCount(failed, "request"), rate(peak(t)))
+		strip.Tracks = []chart.Track{t}
 	}
 	if unsent > 0 {
 		strip.Summary += fmt.Sprintf("; %s not sent", layout.Grouped(unsent))

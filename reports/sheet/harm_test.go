@@ -61,7 +61,8 @@ func crowdedSheet(t *rapid.T) *Sheet {
 func TestNoRenderingHidesTheWorstHarm(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := crowdedSheet(t)
-		terminal := onScreen(t, s, Screen{Width: rapid.IntRange(80, 200).Draw(t, "width"), Color: true, Quiet: rapid.Bool().Draw(t, "quiet")})
+		screen := Screen{Width: rapid.IntRange(80, 200).Draw(t, "width"), Color: true, Quiet: rapid.Bool().Draw(t, "quiet")}
+		terminal := onScreen(t, s, screen)
 		page := render(t, s.WriteHTML)
 		isGreen := len(s.Harms) == 0 && (s.Status == Held || s.Status == Done)
 		if strings.HasPrefix(terminal, "\x1b[32m") != isGreen || strings.Contains(page, `<h1 class="held`) != isGreen {

@@ -129,7 +129,8 @@ func (d *Document) plateauOf(f *flow) *plateau {
 	if f.throughput == nil || d.Numbers == nil {
 		return nil
 	}
-	if f.things == ofJobs && len(f.valuesWhere(func(r *reading) bool { return r.lost > 0 })) > 0 { // The values have not done the same work.
+	losing := f.valuesWhere(func(r *reading) bool { return r.lost > 0 })
+	if f.things == ofJobs && len(losing) > 0 { // The values have not done the same work.
 		return nil
 	}
 	values := measuredValues(f.throughput)

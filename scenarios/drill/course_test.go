@@ -32,7 +32,9 @@ func TestPageDrawsTheWorstTrialWithAndWithoutItsFix(t *testing.T) {
 		t.Errorf("%v requests are lost without the fix and %v with it; the table has %d", before.lost(), after.lost(), o.LostRequests)
 	}
 	page := pageOf(t, r)
-	for _, want := range []string{"<h2>deployment/web in the loss of a node (", "Replicas that serve", "Requests lost so far", "with the fix: "} {
+	for _, want := range []string{
+		"<h2>deployment/web in the loss of a node (", "Replicas that serve", "Requests lost so far", "with the fix: ",
+	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -48,7 +50,9 @@ func TestPageDrawsTheGapOfAChange(t *testing.T) {
 		t.Errorf("the endpoints are %v", endpoints)
 	}
 	page := pageOf(t, r)
-	for text, want := range map[string]bool{"service/web while the change is deployed": true, "1 object</b> harmed": true, "figure held": false} {
+	for text, want := range map[string]bool{
+		"service/web while the change is deployed": true, "1 object</b> harmed": true, "figure held": false,
+	} {
 		if strings.Contains(page, text) != want {
 			t.Errorf("the page has %q: %t", text, !want)
 		}

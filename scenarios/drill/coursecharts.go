@@ -50,8 +50,10 @@ func (r *Result) courseSections() (all []sheet.Section) {
 func (r *Result) drawnTrials() (all []drawnTrial) {
 	for _, f := range r.Findings {
 		if gap := r.courses[courseID{workload: f.Subject}]; f.Code == CodeServiceCutOff && f.Excuse == "" && gap != nil {
-			title := f.Subject + " while the change is deployed"
-			all = append(all, drawnTrial{title: title, since: "the change", counted: "Endpoints that serve", status: sheet.Failed, before: gap})
+			all = append(all, drawnTrial{
+				title: f.Subject + " while the change is deployed", since: "the change", counted: "Endpoints that serve",
+				status: sheet.Failed, before: gap,
+			})
 		}
 	}
 	for _, c := range r.Causes {
@@ -95,7 +97,8 @@ func (r *Result) drawnWeakness(w *weakness, status sheet.Status) drawnTrial {
 	if o.Target != name {
 		title += " (" + o.Target + ")"
 	}
-	return drawnTrial{title: title, since: "the trial began", counted: "Replicas that serve", status: status, before: r.courses[courseOf(o, name)]}
+	before := r.courses[courseOf(o, name)]
+	return drawnTrial{title: title, since: "the trial began", counted: "Replicas that serve", status: status, before: before}
 }
 
 // charts returns one for the replicas, and one for the requests if any were lost.
@@ -106,7 +109,7 @@ func (t *drawnTrial) charts() []template.HTML {
 	add := func(c *course, name string, status sheet.Status) {
 		serving.Curves = append(serving.Curves, sheet.Curve{Name: name, Status: status, Points: steps(c.Serving)})
 		name = cmp.Or(name, "in all") + ": " + layout.Grouped(int64(c.lost()))
-		lost.Curves = append(lost.Curves, sheet.Curve{Name: name, Status: status, Points: points(slices.Insert(slices.Clone(c.Lost), 0, sample{}))})
+		lost.Curves = append(lost.Curves, sheet.Curve{Name: name, Status: status, Points: fromZero(c.Lost)})
 	}
 	if t.after == nil {
 		add(t.before, "", t.status)
@@ -138,7 +141,9 @@ func (c *course) lost() float64 {
 	return c.Lost[len(c.Lost)-1].Count
 }
 
-func points(samples []sample) (all []sheet.Point) {
+// fromZero returns the points of a count that is 0 when the trial begins.
+func fromZero(samples []sample) []sheet.Point {
+	all := []sheet.Point{{}}
 	for _, s := range samples {
 		all = append(all, sheet.Point(s))
 	}

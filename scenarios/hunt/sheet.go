@@ -103,7 +103,8 @@ func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 		return all
 	}
 	for _, f := range o.Findings {
-		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: "something broke without failing the hunt (" + f.Title + ")", InReason: true})
+		text := "something broke without failing the hunt (" + f.Title + ")"
+		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: text, InReason: true})
 	}
 	return all
 }
@@ -173,7 +174,8 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 		if s.Style != "" {
 			all.Style = s.Style
 		}
-		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, {Text: string(s.Status), Status: s.Tone()}, {Text: s.Heading()}, {Text: o.PagePath}}
+		verdict := sheet.Cell{Text: string(s.Status), Status: s.Tone()}
+		row := []sheet.Cell{{Text: o.Scenario, Link: "#" + s.ID}, verdict, {Text: s.Heading()}, {Text: o.PagePath}}
 		if s.Status == sheet.Held {
 			held = append(held, row)
 		} else if table = append(table, row); all.Status != sheet.Failed {
