@@ -103,7 +103,7 @@ func (m *apiResponsiveness) execute(_ *sim.Task, d *driver, c *call) error {
 		}
 		return notMeasured("no request was answered in its time")
 	}
-	for _, a := range sorting.Sorted(maps.Keys(c.thresholds), byName) {
+	for _, a := range sorting.Sorted(maps.Keys(c.thresholds), byName) { //sim:unordered they are sorted at once
 		if !slices.ContainsFunc(results, func(r callResult) bool { return r.apiCall == a }) {
 			d.run.Note(benchmark.NotMeasured(c.title()+" of "+a.String(), "it is in customThresholds, and the query has no such request"))
 		}
@@ -124,7 +124,7 @@ func (m *apiResponsiveness) look(d *driver) {
 func (m *apiResponsiveness) results(d *driver, c *call) (all []callResult) {
 	m.look(d)
 	now := d.scrapeCalls()
-	for _, a := range sorting.Sorted(maps.Keys(now), byName) {
+	for _, a := range sorting.Sorted(maps.Keys(now), byName) { //sim:unordered they are sorted at once
 		b := now[a].since(m.first[a])
 		if b.count() == 0 {
 			continue
