@@ -239,7 +239,10 @@ func (t *terminal) section(s *Section) {
 	t.countRest(len(s.Lines))
 	if len(s.Table) > 0 {
 		table := slices.Concat(s.Table[:1], heaviest(s.Table[1:], t.shown(len(s.Table)-1), rowWeight))
-		rows := withNarrowHeader(texts(table), t.Width-2)
+		rows := texts(table)
+		if !t.Verbose {
+			rows = withNarrowHeader(rows, t.Width-2)
+		}
 		t.indented(layout.Table(rows, func(column int) bool { return hasFigures(table, column) }, t.Width-2))
 		t.countRest(len(s.Table) - 1)
 	}
