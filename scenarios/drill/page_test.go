@@ -67,7 +67,9 @@ func TestPageVerdict(t *testing.T) {
 		"interrupted":      {func(r *Result) { withoutDB(r); r.partial, r.unfinished = true, true }, "undecided", "not all trials were run"},
 		"no trial":         {func(r *Result) { r.Trials = 0 }, "failed", "nothing was tried"},
 		"not ready":        {func(r *Result) { r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
-		"accepted":         {func(r *Result) { r.Findings[0].Excuse, r.Causes[0].Accepted = reports.AcceptedByUser, true }, "held", "all weaknesses are accepted"},
+		"accepted": {func(r *Result) {
+			r.Findings[0].Excuse, r.Causes[0].Accepted = reports.AcceptedByUser, true
+		}, "harmed", "all weaknesses are accepted, but the loss of a node leaves statefulset/db"},
 		"an operator": {func(r *Result) {
 			withoutDB(r)
 			r.Workloads[0].Outcomes[0].NotSimulated = true
