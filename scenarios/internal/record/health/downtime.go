@@ -39,10 +39,15 @@ func (r *Record) followDowntime(w *Workload) {
 }
 
 func (r *Record) namespaceChanged(change *cluster.Change) {
-	if change.New != nil && change.New.GetDeletionTimestamp() != nil {
-		r.ending[change.Key] = true
-	} else {
+	if change.New == nil || change.New.GetDeletionTimestamp() == nil {
 		delete(r.ending, change.Key)
+		return
+	}
+	r.ending[change.Key] = true
+	for _, w := range r.replicated {
+		if w.Ref.Namespace == change.Key {
+			r.followDowntime(w)
+		}
 	}
 }
 

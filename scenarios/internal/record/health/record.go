@@ -222,7 +222,7 @@ func (r *Record) podChanged(change *cluster.Change) {
 	p := r.Replica(pod)
 	isNew := p == nil
 	if isNew {
-		p = &Replica{Pod: pod, created: r.now()}
+		p = &Replica{Pod: pod, created: r.now(), isPlaceholder: slices.ContainsFunc(pod.Spec.Containers, wantsPause)}
 		r.replicas[KubeletUID(pod)] = p
 	}
 	if old, p.Pod = p.Pod, pod; old.Generation != pod.Generation {

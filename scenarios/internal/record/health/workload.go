@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -46,11 +47,20 @@ type Replica struct {
 	created  sim.Time
 	index    int // in Workload.Replicas
 	wasReady bool
+	// isPlaceholder is true if the pod was created with the image that the fault pod-failure uses.
+	isPlaceholder bool
 }
 
 func (p *Replica) canServe() bool {
+	if !p.isPlaceholder && slices.ContainsFunc(p.Pod.Status.ContainerStatuses, runsPause) {
+		return false // A fault has replaced the program. Without a probe, the pod is ready nevertheless.
+	}
 	return !p.Gone && p.Pod.DeletionTimestamp == nil && len(p.stopped) == 0 && (p.machine == nil || p.machine.up) && api.IsPodReady(p.Pod)
 }
+
+func runsPause(s corev1.ContainerStatus) bool { return s.Image == runtime.PauseImage }
+
+func wantsPause(c corev1.Container) bool { return c.Image == runtime.PauseImage }
 
 // KubeletUID returns the UID by which a kubelet knows a pod.
 func KubeletUID(pod *corev1.Pod) types.UID {
