@@ -30,6 +30,9 @@ func (o Outage) String() string {
 // Harms returns the bad things that have happened in the run, whether or not they have failed it.
 func (r *Report) Harms() []sheet.Harm {
 	all := slices.Concat(r.failingAPI(), r.lostRequests(), r.jobHarms(), r.acceptedUnready(), r.slowRequests())
+	if s := r.APISilence; s != nil {
+		all = append(all, sheet.Harm{Severity: sheet.ControlPlaneOutage, Size: s.Seconds, Text: s.String()})
+	}
 	for _, o := range r.Outages {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
@@ -154,6 +157,9 @@ func wasOrWere(n int64) string {
 }
 
 func (c *figureList) outages() {
+	if s := c.run.APISilence; s != nil {
+		c.row("outages", "API servers", "duration", &s.From, s.Seconds, "s")
+	}
 	for _, o := range c.run.Outages {
 		c.row("outages", o.Workload.String(), "duration", &o.From, o.Seconds, "s")
 	}

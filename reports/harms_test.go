@@ -33,6 +33,9 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 				{Name: LineRequests, High: Numbers{9, 9, 9, 9, 9, 0, 9, 9}}, {Name: LineErrors, High: Numbers{9, 9, 9, 1, 8, 0, 5, 4}},
 			}}
 		},
+		"1 expectation met, but no API server answered for the last 40s": func(r *Report) {
+			r.APISilence = &Silence{From: 10, Seconds: 40, Lasts: true}
+		},
 		"1 expectation met, but the median latency of requests ranged from 23 ms to 4 s": func(r *Report) {
 			r.Traffic = []Traffic{{Succeeded: 101}}
 			r.AnswerHistory = &History{Lines: []Line{

@@ -73,6 +73,9 @@ func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
 // outages lists those of a run, the longest first.
 func (t *tables) outages(r *Report) {
 	var lines []sheet.Line
+	if s := r.APISilence; s != nil {
+		lines = append(lines, sheet.Line{Text: s.String() + ", from " + layout.Moment(s.From), Status: sheet.Harmed})
+	}
 	for _, o := range r.Outages {
 		lines = append(lines, sheet.Line{Text: o.String() + ", from " + layout.Moment(o.From), Status: sheet.Harmed})
 	}

@@ -8,8 +8,24 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// shortestAPIOutage is in seconds. The election of a leader of etcd, or the start of an API server, takes less.
-const shortestAPIOutage = 15
+// ShortestAPIOutage is in seconds. The election of a leader of etcd, or the start of an API server, takes less.
+const ShortestAPIOutage = 15
+
+// Silence is the longest time in which no API server has answered a request.
+type Silence struct {
+	From    float64 `json:"fromSeconds"`
+	Seconds float64 `json:"seconds"`
+	// Lasts says that the run ended before the silence did.
+	Lasts bool `json:"lasts,omitempty"`
+}
+
+// String returns a clause about the silence.
+func (s Silence) String() string {
+	if s.Lasts {
+		return "no API server answered for the last " + layout.Moment(s.Seconds)
+	}
+	return "no API server answered for " + layout.Moment(s.Seconds)
+}
 
 // failingAPI returns a harm if the API servers have answered most requests with an error for some time after the boot.
 func (r *Report) failingAPI() []sheet.Harm {
@@ -30,7 +46,7 @@ func (r *Report) failingAPI() []sheet.Harm {
 		}
 	}
 	seconds := float64(longest) * r.History.Width
-	if seconds < shortestAPIOutage {
+	if seconds < ShortestAPIOutage {
 		return nil
 	}
 	text := "the API servers failed most requests for about " + layout.Moment(seconds)

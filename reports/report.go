@@ -98,6 +98,8 @@ type Report struct {
 	BreakdownsLeftOut int `json:"breakdownsLeftOut,omitempty"`
 	// Outages are those of up to 16 workloads, the longest first. Reports of older versions lack them.
 	Outages []Outage `json:"outages,omitempty"`
+	// APISilence is nil unless no API server has answered for ShortestAPIOutage. Reports of older versions lack it.
+	APISilence *Silence `json:"apiSilence,omitempty"`
 	// Distributions has an entry for each of Latencies and of Traffic. Reports of older versions lack it.
 	Distributions []Distribution `json:"distributions,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.

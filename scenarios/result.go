@@ -40,6 +40,9 @@ func (r *run) report() *reports.Report {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
 		report.JobHistory = jobHistory(r)
 	}
+	if r.store == nil && r.started {
+		report.APISilence = r.silence.Report(r.simulation.Now(), r.cluster.Topology().ControllerManager.LeaderElection.RetryPeriod)
+	}
 	if report.Autoscaling = r.autoscalingFigures(); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
 	}

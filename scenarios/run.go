@@ -20,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/replay"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/saturation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
@@ -50,6 +51,7 @@ type run struct {
 	startup    *measures.Startup
 	missing    *measures.Missing
 	history    *measures.History
+	silence    health.Silence
 	stepTotals *stepTotals
 	ledger     *ledger.Ledger
 	saturation *saturation.Monitor
@@ -207,7 +209,10 @@ func hash(s *Scenario) uint64 { return sim.HashString(string(s.Source)) }
 // observeComponents subscribes to what reports need and the store's commits do not show.
 func (r *run) observeComponents(t *cluster.Topology) {
 	r.history, r.startup = measures.NewHistory(r.simulation.Now()), measures.NewStartup(r.simulation.Start())
-	t.OnResponse = func(code int) { r.history.Response(r.simulation.Now(), code) }
+	t.OnResponse = func(code int) {
+		r.history.Response(r.simulation.Now(), code)
+		r.silence.Answered(r.simulation.Now())
+	}
 	t.OnSchedulingAttempt = func(pod string) { r.startup.SchedulingAttempt(types.UID(pod), r.simulation.Now()) }
 }
 
