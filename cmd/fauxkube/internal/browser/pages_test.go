@@ -36,7 +36,8 @@ var pages = []struct {
 	first []string
 }{
 	{name: "run", commands: []command{{1, "run sale.yaml --html PAGE"}}, first: []string{
-		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `overloaded.* deployment default/api`, `Timeline`,
+		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `deployment default/api .*overloaded`,
+		`Timeline`,
 	}},
 	{name: "run-requests", commands: []command{{0, "run lost-requests --html PAGE"}}, first: []string{`Throughput up to \d+/s`}},
 	{name: "run-jobs", commands: []command{{0, "run jobs.yaml --html PAGE"}}, first: []string{`up to \d running, up to \d waiting`}},
@@ -79,7 +80,7 @@ var pages = []struct {
 		{0, "run scale-up --seeds 1-2 --json a.json"},
 		{1, "run scale-up --seeds 1-2 --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --json b.json"},
 		{1, "report diff a.json b.json --html PAGE"},
-	}, first: []string{`a\.json`, `b\.json`, `the worst:`}},
+	}, first: []string{`a\.json`, `b\.json`, `now fails with 2 seeds: the p99 scheduling time of pods was [\d.]+ s`}},
 	{name: "diff-comparisons", commands: []command{
 		{0, "compare packing --scheduler default,bin-packing --seeds 6 --json c.json"},
 		{0, "report diff c.json c.json --html PAGE"},
