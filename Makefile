@@ -344,8 +344,11 @@ long-oracle:
 	cd cluster/etcd/oracle && $(LONG_TEST) .
 	cd cluster/oracle && $(LONG_TEST) ./kubectl ./validation
 
+# TestSpeed has a process of its own. It collects garbage before each measurement, and upstream's schedulers in the other tests leave
+# tens of thousands of goroutines behind.
 long-oracle-scheduler:
-	cd cluster/oracle && $(LONG_TEST) ./scheduler -rapid.checks=10000 -speed
+	cd cluster/oracle && $(LONG_TEST) ./scheduler -rapid.checks=10000 -skip '^TestSpeed$$'
+	cd cluster/oracle && $(VERBOSE_TEST) ./scheduler -run '^TestSpeed$$' -speed
 
 long-oracle-controllers:
 	cd cluster/oracle && $(LONG_TEST) -tags long,mutexes,$(TAGS) $(CONTROLLERS) -rapid.checks=300
