@@ -22,8 +22,8 @@ func TestHuntInShardsWithOneKilled(t *testing.T) {
 	args := strings.Fields("hunt growing.yaml --seeds 200 --plant replicaset/stops-waiting")
 	outputs := strings.Fields("-v --out out/found --stories 2 --findings out/findings --junit out/junit --html out/html")
 	whole := outputsOf(t, slices.Concat(args, outputs)...)
-	if whole["status"] != "1" || !strings.Contains(whole["stdout"], "shrunk to") || !strings.Contains(whole["stdout"], "follow up on earlier") {
-		t.Fatalf("the hunt should vary plans, and find and shrink the bug:\n%s", whole["stdout"])
+	if whole["status"] != "1" || !strings.Contains(whole["stdout"], "shrunk to") || !strings.Contains(whole["stdout"], "with 1 fault") {
+		t.Fatalf("the hunt should find the bug, and shrink it to one fault:\n%s", whole["stdout"])
 	}
 	t.Log(whole["stdout"])
 	if shardsWithFindings(t, whole["out/findings"], 4) < 2 {

@@ -156,7 +156,7 @@ func TestMergedShardsEqualTheWholeCommand(t *testing.T) {
 		{"drill", "drill -f web.yaml --nodes 2 --external-control-plane", "", "drain", []int{2, 3, 7}, false},
 		{"drill of a cluster", "drill --cluster dump.yaml", "-v", "only node", []int{2, 5}, false},
 		{"drill of a change", "drill --cluster dump.yaml -f budget.yaml", "", "worse", []int{2, 9}, false},
-		{"hunt", "hunt small.yaml --seeds 4 --plant replicaset/creates-twice", "--out out/found -v", "runs follow up on earlier", []int{5}, false},
+		{"hunt", "hunt small.yaml --seeds 4 --plant replicaset/creates-twice", "--out out/found -v", "shrunk to", []int{5}, false},
 		{"hunt in manifests", "hunt -f web.yaml --nodes 2 --external-control-plane --seeds 2", "--out out/found --stories 1", "details and fixes: fauxkube drill", []int{3}, false},
 		{"hunt in a cluster", "hunt --cluster dump.yaml --seeds 2", "--out out/found --stories 0", "a drill of", []int{2}, false},
 	} {
