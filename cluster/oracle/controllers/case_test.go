@@ -34,6 +34,8 @@ type scenario struct {
 	quiet time.Duration
 	// slack is how much longer things may take on one side than on the other.
 	slack time.Duration
+	// seeds replaces the constant of that name in a case that has many possible outcomes.
+	seeds uint64
 	// monitorsNodes gives the node lifecycle controllers of both sides the same period and phase.
 	monitorsNodes bool
 }
@@ -158,13 +160,8 @@ func (s *scenario) runWith(c *cluster.Cluster, replaced []string) error {
 	if len(replaced) == 0 {
 		return c.Simulation().Run(s.end())
 	}
-	if err := c.Simulation().Run(booted); err != nil {
+	if err := s.awaitStartOfUpstream(c); err != nil {
 		return err
-	}
-	if s.monitorsNodes {
-		if err := c.Simulation().Run(startOfMonitor(c)); err != nil {
-			return err
-		}
 	}
 	b := newBubble(c.Simulation())
 	stop, err := startUpstream(newDoor(b, c), replaced)
@@ -173,6 +170,22 @@ func (s *scenario) runWith(c *cluster.Cluster, replaced []string) error {
 	}
 	defer stop()
 	return b.runUntil(s.end())
+}
+
+// awaitStartOfUpstream runs the cluster until upstream's controllers start. Those with periodic passes start in phase with ours, because
+// the phase decides whether a pass sees a state that lasts only a few seconds.
+func (s *scenario) awaitStartOfUpstream(c *cluster.Cluster) error {
+	earliest, period := booted, time.Duration(0)
+	switch {
+	case s.monitorsNodes:
+		period = monitorPeriod
+	case s.cloud: // The nodes must have their routes before the case begins.
+		earliest, period = booted.Add(-routePeriod), routePeriod
+	}
+	if err := c.Simulation().Run(earliest); err != nil || period == 0 {
+		return err
+	}
+	return c.Simulation().Run(startInPhase(c, period))
 }
 
 // recorder acts the case out and notes what happens.

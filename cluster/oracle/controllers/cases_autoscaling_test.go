@@ -24,11 +24,11 @@ const (
 	recommended = 6 * time.Minute
 )
 
-// Autoscalers by what the pods use. When that is measured is random.
+// Autoscalers by what the pods use. When that is measured is random, so one case can end with many different outcomes on each side.
 func TestAutoscalerByUsage(t *testing.T) {
 	judge(t, []string{"horizontal-pod-autoscaler-controller"}, func(t *rapid.T) *scenario {
 		s := drawAutoscaled(t, "cpu", "cpu average", "memory", "container", "missing container", "requests")
-		s.slack = sampled
+		s.slack, s.seeds = sampled, 4*seeds
 		return s
 	})
 }

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +30,7 @@ func judge(t *testing.T, replaced []string, draw func(*rapid.T) *scenario) {
 			}
 			return len(found) == 0
 		}
-		for s.seed = first; s.seed < first+seeds; s.seed++ {
+		for s.seed = first; s.seed < first+cmp.Or(s.seeds, seeds); s.seed++ {
 			one, other := s.run(t, nil), s.run(t, replaced)
 			ours, theirs = append(ours, one), append(theirs, other)
 			if slices.ContainsFunc(ours, func(o *outcome) bool { return agree(o, other) }) ||

@@ -72,7 +72,10 @@ func onPod(t *rapid.T, what string, do func(op *operator, pod *corev1.Pod) error
 		if err != nil || n >= len(pods) {
 			return err
 		}
-		slices.SortStableFunc(pods, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+		slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
+			// Names are random, so the node decides between the pods of a DaemonSet.
+			return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Spec.NodeName, b.Spec.NodeName))
+		})
 		return do(op, pods[n])
 	}}
 }

@@ -31,13 +31,16 @@ func newCloudNodeLifecycleController(ctx context.Context, m *upstreamManager) (f
 	return func() { c.Run(ctx, cloudMetrics) }, err
 }
 
+// routePeriod is the default time between two passes of the route controller.
+const routePeriod = 10 * time.Second
+
 func newRouteController(ctx context.Context, m *upstreamManager) (func(), error) {
 	_, pods, err := net.ParseCIDR(manager.DefaultSettings().ClusterCIDR.String())
 	if err != nil {
 		return nil, err
 	}
 	c, err := route.New(provider{door: m.door}, m.client("route-controller"), m.typed.Core().V1().Nodes(), "kubernetes", []*net.IPNet{pods})
-	return func() { c.Run(ctx, 10*time.Second, cloudMetrics) }, err
+	return func() { c.Run(ctx, routePeriod, cloudMetrics) }, err
 }
 
 // provider is the simulated cloud as upstream's controllers call one: an InstancesV2 and a Routes.

@@ -20,13 +20,13 @@ import (
 // garbage collector, so that milliseconds would decide where a replacement is scheduled.
 const monitorPeriod = 5*time.Second + 20*time.Millisecond
 
-// startOfMonitor returns when upstream's controller must start to have its passes when ours has them.
-func startOfMonitor(c *cluster.Cluster) sim.Time {
+// startInPhase returns the next time at which upstream's controller must start to have its passes when ours has them.
+func startInPhase(c *cluster.Cluster, period time.Duration) sim.Time {
 	const cacheSync = 100 * time.Millisecond
 	lease, _ := c.Store().Get(api.Leases, "kube-system/kube-controller-manager")
 	at := sim.Time(lease.(*coordinationv1.Lease).Spec.AcquireTime.Sub(c.Simulation().Start()) - cacheSync)
-	for at < booted {
-		at = at.Add(monitorPeriod)
+	for at < c.Simulation().Now() {
+		at = at.Add(period)
 	}
 	return at
 }
