@@ -77,7 +77,7 @@ var (
 	findsSomething = regexp.MustCompile(`^fauxkube (drill --cluster|drill .*--from|hunt .*--plant) `)
 )
 
-// useAsTheReadmeSays runs the README's commands in order. Examples stand for the reader's own manifests and cluster.
+// useAsTheReadmeSays runs the README's commands in order. An example stands for the reader's own cluster.
 func useAsTheReadmeSays(t *testing.T, s *source, programs string) {
 	t.Setenv("PATH", programs+":"+os.Getenv("PATH"))
 	t.Setenv("GITHUB_STEP_SUMMARY", "")
@@ -85,7 +85,8 @@ func useAsTheReadmeSays(t *testing.T, s *source, programs string) {
 	if version := succeed(t, folder, "fauxkube --version"); !strings.Contains(version, "commit "+s.commit[:12]) && !s.hasTagIn(t, version) {
 		t.Errorf("--version does not name commit %s:\n%s", s.commit, version)
 	}
-	succeed(t, folder, fmt.Sprintf("cp '%s/shop.yaml' app.yaml; cp '%[1]s/cluster.json.gz' .", filepath.Join(s.clone, "scenarios/examples")))
+	succeed(t, folder, "fauxkube init --examples") // The README asks for this first outside of a clone.
+	succeed(t, folder, fmt.Sprintf("cp '%s' .", filepath.Join(s.clone, "scenarios/examples/cluster.json.gz")))
 	count := 0
 	for _, m := range readmeCommand.FindAllStringSubmatch(s.read("README.md"), -1) {
 		if needsMore.MatchString(m[1]) {
