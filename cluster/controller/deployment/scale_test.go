@@ -2,6 +2,7 @@ package deployment
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -33,16 +34,34 @@ func TestProportionalScalingSpendsExactlyWhatThereIs(t *testing.T) {
 			allowed = replicas(d) + maxSurge(d)
 		}
 		var sum int32
-		for _, step := range proportional(d, sets) {
+		steps := proportional(d, sets)
+		for _, step := range steps {
 			if step.size < 0 {
 				t.Fatalf("%s shall have %d replicas", step.rs.Name, step.size)
 			}
 			sum += step.size
 		}
-		if sum != allowed {
+		// Each of the other ReplicaSets is rounded up by at most a half. The largest pays for that only until it is empty.
+		excess := int(sum - allowed)
+		unpaid := steps[0].size == 0 && excess > 0 && 2*excess < len(steps)-1
+		if excess != 0 && !unpaid {
 			t.Fatalf("the ReplicaSets have %d replicas together, the Deployment may have %d", sum, allowed)
 		}
 	})
+}
+
+func TestOnlyTheLargestReplicaSetPaysForRounding(t *testing.T) {
+	d := deploy(3, "1", "25%", "a")
+	sets := []*appsv1.ReplicaSet{set(d, "a", 1, 1, 1), set(d, "b", 2, 1, 1), set(d, "c", 3, 1, 1), set(d, "d", 4, 1, 1)}
+	d.Spec.Replicas = ptr32(1)
+	var sizes []int32
+	for _, step := range proportional(d, sets) {
+		sizes = append(sizes, step.size)
+	}
+	// Two pods are allowed. Each half of a pod is rounded up, and the first ReplicaSet has only one of the two pods to give back.
+	if want := []int32{0, 1, 1, 1}; !slices.Equal(sizes, want) {
+		t.Errorf("got the sizes %v, want %v", sizes, want)
+	}
 }
 
 // fractionTwin computes a share as upstream does, in floating point.
