@@ -348,9 +348,11 @@ func TestWhatStopsAJobIsNamed(t *testing.T) {
 	c := newJobCluster(t)
 	c.kubelet.images["fauxkube:other"] = c.otherBuild()
 	const test = "test quickstart --junit junit.xml "
+	c.begin(test).end(0)
+	olderSuccess := c.read("junit.xml")
 	fails := func(flags string, said ...string) {
 		t.Helper()
-		c.write("junit.xml", "an older success")
+		c.write("junit.xml", olderSuccess)
 		c.begin(c.on(test+flags, 2)).end(2, said...)
 		if report := c.read("junit.xml"); !strings.Contains(report, said[0]) {
 			t.Errorf("JUnit does not say %q:\n%s", said[0], report)
