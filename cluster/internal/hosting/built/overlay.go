@@ -43,7 +43,7 @@ func overlayFiles(goroot, main string) (map[string]string, error) {
 	}
 	standard[guestFolder+"glue/glue.go"], standard[guestFolder+"unix/unix.go"] = glueSource, unixSource
 	err = fs.WalkDir(hosting.GuestSources, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || strings.HasSuffix(name, "_test.go") {
+		if err != nil || d.IsDir() {
 			return err
 		}
 		text, err := hosting.GuestSources.ReadFile(name)
