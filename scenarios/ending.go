@@ -148,6 +148,9 @@ func (r *run) pending() sim.Time {
 	r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet || r.causes.firstFailed != nil})
 	a.Watch(r.lastDeparture().Add(time.Second), "the last object of a workload leaves")
 	r.panel.await(a)
+	if a.Until == 0 {
+		r.settling.Overdue(a)
+	}
 	return a.Until
 }
 

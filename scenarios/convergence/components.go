@@ -61,12 +61,25 @@ func (t *Tracker) Stopped(tolerated *Tolerated) (findings []reports.Finding) {
 					why.Text, c.effect, c.program),
 			})
 		}
-		if c.lease == "" && c.program != "kube-controller-manager" {
-			break // The others could do nothing.
+		if c.stopsOthers() {
+			break
 		}
 	}
 	return findings
 }
+
+// stopsOthers reports whether the components after this one can do nothing without it.
+func (c *component) stopsOthers() bool {
+	return c.lease == "" && c.program != "kube-controller-manager"
+}
+
+// silence is how long ago a Lease was last renewed.
+func (t *Tracker) silence(lease string) time.Duration {
+	return t.simulation.Now().Sub(max(t.renewed[lease], t.cluster.SkippedRenewal(lease)))
+}
+
+// noLeader is the reason for a component whose processes run, and none of them leads.
+const noLeader = "NoLeader"
 
 // stopped says why a component does not work.
 func (t *Tracker) stopped(c *component) cause {
@@ -76,12 +89,12 @@ func (t *Tracker) stopped(c *component) cause {
 			working++
 		}
 	}
-	silent := t.simulation.Now().Sub(max(t.renewed[c.lease], t.cluster.SkippedRenewal(c.lease)))
+	silent := t.silence(c.lease)
 	switch {
 	case working < c.needed:
 		return reasons.Newf("NotRunning", "%d of %d processes were running", working, len(c.processes))
 	case c.lease != "" && silent > t.leaderless(c.lease):
-		return reasons.Newf("NoLeader", "none of its processes had been the leader for %v", silent.Round(time.Second))
+		return reasons.Newf(noLeader, "none of its processes had been the leader for %v", silent.Round(time.Second))
 	}
 	return cause{}
 }

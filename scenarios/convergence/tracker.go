@@ -51,7 +51,7 @@ type Tracker struct {
 	workloadChanged sim.Time
 	// tainted is when the taints of nodes changed last.
 	tainted map[string]sim.Time
-	// renewed is when each Lease for which components compete was written last.
+	// renewed is when each Lease was written last.
 	renewed    map[string]sim.Time
 	vanished   vanished
 	collection collection
@@ -128,7 +128,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 // Progress returns when a pod last got further in its life.
 func (t *Tracker) Progress() sim.Time { return t.health.Progress() }
 
-// follow notes new taints, the claims of new pods, and leaders that renew their Leases.
+// follow notes new taints, the claims of new pods, and renewals of Leases.
 func (t *Tracker) follow(change *cluster.Change) {
 	switch new := change.New.(type) {
 	case *corev1.Pod:
@@ -136,9 +136,7 @@ func (t *Tracker) follow(change *cluster.Change) {
 			t.mounts.note(new)
 		}
 	case *coordinationv1.Lease:
-		if new.Namespace != corev1.NamespaceNodeLease {
-			t.renewed[change.Key] = t.simulation.Now()
-		}
+		t.renewed[change.Key] = t.simulation.Now()
 	case *corev1.Node:
 		if n := t.cluster.Node(new.Name); n != nil && n.Machine() != nil {
 			t.watch(n.Machine()) // An autoscaler may have launched it, and a provider may have created its Node before.
