@@ -119,7 +119,7 @@ func Unseen(p *host.Process, least time.Duration) (all []*api.Resource) {
 			continue
 		}
 		h := r.stream.held
-		if (h.fault.Delay == 0 || h.fault.Delay >= least) && slices.ContainsFunc(h.messages, func(m heldMessage) bool { return !m.closed && changes(m.batch) }) {
+		if (h.fault.Delay == 0 || h.fault.Delay >= least) && slices.ContainsFunc(h.messages, func(m heldMessage) bool { return m.news }) {
 			all = append(all, r.informer.resource)
 		}
 	}
@@ -216,6 +216,7 @@ type heldMessage struct {
 	message
 	closed  bool
 	closing error
+	news    bool // it has a change that the informer lacks
 }
 
 // holdBack reports whether a fault keeps a message from arriving now.
@@ -235,8 +236,9 @@ func (w *watching) holdBack(m heldMessage) bool {
 		w.held = &heldBack{fault: f}
 	}
 	h := w.held
+	m.news = !m.closed && w.isNews(m.batch)
 	h.messages = append(h.messages, m)
-	if !m.closed && changes(m.batch) {
+	if m.news {
 		h.fault.changes++
 	}
 	if f := h.fault; f.Delay > 0 && (!f.Coalesce || len(h.messages) == 1) {
@@ -248,6 +250,21 @@ func (w *watching) holdBack(m heldMessage) bool {
 // changes reports whether a batch tells of a change, not only of progress.
 func changes(b *api.WatchBatch) bool {
 	return slices.ContainsFunc(b.Events, func(e api.WatchEvent) bool { return e.Type != watch.Bookmark })
+}
+
+// isNews reports whether a batch would change the informer's store. A new list may only repeat what is there.
+func (w *watching) isNews(b *api.WatchBatch) bool {
+	if w.initial == nil {
+		return changes(b)
+	}
+	informer := w.reflector.informer
+	return slices.ContainsFunc(b.Events, func(e api.WatchEvent) bool {
+		if e.Type == watch.Bookmark {
+			return api.IsInitialEventsEnd(e) && w.initial.arrived < informer.Len() // Some have been deleted.
+		}
+		known, ok := informer.store.get(keyOf(e.Object))
+		return !ok || known.GetResourceVersion() != e.Object.GetResourceVersion()
+	})
 }
 
 // due lets the oldest message arrive, or lists the present state in the place of all.

@@ -68,6 +68,9 @@ func (w *watching) Receive(msg any, sizeBytes int) {
 	}
 	w.reflector.heard = w.reflector.now()
 	m := message{batch: msg.(*api.WatchBatch), sizeBytes: sizeBytes}
+	if w.initial != nil {
+		w.initial.count(m.batch)
+	}
 	if !w.holdBack(heldMessage{message: m}) {
 		w.accept(m)
 	}
@@ -204,6 +207,15 @@ func (r *reflector) handle(e *api.WatchEvent) {
 type initialState struct {
 	objects []api.Object
 	at      map[key]int // made by the first event that is no addition
+	arrived int         // additions, also those that are not applied yet
+}
+
+func (s *initialState) count(b *api.WatchBatch) {
+	for i := range b.Events {
+		if b.Events[i].Type == watch.Added {
+			s.arrived++
+		}
+	}
 }
 
 func (s *initialState) apply(e *api.WatchEvent) {

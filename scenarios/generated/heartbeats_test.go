@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -100,6 +101,16 @@ spec:
 			}
 		})
 	}
+}
+
+// After this outage, the freeze meets a kubelet's new list only if heartbeats were left out. That list has no news.
+func TestAFrozenListIsJudgedEquallyWithAndWithoutHeartbeats(t *testing.T) {
+	source, err := os.ReadFile("testdata/frozen-list.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	runBothWays(t, generated.Case{Source: string(source), Seed: 9}, 30*time.Second, instantaneous(t))
 }
 
 // A short fault of a disk is idle unless it meets a sync, so the syncs that follow a write must happen even if the write was left out.
