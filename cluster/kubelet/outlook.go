@@ -65,10 +65,18 @@ func (n *probeWorker) outlook(visit func(runtime.Due)) {
 	}
 	age := k.process.Wall().Time().Sub(c.State.Running.StartedAt.Time)
 	first := time.Duration(n.spec.InitialDelaySeconds)*time.Second - age
-	if passesIn > 0 || n.key.kind == runtime.Liveness && !n.onHold && n.unresolvedPort() == nil {
+	if passesIn > 0 || n.lags() || n.key.kind == runtime.Liveness && !n.onHold && n.unresolvedPort() == nil {
 		first = max(first, passesIn)
 	}
 	visit(runtime.Due{Container: c.Name, In: first + time.Duration(tries)*n.period(), What: "passes or fails its probes"})
+}
+
+// lags reports whether the container has begun to pass the probe, which has not run often enough since then to change its result.
+func (n *probeWorker) lags() bool {
+	if n.tally.last == success {
+		return n.tally.run < n.spec.SuccessThreshold
+	}
+	return n.refused && n.kubelet.runtime.Answers(n.key.pod, n.runtimeID(), n.key.kind)
 }
 
 // handle finds a container by its ID in the format of the API.

@@ -63,6 +63,7 @@ type probeWorker struct {
 	triggered bool
 	waiting   bool      // for the answer to a probe; see waitingProbe
 	overdue   bool      // a probe became due while waiting
+	refused   bool      // the last probe reached the container, which did not pass it
 	cause     sim.Cause // the log entry that led to the container's start
 	steady    steadyProbe
 }
@@ -257,6 +258,7 @@ func (n *probeWorker) tooEarly(c *corev1.ContainerStatus) bool {
 // ask performs the probe.
 func (n *probeWorker) ask(status *corev1.PodStatus) result {
 	k := n.kubelet
+	n.refused = false
 	// The CPU time does not delay the result.
 	k.process.ChargeFunc(k.ops.probe, 1, func() {})
 	if err := n.unresolvedPort(); err != nil {
@@ -284,6 +286,7 @@ func (n *probeWorker) ask(status *corev1.PodStatus) result {
 func (n *probeWorker) answer(status *corev1.PodStatus) (r result, complaint string, later func(*waitingProbe)) {
 	k, id := n.kubelet, n.id[len(podstatus.ContainerID("")):]
 	if !k.runtime.Answers(n.key.pod, id, n.key.kind) {
+		n.refused = true
 		return failure, n.complaint(status, id), nil
 	}
 	if c := k.runtime.Handle(n.key.pod, id); c.Built() != nil {
