@@ -153,8 +153,8 @@ func checkStoredReport(t *testing.T, s programFolder) {
 }
 
 func checkStoredComparison(t *testing.T, s programFolder, outcome string) {
-	s.expect(t, 0, "merge part1.json part2.json --json merged.json -v", "2 schedulers on tiny (2 nodes), 2 seeds")
-	merged, err := readComparison(s.path("merged.json"))
+	s.expect(t, 0, "merge part1.json part2.json --json comparison.json -v", "2 schedulers on tiny (2 nodes), 2 seeds")
+	merged, err := readComparison(s.path("comparison.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

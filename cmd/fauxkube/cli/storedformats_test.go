@@ -23,8 +23,8 @@ type storedRelease struct {
 	name, build string
 	// huntRuns and comparedRuns are the numbers of records in hunt/tiny.journal and whole.json.runs.
 	huntRuns, comparedRuns int
-	// huntDigest is that of the first run of the hunt.
-	huntDigest string
+	// huntDigest is that of the first run of the hunt, and recordedDigest that of the run in controllers.recording.
+	huntDigest, recordedDigest string
 	// parts and outputs are those that are not in commonParts and commonOutputs.
 	parts   []storedPart
 	outputs []storedOutput
@@ -39,7 +39,9 @@ type storedCheck struct {
 
 var thirdRelease = storedRelease{
 	name: "f030d107", build: "commit f030d1078caa", huntRuns: 4, comparedRuns: 6, huntDigest: "5bc4ddb355ab8847",
+	recordedDigest: "b228c95a253d2f8c",
 	parts: []storedPart{
+		{name: "run", want: "2 []", text: "digest: cbcda84bcf8be13b"},
 		{name: "test", status: statusFailed, text: "1 of 2 scenarios failed",
 			want: "2 [expectation-violated not-ready not-ready not-ready not-ready]"},
 		{name: "cluster", status: statusFailed, want: "8 [single-zone]", text: "takes 2m32s"},
@@ -53,7 +55,9 @@ var thirdRelease = storedRelease{
 
 var fourthRelease = storedRelease{
 	name: "18a5da09", build: "commit 18a5da091199", huntRuns: 1, comparedRuns: 2, huntDigest: "017a8235ec7b817f",
+	recordedDigest: "b228c95a253d2f8c",
 	parts: []storedPart{
+		{name: "run", want: "2 []", text: "digest: cbcda84bcf8be13b"},
 		{name: "test", status: statusFailed, text: "1 of 2 scenarios failed",
 			want: "2 [expectation-violated not-ready not-ready not-ready]"},
 		{name: "cluster", status: statusFailed, want: "8 [single-zone]", text: "takes 4m4s"},
@@ -122,7 +126,7 @@ func checkStoredInputs(t *testing.T, s programFolder) {
 // The program has no controllers here. Whether it can replay the recording depends on how the simulation has changed.
 func (r storedRelease) checkControllers(t *testing.T, s programFolder) {
 	s.expect(t, statusBadInput, "run scenario.yaml --replay controllers.recording", "another build", "fauxkube replay --list")
-	s.expect(t, 0, "replay controllers.recording --list --bodies", "fauxkube run sorted.yaml --seed 1", r.build, "b228c95a253d2f8c",
+	s.expect(t, 0, "replay controllers.recording --list --bodies", "fauxkube run sorted.yaml --seed 1", r.build, r.recordedDigest,
 		`process 1 starts process 1 sends request 1: POST /api/v1/namespaces/default/configmaps {"metadata":{"name":"list"},"data":{"names":"0,1,10,`)
 	s.write(t, "cut", read(t, s.path("controllers.recording"))[:400])
 	s.expect(t, statusBadInput, "replay cut --list", "cut off or damaged")
@@ -209,6 +213,11 @@ func (r storedRelease) checkOutputs(t *testing.T, s programFolder) {
 	for _, o := range slices.Concat(commonOutputs, r.outputs) {
 		t.Run(o.file, func(t *testing.T) { o.check(t, s) })
 	}
+	checkStoredCSVAndJUnit(t, s)
+}
+
+// checkStoredCSVAndJUnit compares new.csv and new.xml with the stored outputs of a run.
+func checkStoredCSVAndJUnit(t *testing.T, s programFolder) {
 	wantStoredRows(t, s, "report.csv", "new.csv", 1)
 	for _, name := range regexp.MustCompile(`<\w+| \w+="`).FindAll(read(t, s.path("report.xml")), -1) {
 		if !bytes.Contains(read(t, s.path("new.xml")), name) {

@@ -42,13 +42,17 @@ func checkStoredCalibration(t *testing.T, s programFolder) {
 	storedOutput{file: "calibration.json", line: line + " --json"}.check(t, s)
 }
 
-// The component applies, and a later drill knows it as its own, and may write to its folder.
-func checkStoredPatches(t *testing.T, s programFolder) {
+func checkStoredComponent(t *testing.T, s programFolder) {
 	s.write(t, "kustomization.yaml", []byte("resources: [recreate.yaml]\ncomponents: [patches]\n"))
 	s.expect(t, 0, "get deployment web -k . -o jsonpath={.spec.strategy.type},{..maxUnavailable}", "RollingUpdate,0")
 	if err := os.Remove(s.path("kustomization.yaml")); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// The component applies, and a later drill knows it as its own, and may write to its folder.
+func checkStoredPatches(t *testing.T, s programFolder) {
+	checkStoredComponent(t, s)
 	const line = "drill -f recreate.yaml --nodes 2 --patches patches --json"
 	storedOutput{file: "drill-fixes.json", line: line, status: statusFailed}.check(t, s)
 }

@@ -21,7 +21,6 @@ type storedPart struct {
 }
 
 var commonParts = []storedPart{
-	{name: "run", want: "2 []", text: "digest: cbcda84bcf8be13b"},
 	{name: "sweep", want: "2 []", text: "nodes"},
 	{name: "compare", want: "4 []", text: "built-in (92253ffe)"},
 	{name: "drill", want: "10 []", text: "deployment/web"},
