@@ -1,5 +1,5 @@
 // Command speed measures the rows that README.md lists. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
-// the release 18a5da09, and compares their processor time. `make bench` runs it in the root of the repository.
+// the release db61bdc8, and compares their processor time. `make bench` runs it in the root of the repository.
 // With -growth, it compares the build's time and memory for two sizes of each shape instead.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]
@@ -8,7 +8,7 @@
 // The exit status is 1 if a row or shape is beyond its limit, a run did not come to its expected verdict, or the release cannot be
 // built. It is 2 for bad arguments.
 //
-//	rows.go     the work and the limits
+//	rows.go     the work and the limit
 //	shapes.go   ordinary inputs in two sizes, from the templates in shapes/
 //	growth.go   compares these sizes
 //	measure.go  runs a program, and checks its verdict

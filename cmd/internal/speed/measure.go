@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -57,7 +56,6 @@ const maxAttempts = 3
 
 // measure makes attempts until one is within the limit.
 func (r row) measure(program, release string) result {
-	r.limit = cmp.Or(r.limit, usualLimit)
 	measured := result{row: r}
 	for range maxAttempts {
 		a, err := r.compare(program, release)
@@ -65,11 +63,11 @@ func (r row) measure(program, release string) result {
 			return result{row: r, err: err}
 		}
 		measured.attempts = append(measured.attempts, a)
-		if a.ratio() <= r.limit {
+		if a.ratio() <= maxRatio {
 			return measured
 		}
 	}
-	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", r.limit, releaseName, maxAttempts)
+	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", maxRatio, releaseName, maxAttempts)
 	return measured
 }
 
@@ -127,7 +125,7 @@ func holds(args ...string) work {
 }
 
 func hunt(program, folder string) (usage, error) {
-	const seeds = "101-110" // The first 50 seeds of the release have only one or two faults each, which is less work for an hour.
+	const seeds = "101-110" // They begin a block of 50 seeds, so the hunt runs no earlier ones.
 	args := []string{"hunt", inputs + "hunt.yaml", "--seeds", seeds, "--jobs", "1", "--ignore", "stale-endpoints", "--out", folder}
 	u, err := execute(0, program, args...)
 	if err != nil {

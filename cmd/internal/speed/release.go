@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	releaseName   = "18a5da09"
-	releaseCommit = "18a5da091199b08ad4cc91adba8dd2a96476d19c"
+	releaseName   = "db61bdc8"
+	releaseCommit = "db61bdc81ba2e884847b663f5fc750d7e0b3be43"
 	// releaseFile keeps the build for later calls.
 	releaseFile = "bin/tools/fauxkube-" + releaseName
 )

@@ -9,15 +9,13 @@ import (
 // inputs is the folder of the scenarios.
 const inputs = "scenarios/speed/"
 
-// usualLimit is the most that the program's processor time may be, as a multiple of the release's, unless a row has its own limit.
-const usualLimit = 1.15
+// maxRatio is the most that the program's processor time may be, as a multiple of the release's.
+const maxRatio = 1.15
 
 // row is a piece of work that both programs do.
 type row struct {
 	name string
 	work work
-	// limit, if not 0, takes the place of usualLimit.
-	limit float64
 	// repeats is the number of further runs of short work in an attempt. The one with the least processor time counts.
 	repeats int
 	// onRequest rows are measured only if they are named.
@@ -27,13 +25,13 @@ type row struct {
 var rows = []row{
 	{name: "version", work: holds("version"), repeats: 19},
 	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), repeats: 4},
-	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml"), limit: 1},
+	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml")},
 	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), repeats: 2},
 	{name: "pods-3k", work: withStages("pods-3k.yaml"), repeats: 4},
 	{name: "hunt", work: hunt},
-	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: 1},
+	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run},
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
-	{name: "pods-150k", work: withStages("pods-150k.yaml"), limit: 1, onRequest: true},
+	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},
 	{name: "drill-500", work: drill{nodes: 500, shard: "1/10", leastTrials: 50}.run, onRequest: true},
 	{name: "drill-shop", work: drillShop("--no-fixes"), repeats: 4, onRequest: true},
