@@ -9,7 +9,7 @@
 // # Schemas
 //
 // How a list is merged is declared in comments of upstream's source, so reflection cannot find it. client-go has the
-// schemas, but only behind 129 more packages. builtin.yaml.gz therefore holds those of the served kinds. It is generated and
+// schemas, but only behind 129 more packages. builtin.yaml therefore holds those of the served kinds. It is generated and
 // checked by cluster/oracle/schemas, and parsed on first use. The schemas of custom resources come from their definitions.
 //
 // # Determinism

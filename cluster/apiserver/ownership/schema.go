@@ -1,8 +1,6 @@
 package ownership
 
 import (
-	"bytes"
-	"compress/gzip"
 	_ "embed"
 	"fmt"
 	"slices"
@@ -21,17 +19,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-//go:embed builtin.yaml.gz
-var compressedBuiltIn []byte
+//go:embed builtin.yaml
+var builtInYAML []byte
 
 var builtIn = sync.OnceValue(func() *typed.Parser {
 	p := &typed.Parser{}
-	text, err := gzip.NewReader(bytes.NewReader(compressedBuiltIn))
-	if err == nil {
-		err = yaml.NewDecoder(text).Decode(&p.Schema.Types)
-	}
-	if err != nil {
-		panic(fmt.Sprintf("ownership: builtin.yaml.gz: %v", err))
+	if err := yaml.Unmarshal(builtInYAML, &p.Schema.Types); err != nil {
+		panic(fmt.Sprintf("ownership: builtin.yaml: %v", err))
 	}
 	return p
 })
@@ -40,7 +34,7 @@ var builtIn = sync.OnceValue(func() *typed.Parser {
 func BuiltIn(obj api.Object) typed.ParseableType {
 	t := builtIn().Type(obj.(util.OpenAPIModelNamer).OpenAPIModelName())
 	if !t.IsValid() {
-		panic(fmt.Sprintf("ownership: builtin.yaml.gz lacks %T: run the test in cluster/oracle/schemas with -rewrite", obj))
+		panic(fmt.Sprintf("ownership: builtin.yaml lacks %T: run the test in cluster/oracle/schemas with -rewrite", obj))
 	}
 	return t
 }

@@ -1,4 +1,4 @@
-// Package schemas checks the schemas of server-side apply, cluster/apiserver/ownership/builtin.yaml.gz, against upstream's
+// Package schemas checks the schemas of server-side apply, cluster/apiserver/ownership/builtin.yaml, against upstream's
 // OpenAPI documents, and discovery against its discovery documents. After adding a kind or upgrading Kubernetes, generate the file with
 //
 //	go test ./schemas -rewrite

@@ -1,12 +1,8 @@
 package schemas
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
-	"errors"
 	"flag"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -25,9 +21,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-var rewrite = flag.Bool("rewrite", false, "generate builtin.yaml.gz")
+var rewrite = flag.Bool("rewrite", false, "generate builtin.yaml")
 
-const file = "../../apiserver/ownership/builtin.yaml.gz"
+const file = "../../apiserver/ownership/builtin.yaml"
 
 func TestSchemasMatchUpstream(t *testing.T) {
 	used := closure{all: upstream(t), types: map[string]schema.TypeDef{}}
@@ -46,32 +42,13 @@ func TestSchemasMatchUpstream(t *testing.T) {
 		want = append(want, line...)
 	}
 	if *rewrite {
-		check(t, os.WriteFile(file, compressed(t, want), 0o644))
+		check(t, os.WriteFile(file, want, 0o644))
 	}
-	if !slices.Equal(stored(t), want) {
+	got, err := os.ReadFile(file)
+	check(t, err)
+	if !slices.Equal(got, want) {
 		t.Errorf("%s is out of date: run this test with -rewrite", file)
 	}
-}
-
-func compressed(t *testing.T, text []byte) []byte {
-	t.Helper()
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	_, err := w.Write(text)
-	check(t, errors.Join(err, w.Close()))
-	return b.Bytes()
-}
-
-// stored returns the text of the file.
-func stored(t *testing.T) []byte {
-	t.Helper()
-	data, err := os.ReadFile(file)
-	check(t, err)
-	r, err := gzip.NewReader(bytes.NewReader(data))
-	check(t, err)
-	text, err := io.ReadAll(r)
-	check(t, err)
-	return text
 }
 
 // upstreamFolder returns where the source of Kubernetes is.
