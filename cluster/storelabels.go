@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"github.com/tidwall/btree"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -11,7 +10,7 @@ import (
 // labelIndex has the objects of a kind by the value of one label. It is made by the first list that selects by that label.
 type labelIndex struct {
 	label   string
-	byValue map[string]*btree.Map[string, keyed.Place]
+	byValue map[string]*keyed.Order
 }
 
 // maxLabelIndexes limits the indexes of a kind, since each slows down its commits.
@@ -42,7 +41,7 @@ func (o *objects) candidates(selector labels.Selector) sortedKeys {
 		}
 		having := index.byValue[value]
 		if having == nil {
-			return new(btree.Map[string, keyed.Place])
+			return keyed.NewOrder()
 		}
 		if having.Len() < best.Len() {
 			best = having
@@ -61,7 +60,7 @@ func (o *objects) indexOf(label string) *labelIndex {
 	if len(o.indexes) == maxLabelIndexes {
 		return nil
 	}
-	index := &labelIndex{label, map[string]*btree.Map[string, keyed.Place]{}}
+	index := &labelIndex{label, map[string]*keyed.Order{}}
 	for place, object := range o.All() {
 		index.move(o.Key(place), place, nil, object)
 	}
@@ -83,7 +82,7 @@ func (x *labelIndex) move(key string, p keyed.Place, old, now api.Object) {
 	}
 	if has {
 		if x.byValue[to] == nil {
-			x.byValue[to] = new(btree.Map[string, keyed.Place])
+			x.byValue[to] = keyed.NewOrder()
 		}
 		x.byValue[to].Set(key, p)
 	}

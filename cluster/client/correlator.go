@@ -33,6 +33,12 @@ func (m moment) time() metav1.Time {
 	return metav1.Time{Time: m.wall.Time().Truncate(time.Second)}
 }
 
+// eventCorrelator is a *correlator. Behind an interface, its generic caches are not compiled again by each package that records events.
+type eventCorrelator interface {
+	correlate(e *corev1.Event, now moment) correlated
+	observe(e *corev1.Event)
+}
+
 // correlator decides what becomes of an event before it is sent: a new one, one more of an old one, one of a group of
 // similar ones, or nothing. It is free of side effects but for its memory.
 type correlator struct {

@@ -24,7 +24,7 @@ type sink struct {
 	client     *Client
 	process    *host.Process
 	draws      *sim.Stream
-	correlator *correlator
+	correlator eventCorrelator
 	retry      sim.Kind
 
 	queue []*corev1.Event

@@ -29,9 +29,12 @@ const sliceLimit = 512
 // short slice. A few hold everything: a tree.
 type sortedItems struct {
 	few   []*item
-	many  *btree.BTreeG[*item]
-	dense *dense // nil until the set is large
+	many  interface{ Len() int } // see treeOf
+	dense *dense                 // nil until the set is large
 }
+
+// treeOf returns the tree of a large set. [keyed.Order] explains why no field or method has this type.
+func treeOf(s *sortedItems) *btree.BTreeG[*item] { return s.many.(*btree.BTreeG[*item]) }
 
 func itemLess(a, b *item) bool { return compareKeys(a.key, b.key) < 0 }
 
@@ -49,7 +52,7 @@ func (s *sortedItems) middle() *item {
 	if s.many == nil {
 		return s.few[len(s.few)/2]
 	}
-	it, _ := s.many.GetAt(s.many.Len() / 2)
+	it, _ := treeOf(s).GetAt(s.many.Len() / 2)
 	return it
 }
 
@@ -57,7 +60,7 @@ func (s *sortedItems) middle() *item {
 func (s *sortedItems) insert(it *item) {
 	s.dense.outdate(it)
 	if s.many != nil {
-		s.many.Set(it)
+		treeOf(s).Set(it)
 		return
 	}
 	at, _ := slices.BinarySearchFunc(s.few, it.key, compareItem)
@@ -71,7 +74,7 @@ func (s *sortedItems) insert(it *item) {
 func (s *sortedItems) grow() {
 	s.many = btree.NewBTreeGOptions(itemLess, btree.Options{NoLocks: true})
 	for _, it := range s.few {
-		s.many.Load(it)
+		treeOf(s).Load(it)
 	}
 	s.few = nil
 }
@@ -80,7 +83,7 @@ func (s *sortedItems) grow() {
 func (s *sortedItems) remove(it *item) {
 	s.dense.outdate(it)
 	if s.many != nil {
-		s.many.Delete(it)
+		treeOf(s).Delete(it)
 		return
 	}
 	if at, found := slices.BinarySearchFunc(s.few, it.key, compareItem); found {
@@ -91,7 +94,7 @@ func (s *sortedItems) remove(it *item) {
 // from visits the items from k on, in order, until visit returns false. visit must not change the set.
 func (s *sortedItems) from(k key, visit func(*item) bool) {
 	if s.many != nil {
-		s.many.Ascend(&item{key: k}, visit)
+		treeOf(s).Ascend(&item{key: k}, visit)
 		return
 	}
 	at, _ := slices.BinarySearchFunc(s.few, k, compareItem)
@@ -108,7 +111,7 @@ func (s *sortedItems) walk(visit func([]*item)) {
 		visit(s.few)
 		return
 	}
-	s.many.Walk(func(items []*item) bool {
+	treeOf(s).Walk(func(items []*item) bool {
 		visit(items)
 		return true
 	})

@@ -1,9 +1,10 @@
 package watchcache
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
-	"github.com/tidwall/btree"
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -22,9 +23,15 @@ const (
 // bookmarks groups the watchers by the second in which their next bookmark is due. Upstream checks for due bookmarks
 // every 1 to 1.25 s. Here, the cache's owner sets a timer for the next one, so an idle cache needs no events.
 type bookmarks struct {
-	due  btree.Map[int64, []*Watcher]
+	due  []dueWatchers  // in order of time; there is at most one for each second of the next minute
 	memo api.WatchEvent // the bookmark for the latest revision, shared by all watchers
 	at   uint64
+}
+
+// dueWatchers get their next bookmark in the same second.
+type dueWatchers struct {
+	bucket   int64
+	watchers []*Watcher
 }
 
 // schedule schedules the watcher's next bookmark: in one minute, shortly before its deadline, or immediately if the
@@ -41,24 +48,29 @@ func (b *bookmarks) schedule(w *Watcher, now int64) {
 		}
 	}
 	bucket := next/bookmarkBucket + 1
-	list, _ := b.due.Get(bucket)
-	b.due.Set(bucket, append(list, w))
+	at, found := slices.BinarySearchFunc(b.due, bucket, func(d dueWatchers, bucket int64) int { return cmp.Compare(d.bucket, bucket) })
+	if !found {
+		b.due = slices.Insert(b.due, at, dueWatchers{bucket: bucket})
+	}
+	b.due[at].watchers = append(b.due[at].watchers, w)
 }
 
 // NextBookmark returns the time at which Bookmark should be called next.
 func (c *Cache) NextBookmark() (at int64, ok bool) {
-	bucket, _, ok := c.bookmarks.due.Min()
-	return bucket * bookmarkBucket, ok
+	if len(c.bookmarks.due) == 0 {
+		return 0, false
+	}
+	return c.bookmarks.due[0].bucket * bookmarkBucket, true
 }
 
 // Bookmark queues all bookmarks that are due.
 func (c *Cache) Bookmark(now int64) {
 	for {
-		bucket, list, ok := c.bookmarks.due.Min()
-		if !ok || bucket*bookmarkBucket > now {
+		if at, ok := c.NextBookmark(); !ok || at > now {
 			return
 		}
-		c.bookmarks.due.Delete(bucket)
+		list := c.bookmarks.due[0].watchers
+		c.bookmarks.due = slices.Delete(c.bookmarks.due, 0, 1)
 		for _, w := range list {
 			if w.ended {
 				continue

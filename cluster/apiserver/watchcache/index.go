@@ -1,25 +1,21 @@
 package watchcache
 
 import (
-	"github.com/tidwall/btree"
-
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/internal/keyed"
 )
 
 // index has the keys of the objects by their value of Config.Index.
 type index struct {
-	byValue map[string]*keys // nil while nobody reads the index
+	byValue map[string]*keyed.Order // nil while nobody reads the index
 	upkeep  keyed.Upkeep
 }
 
-type keys = btree.Map[string, keyed.Place]
-
 // indexed returns the keys of the objects with a value.
-func (c *Cache) indexed(value string) *keys {
+func (c *Cache) indexed(value string) *keyed.Order {
 	x := &c.index
 	if x.upkeep.Read(c.Len()); x.byValue == nil {
-		x.byValue = map[string]*keys{}
+		x.byValue = map[string]*keyed.Order{}
 		for place, e := range c.entries.All() {
 			x.add(c.config.IndexValue(e.object), c.entries.Key(place), place)
 		}
@@ -27,7 +23,7 @@ func (c *Cache) indexed(value string) *keys {
 	if found := x.byValue[value]; found != nil {
 		return found
 	}
-	return &keys{}
+	return keyed.NewOrder()
 }
 
 // refile moves a key from the value that old has to the value that new has. Either may be nil.
@@ -52,7 +48,7 @@ func (c *Cache) refile(place keyed.Place, old, new api.Object) {
 func (x *index) add(value, key string, place keyed.Place) {
 	m := x.byValue[value]
 	if m == nil {
-		m = &keys{}
+		m = keyed.NewOrder()
 		x.byValue[value] = m
 	}
 	m.Set(key, place)
@@ -67,7 +63,7 @@ func (x *index) remove(value, key string) {
 
 // AnyIndexed reports whether an object that has a value of Config.Index matches.
 func (c *Cache) AnyIndexed(value string, matches func(api.Object) bool) (found bool) {
-	c.indexed(value).Scan(func(_ string, place keyed.Place) bool {
+	c.indexed(value).Ascend("", func(_ string, place keyed.Place) bool {
 		found = matches(c.item(place).Object)
 		return !found
 	})

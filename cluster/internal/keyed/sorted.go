@@ -2,10 +2,6 @@ package keyed
 
 import (
 	"iter"
-	"slices"
-	"strings"
-
-	"github.com/tidwall/btree"
 
 	"github.com/fauxkube/fauxkube/sim/content"
 )
@@ -14,7 +10,7 @@ import (
 // Sorted is empty.
 type Sorted[V any] struct {
 	table  Table[string, V]
-	order  *btree.Map[string, Place] // nil while nobody reads it
+	order  *Order // nil while nobody reads it
 	upkeep Upkeep
 }
 
@@ -83,17 +79,9 @@ func (s *Sorted[V]) Ascend(from string, visit func(key string, p Place) bool) {
 }
 
 func (s *Sorted[V]) sort() {
-	type placed struct {
-		key   string
-		place Place
-	}
-	all := make([]placed, 0, s.Len())
+	all := make([]placedKey, 0, s.Len())
 	for p := range s.All() {
-		all = append(all, placed{s.Key(p), p})
+		all = append(all, placedKey{s.Key(p), p})
 	}
-	slices.SortFunc(all, func(a, b placed) int { return strings.Compare(a.key, b.key) })
-	s.order = &btree.Map[string, Place]{}
-	for _, x := range all {
-		s.order.Load(x.key, x.place)
-	}
+	s.order = orderOf(all)
 }
