@@ -18,7 +18,7 @@ CONTROLLERS = -ldflags=-checklinkname=0 ./controllers
 PACKAGES = $(shell $(GO) list ./...)
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
 # Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` at least 100.
-CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record/health)
+CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record)
 CLUSTER_CHECKS = 10
 
 # The program has at most so many bytes, and imports none of FORBIDDEN. `make bench` limits the time that it takes to start.

@@ -1,4 +1,4 @@
-package restarts
+package judges_test
 
 import (
 	"math"
@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/restarts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
 	"github.com/fauxkube/fauxkube/sim"
@@ -20,7 +21,7 @@ func TestDeathsAreAFindingUntilTheyCease(t *testing.T) {
 	var now sim.Time
 	record := health.New(func() sim.Time { return now })
 	record.Commit(commits.Change(0, nil, commits.Pod("web", commits.Ready)))
-	j := Judge{Record: record, Excused: func(*health.Workload, *corev1.Pod) bool { return false }}
+	j := restarts.Judge{Record: record, Excused: func(*health.Workload, *corev1.Pod) bool { return false }}
 	for i, step := range []struct {
 		after   time.Duration
 		ending  runtime.Ending // of the container, unless it is EndedOnRequest
@@ -28,10 +29,10 @@ func TestDeathsAreAFindingUntilTheyCease(t *testing.T) {
 		pending bool
 	}{
 		{time.Hour, runtime.EndedByFault, nil, false},
-		{time.Hour, runtime.EndedByMemoryLimit, []reports.Code{codeUndecided}, true},
+		{time.Hour, runtime.EndedByMemoryLimit, []reports.Code{"restarts-not-judged"}, true},
 		{time.Hour, runtime.EndedByMemoryLimit, []reports.Code{reports.CodeNotReady}, false},
 		{119 * time.Minute, runtime.EndedOnRequest, []reports.Code{reports.CodeNotReady}, false},
-		{time.Minute, runtime.EndedOnRequest, []reports.Code{codeCeased}, false},
+		{time.Minute, runtime.EndedOnRequest, []reports.Code{"restarts-ceased"}, false},
 	} {
 		if now = now.Add(step.after); step.ending != runtime.EndedOnRequest {
 			attempt := runtime.Attempt{Pod: "web", Container: "c"}

@@ -1,4 +1,4 @@
-package clients_test
+package judges_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package health_test
+package record_test
 
 import (
 	"cmp"

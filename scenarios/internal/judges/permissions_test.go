@@ -1,4 +1,4 @@
-package permissions
+package judges_test
 
 import (
 	"testing"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/permissions"
 )
 
 func TestUntriedBindingIsNotedUnlessAskedAboutOrImported(t *testing.T) {
@@ -17,7 +18,7 @@ func TestUntriedBindingIsNotedUnlessAskedAboutOrImported(t *testing.T) {
 		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Name: "app"}},
 	})
 	var asked, imported bool
-	j := &Judge{Run: run, Asked: func() bool { return asked }, OnlyImported: func(reports.Ref) bool { return imported }}
+	j := &permissions.Judge{Run: run, Asked: func() bool { return asked }, OnlyImported: func(reports.Ref) bool { return imported }}
 	judgetest.Want(t, j, "", "permissions-not-checked")
 	asked = true
 	judgetest.Want(t, j, "", "")

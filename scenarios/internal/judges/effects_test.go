@@ -1,4 +1,4 @@
-package effects
+package judges_test
 
 import (
 	"testing"
@@ -8,12 +8,13 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
 func TestLongestOperationIsAwaited(t *testing.T) {
-	j := &Lasting{Run: judgetest.Run(t), Operations: func() []Operation { return []Operation{{For: time.Minute}, {For: time.Second}} }}
+	j := &effects.Lasting{Run: judgetest.Run(t), Operations: func() []effects.Operation { return []effects.Operation{{For: time.Minute}, {For: time.Second}} }}
 	a := judges.Agenda{Limit: sim.Time(time.Hour)}
 	if j.Pending(&a); a.Until.Duration() != time.Minute {
 		t.Errorf("the run waits until %v, want 1m", a.Until)
@@ -24,28 +25,28 @@ func TestLongestOperationIsAwaited(t *testing.T) {
 }
 
 func TestIdleFaultFailsUnlessItsStepMayFail(t *testing.T) {
-	j := &Faults{Run: judgetest.Run(t), Steps: []FaultStep{{Idle: []string{"no packet was sent"}}}}
+	j := &effects.Faults{Run: judgetest.Run(t), Steps: []effects.FaultStep{{Idle: []string{"no packet was sent"}}}}
 	judgetest.Want(t, j, "fault-idle", "")
 	j.Steps[0].MayFail = true
 	judgetest.Want(t, j, "", "fault-idle")
 }
 
 func TestThrottledLoadFailsOnlyWithRequests(t *testing.T) {
-	j := &Loads{Summaries: []load.Summary{{}, {Received: true}, {Received: true, Short: time.Minute}}}
+	j := &effects.Loads{Summaries: []load.Summary{{}, {Received: true}, {Received: true, Short: time.Minute}}}
 	judgetest.Want(t, j, "load-idle", "load-throttled")
 	j.HasRequests = true
 	judgetest.Want(t, j, "load-idle load-throttled", "")
 }
 
 func TestScheduleThatEndsBeforeRequestsIsNoted(t *testing.T) {
-	j := &Schedules{All: []Schedule{{Repetitions: fault.Repetitions{OutOfWork: true}}}}
+	j := &effects.Schedules{All: []effects.Schedule{{Repetitions: fault.Repetitions{OutOfWork: true}}}}
 	judgetest.Want(t, j, "", "schedule-fired")
 	j.Endless = "requests"
 	judgetest.Want(t, j, "", "schedule-ended")
 }
 
 func TestNotesOfDocumentsNameStepAndSource(t *testing.T) {
-	j := &Documents{All: []Document{{Step: "s", Field: "chaos.", Source: "a.yaml: ", Notes: []reports.Note{{Subject: "chaos.spec.mode"}}}}}
+	j := &effects.Documents{All: []effects.Document{{Step: "s", Field: "chaos.", Source: "a.yaml: ", Notes: []reports.Note{{Subject: "chaos.spec.mode"}}}}}
 	if _, notes := j.Report(); len(notes) != 1 || notes[0].Subject != "s/a.yaml: spec.mode" {
 		t.Errorf("got %+v", notes)
 	}

@@ -1,4 +1,4 @@
-package missing_test
+package result_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package objects
+package judges_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/objects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 )
 
@@ -14,7 +15,7 @@ func TestServiceWithoutPodsIsFound(t *testing.T) {
 	service := &corev1.Service{Spec: corev1.ServiceSpec{Selector: map[string]string{"app": "web"}, Ports: []corev1.ServicePort{{Port: 80}}}}
 	service.Namespace, service.Name = "default", "web"
 	run := judgetest.Run(t, service)
-	j := &Judge{
+	j := &objects.Judge{
 		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
 		Inactive: review.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
 	}

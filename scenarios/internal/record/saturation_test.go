@@ -1,4 +1,4 @@
-package saturation_test
+package record_test
 
 import (
 	"bytes"

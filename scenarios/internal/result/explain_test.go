@@ -1,4 +1,4 @@
-package explain_test
+package result_test
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-func run(t *testing.T, seed uint64, spec string) []reports.Finding {
+func findingsOf(t *testing.T, seed uint64, spec string) []reports.Finding {
 	t.Helper()
 	all, err := scenarios.Decode("test.yaml", []byte(`apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
@@ -79,7 +79,7 @@ func TestFindingsShareOnlyRecordedCauses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(2) {
 				var got []string
-				findings := run(t, seed+1, "steps: ["+c.steps+"]\n  expect: ["+c.expect+"]")
+				findings := findingsOf(t, seed+1, "steps: ["+c.steps+"]\n  expect: ["+c.expect+"]")
 				for _, g := range reports.GroupByCause(findings) {
 					if g.Cause.Kind == reports.CauseState && g.Cause.Step != g.Cause.Object.Name {
 						t.Errorf("%v is put down to step %q, which has not created it", g.Cause.Object, g.Cause.Step)
@@ -107,7 +107,7 @@ func TestCrashLoopIsOneFinding(t *testing.T) {
 		deploy("a", "image: crash") + `{at: 200s, kubectl: scale deploy/a --replicas=4}, {wait: "false", within: 10s}`,
 		deploy("a", crash) + "{kubectl: expose deploy/a --port=80}, {kubectl: rollout status deploy/a, within: 3m}",
 	} {
-		findings := slices.DeleteFunc(run(t, 1, "steps: ["+steps+"]"), func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
+		findings := slices.DeleteFunc(findingsOf(t, 1, "steps: ["+steps+"]"), func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
 		if len(findings) != 1 || len(findings[0].Objects) < 3 || findings[0].Undecided {
 			t.Errorf("got %v, want one finding about all pods", findings)
 		}

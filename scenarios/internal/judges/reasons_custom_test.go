@@ -1,4 +1,4 @@
-package reasons_test
+package judges_test
 
 import (
 	"strings"

@@ -1,4 +1,4 @@
-package assumptions
+package judges_test
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/assumptions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/review"
 )
@@ -15,7 +16,7 @@ func TestHandlerIsAssumedUnlessImported(t *testing.T) {
 	class := &nodev1.RuntimeClass{Handler: "runsc"}
 	class.Name = "sandbox"
 	run, imported := judgetest.Run(t, class), false
-	j := &Judge{
+	j := &assumptions.Judge{
 		Run: run, Tracker: convergence.NewTracker(run.Simulation, run.Cluster, func() {}),
 		Inactive:     review.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
 		OnlyImported: func(reports.Ref) bool { return imported }, UnusedImages: []string{"web"},

@@ -1,4 +1,4 @@
-package definitions
+package judges_test
 
 import (
 	"testing"
@@ -7,11 +7,12 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/definitions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 )
 
 func TestKindMustHaveBeenEstablishedOnce(t *testing.T) {
-	j := &Judge{Run: judgetest.Run(t), Read: func() []*api.Resource { return []*api.Resource{{Name: "wikis", Group: "example.com"}} }}
+	j := &definitions.Judge{Run: judgetest.Run(t), Read: func() []*api.Resource { return []*api.Resource{{Name: "wikis", Group: "example.com"}} }}
 	d := &apiextensionsv1.CustomResourceDefinition{}
 	deletion := &cluster.Commit{Changes: []cluster.Change{{Resource: api.CustomResourceDefinitions, Key: "wikis.example.com", Old: d}}}
 	j.Observe(deletion)
