@@ -267,7 +267,7 @@ func (r *remote) giveUp(ctx context.Context, parts []*batch.Part) error {
 }
 
 func (r *remote) savePart(folder string, p *batch.Part) error {
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := outfile.MakeFolder(folder, 0o700); err != nil {
 		return err
 	}
 	path := filepath.Join(folder, fmt.Sprintf("%d.part", p.Shard.Number))

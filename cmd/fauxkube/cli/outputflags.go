@@ -175,6 +175,10 @@ func claimHuntFiles(a *app, sources []source, folder string) error {
 	entries, _ := os.ReadDir(folder) // The hunt reports a folder that it cannot use.
 	for _, s := range sources {
 		name := s.scenario.Metadata.Name
+		written := regexp.MustCompile(`(?i)^earlier$|^` + regexp.QuoteMeta(name) + `-(seed-)?\d|` + huntCopy.String())
+		if err := outfile.CheckFolder(folder, written); err != nil {
+			return fmt.Errorf("--out: %w", err)
+		}
 		files := []string{name + ".html", name + ".journal"}
 		for _, entry := range entries {
 			if strings.HasPrefix(entry.Name(), name+"-") && outfile.KindAt(filepath.Join(folder, entry.Name())) == outfile.Found {

@@ -177,7 +177,7 @@ func toolJobs(a *app, f *perfFlags, tool perfTool, configs []string) (jobs []job
 		return nil, err
 	}
 	if f.reportDir != "" {
-		if err := os.MkdirAll(f.reportDir, 0o777); err != nil {
+		if err := outfile.MakeFolder(f.reportDir, 0o777); err != nil {
 			return nil, fmt.Errorf("--report-dir: %s cannot be created: %w", f.reportDir, reason(err))
 		}
 	}
@@ -266,7 +266,7 @@ func writeToolFiles(a *app, folder string, files []benchmark.File) error {
 			return fmt.Errorf("--report-dir: the result %q would be outside of the folder", file.Name)
 		}
 		path := filepath.Join(folder, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		if err := outfile.MakeFolder(filepath.Dir(path), 0o777); err != nil {
 			return fmt.Errorf("--report-dir: %s cannot be written: %w", path, reason(err))
 		}
 		o, err := a.openOutput(outfile.Output{Flag: "--report-dir", Path: path, Writes: outfile.KindOf(path, file.Data)})

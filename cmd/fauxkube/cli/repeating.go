@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -67,8 +68,8 @@ func (a *app) planRepeating(jobs []job) {
 
 // simulateInBatch is simulate, within the limit of saved recordings, and with the origins of a failure.
 func (a *app) simulateInBatch(ctx context.Context, j job) (*reports.Report, error) {
-	full := j.options.RecordFailuresIn != "" && a.savedRecordings.Load() >= maxSavedRecordings
-	if full {
+	refusal := a.checkRecordings(j.options.RecordFailuresIn)
+	if refusal != nil {
 		j.options.RecordFailuresIn = ""
 	}
 	report, err := a.simulate(ctx, j)
@@ -79,11 +80,21 @@ func (a *app) simulateInBatch(ctx context.Context, j job) (*reports.Report, erro
 	case err != nil || report.Repeating == nil:
 	case report.Repeating.Recording != "":
 		a.savedRecordings.Add(1)
-	case full && !report.Held():
-		text := fmt.Sprintf("only the first %d failed runs have saved the recording of their controllers", maxSavedRecordings)
-		report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotRecorded, Message: text})
+	case refusal != nil && !report.Held():
+		report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotRecorded, Message: refusal.Error()})
 	}
 	return report, err
+}
+
+// checkRecordings says why no further recording may be saved in a folder.
+func (a *app) checkRecordings(folder string) error {
+	switch {
+	case folder == "":
+		return nil
+	case a.savedRecordings.Load() >= maxSavedRecordings:
+		return fmt.Errorf("only the first %d failed runs have saved the recording of their controllers", maxSavedRecordings)
+	}
+	return outfile.CheckPath(folder)
 }
 
 // createRecording opens the file of run --record.

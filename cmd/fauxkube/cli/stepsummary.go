@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -31,6 +32,9 @@ func writeStepSummary(a *app, s *sheet.Sheet) error {
 
 // appendStepSummary appends as much of a Markdown text as GitHub accepts together with what the file already holds.
 func (a *app) appendStepSummary(path string, markdown []byte) error {
+	if err := outfile.CheckPath(path); err != nil {
+		return fmt.Errorf("%s: %w", stepSummaryVariable, err)
+	}
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666) // Others write to it as well.
 	if err != nil {
 		return fmt.Errorf("the step summary cannot be written: %w", err)

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -35,9 +37,15 @@ Exit status: 0 the overlay is written; 2 there is no go, or its sources are not 
 // installedGo has the fields of go env.
 type installedGo struct{ GOROOT, GOVERSION, GOMODCACHE string }
 
+// overlayFile matches the names of the files of an overlay.
+var overlayFile = regexp.MustCompile(`(?i)^(overlay\.json|\d+_.*\.txt)$`)
+
 func writeOverlay(ctx context.Context, a *app, folder string) error {
 	if folder == "" {
 		return errors.New("strict requires the name of a FOLDER")
+	}
+	if err := outfile.CheckFolder(folder, overlayFile); err != nil {
+		return err
 	}
 	out, err := exec.CommandContext(ctx, "go", "env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE").Output()
 	if failed := new(exec.ExitError); errors.As(err, &failed) {

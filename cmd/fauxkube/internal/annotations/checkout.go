@@ -16,20 +16,7 @@ type checkout struct {
 
 func currentCheckout() checkout {
 	current := outfile.Resolved(".")
-	return checkout{root: rootAbove(current), current: current}
-}
-
-// rootAbove returns the nearest folder that has .git, or "".
-func rootAbove(folder string) string {
-	for {
-		if _, err := os.Lstat(filepath.Join(folder, ".git")); err == nil {
-			return folder
-		}
-		if folder == filepath.Dir(folder) {
-			return ""
-		}
-		folder = filepath.Dir(folder)
-	}
+	return checkout{root: outfile.RepositoryOf(current), current: current}
 }
 
 // pathOf returns the path of a file from the root of the checkout, with slashes. If the command does not run in a checkout, that of
@@ -39,7 +26,7 @@ func (c checkout) pathOf(file string) string {
 		return ""
 	}
 	path := outfile.Resolved(file)
-	relative, err := filepath.Rel(cmp.Or(c.root, rootAbove(filepath.Dir(path)), c.current), path)
+	relative, err := filepath.Rel(cmp.Or(c.root, outfile.RepositoryOf(filepath.Dir(path)), c.current), path)
 	if err == nil && filepath.IsLocal(relative) {
 		path = relative
 	}

@@ -5,6 +5,8 @@
 // write. Only an output that extends its file may be an input too.
 // Files are compared by identity, so links and other spellings of a path make no difference.
 //
+// The files of a repository may come from a pull request. So no output follows a link in one, or is written into .git: see [CheckPath].
+//
 // An output is claimed as early as possible, opened later, and takes the place of the older file only when it is whole. A file that is
 // read in between is therefore still saved. After an interrupt or a bug, [Set.Expire] removes the older files that are left.
 package outfile

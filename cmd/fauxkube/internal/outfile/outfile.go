@@ -46,7 +46,7 @@ func (s *Set) Open(out Output) (*File, error) {
 // WriteNew writes a file that does not exist, and the folders above it.
 func WriteNew(path string, data []byte) error {
 	var file *os.File
-	err := os.MkdirAll(filepath.Dir(path), 0o777)
+	err := MakeFolder(filepath.Dir(path), 0o777)
 	if err == nil {
 		file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	}

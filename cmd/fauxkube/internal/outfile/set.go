@@ -114,6 +114,12 @@ func (s *Set) Claim(o Output) error {
 
 func (s *Set) claim(o Output) *claim {
 	c := &claim{Output: o, older: placeOf(o.Path), held: Empty}
+	if err := CheckPath(o.Path); err != nil && (!o.IsStream || o.Path != "-") {
+		c.older = place{path: o.Path} // Where it leads must not affect other outputs.
+		c.refusal = fmt.Errorf("%s: %w", o.Flag, err)
+		s.claims = append(s.claims, c)
+		return c
+	}
 	isSame := func(other *claim) bool { return other.Flag == o.Flag && other.older.path == c.older.path }
 	if at := slices.IndexFunc(s.claims, isSame); at >= 0 {
 		return s.claims[at]
