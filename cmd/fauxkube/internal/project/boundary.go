@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"path/filepath"
-	"slices"
 	"sync"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
@@ -46,12 +44,7 @@ func (b *Boundary) Enforce() (end func()) {
 
 // Allows returns an error for a path that leads out of all folders.
 func (b *Boundary) Allows(path string) error {
-	path = outfile.Resolved(path)
-	isInside := slices.ContainsFunc(b.folders, func(folder string) bool {
-		relative, err := filepath.Rel(folder, path)
-		return err == nil && filepath.IsLocal(relative)
-	})
-	if !isInside {
+	if !outfile.IsWithin(b.folders, path) {
 		return errOutside
 	}
 	return nil
