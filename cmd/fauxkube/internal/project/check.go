@@ -23,6 +23,8 @@ type checker struct {
 	// lines has the line of each field that the file has.
 	lines    map[string]int
 	problems []error
+	// mergedFields counts what merge keys have expanded to.
+	mergedFields int
 }
 
 func (c *checker) failAt(line int, field, what string) {

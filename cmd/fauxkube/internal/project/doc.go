@@ -5,6 +5,7 @@
 //
 //	project.go   the format and its schema
 //	read.go      finds and decodes the file
+//	merge.go     the merge keys of YAML
 //	check.go     the mistakes that decoding does not find
 //	boundary.go  which files may be read
 //	levels.go    makes findings of notes, and the reverse

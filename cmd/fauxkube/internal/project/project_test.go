@@ -42,6 +42,20 @@ func TestEachMistakeGetsOneErrorWithLineAndField(t *testing.T) {
 		{text: "apiVersion: fauxkube.dev/v1alpha1\nkind: Scenario", want: "2: kind: want Project"},
 		{text: head, want: "1: targets: want at least one"},
 		{text: target + "---\na: b", want: "6: want one document"},
+		{text: target + "---\n---\na: b", want: "7: want one document"},
+		{text: "---\n---\n", want: " the file is empty"},
+		{text: target + "  <<: b", want: "6: targets[0].<<: want another mapping"},
+		{text: target + "- &b {<<: *b}", want: "6: targets[1].<<: want another mapping"},
+		{text: target + "  <<: {}\n  <<: {}", want: "7: targets[0].<<: duplicate field"},
+		{text: target + "  <<: {nodes: 1, nodes: 2}", want: "6: targets[0].nodes: duplicate field"},
+		{text: target + "  <<: {program: ./run}", want: "6: targets[0].program: this file cannot name a program"},
+		{text: target + "- &b {name: b, files: out}\n- {<<: *b, name: c}", want: "6: targets[1].files[0]: out: this leads out"},
+		{text: target + "- &b {name: b, x: y}\n- {<<: *b, name: c}", want: "6: targets[1].x: unknown field"},
+		{text: target + "  chart: .git", want: "6: targets[0].chart: .git: this leads out"},
+		{
+			text: target + "- &b {" + strings.Repeat("k, ", 1000) + "}\n- <<: [" + strings.Repeat("*b, ", 1000) + "]",
+			want: "7: targets[2].<<: too large",
+		},
 		{text: target + "  namespaces: b", want: "6: targets[0].namespaces: unknown field; did you mean namespace?"},
 		{text: target + "  program: ./run", want: "6: targets[0].program: this file cannot name a program"},
 		{text: target + "helm: ./run", want: "6: helm: this file cannot name a program"},
@@ -74,6 +88,27 @@ func TestEachMistakeGetsOneErrorWithLineAndField(t *testing.T) {
 				t.Errorf("got %v", err)
 			}
 		})
+	}
+}
+
+func TestMergeKeysAndALastSeparator(t *testing.T) {
+	inCheckout(t, "---\n"+head+`levels: &levels {missing: warn}
+targets:
+- &a {name: a, files: app, nodes: 3}
+- &b {name: b, nodes: 4, <<: *a}
+- <<: [*b, {nodes: 5, namespace: shop}]
+  name: c
+  levels: {<<: *levels, orphaned: off}
+---
+# the end
+`)
+	p, err := Read(FileName, NewBoundary())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := p.Targets[2]
+	if c.Name != "c" || c.Nodes != 4 || c.Namespace != "shop" || !slices.Equal(c.Files, Paths{"app"}) || c.Levels["missing"] != Warn {
+		t.Errorf("got %+v", c)
 	}
 }
 

@@ -49,11 +49,11 @@ func exists(path string) bool {
 func Read(file string, b *Boundary) (*Project, error) {
 	c, err := decodeFile(file, b)
 	if err != nil {
-		return nil, err
+		return nil, withoutRepetitions(err)
 	}
 	c.check()
 	if len(c.problems) > 0 {
-		return nil, errors.Join(c.problems...)
+		return nil, withoutRepetitions(errors.Join(c.problems...))
 	}
 	return c.project, nil
 }
@@ -80,7 +80,10 @@ func decodeFile(file string, b *Boundary) (*checker, error) {
 		return nil, err
 	}
 	c := &checker{project: &Project{File: file}, boundary: b, lines: map[string]int{}}
-	c.prepare(root)
+	c.expandMerges(root, "")
+	if len(c.problems) == 0 {
+		c.prepare(root)
+	}
 	if len(c.problems) > 0 {
 		return nil, errors.Join(c.problems...)
 	}
@@ -96,20 +99,24 @@ func readDocument(file string) (*yaml.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	var document, second yaml.Node
+	var root *yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(data))
-	err = decoder.Decode(&document)
-	if errors.Is(err, io.EOF) {
-		return nil, &format.Error{File: file, What: "the file is empty: it begins with apiVersion: " + format.APIVersion}
+	for {
+		var document yaml.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF) && root == nil:
+			return nil, &format.Error{File: file, What: "the file is empty: it begins with apiVersion: " + format.APIVersion}
+		case errors.Is(err, io.EOF):
+			return root, nil
+		case err != nil:
+			return nil, format.SyntaxError(file, 0, err)
+		case document.Content[0].Tag == "!!null":
+		case root != nil:
+			return nil, &format.Error{File: file, Line: document.Line, What: "want one document"}
+		default:
+			root = document.Content[0]
+		}
 	}
-	if err != nil {
-		return nil, format.SyntaxError(file, 0, err)
-	}
-	err = decoder.Decode(&second)
-	if !errors.Is(err, io.EOF) {
-		return nil, &format.Error{File: file, Line: second.Line, What: "want one document"}
-	}
-	return document.Content[0], nil
 }
 
 // programFields are those with which a user might try to have something run.
@@ -125,7 +132,7 @@ func (c *checker) prepare(root *yaml.Node) {
 	}
 	c.prepareFields(root, "", "suites")
 	for i, target := range child(root, "targets").Content {
-		c.prepareFields(target, fmt.Sprintf("targets[%d].", i), "files", "kustomize", "values", "stubs")
+		c.prepareFields(unaliased(target), fmt.Sprintf("targets[%d].", i), "files", "kustomize", "values", "stubs")
 	}
 }
 
