@@ -7,11 +7,15 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
+
+// Set contains the values of Secrets. The zero value is empty.
+type Set struct{ freetext.Secrets }
 
 // Scan adds the values of the Secrets in a scenario or a manifest, in YAML or JSON. That includes manifests and kubectl commands
 // in the text's strings. It finds values that never reach the store, because their step is refused or does not run.
@@ -23,13 +27,7 @@ func (s *Set) Scan(text string) {
 		s.scan(text)
 		return
 	}
-	found := scanned.Get(text)
-	for _, f := range found.forms {
-		s.addForm(f)
-	}
-	for name := range found.names { //sim:unordered it fills a set
-		s.AddName(name)
-	}
+	s.AddAll(&scanned.Get(text).Secrets)
 }
 
 // longText is the length from which the result of a scan is kept for later runs. Such texts are mostly definitions of custom resources.
@@ -73,14 +71,6 @@ func (s *Set) walk(n *yaml.Node, text string) {
 	}
 }
 
-// AddName adds the name of an object, which is not confidential.
-func (s *Set) AddName(name string) {
-	if s.names == nil {
-		s.names = map[string]bool{}
-	}
-	s.names[name] = true
-}
-
 // field returns the value of a key of a mapping, or an empty node.
 func field(n *yaml.Node, key string) *yaml.Node {
 	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
@@ -113,9 +103,9 @@ func (s *Set) addEntry(fieldName, key string, value *yaml.Node) {
 	if value.Tag == "!!null" {
 		return
 	}
-	s.add(key, value.Value)
+	s.Add(key, value.Value)
 	if decoded, err := base64.StdEncoding.DecodeString(value.Value); err == nil && fieldName == "data" {
-		s.add(key, string(decoded))
+		s.Add(key, string(decoded))
 	}
 }
 
@@ -142,9 +132,9 @@ func (s *Set) scanCommand(line string) {
 			if !hasKey {
 				key, literal = flag, value
 			}
-			s.add(key, literal)
+			s.Add(key, literal)
 		case "--docker-password":
-			s.add(flag, value)
+			s.Add(flag, value)
 		case "-p", "--patch":
 			s.scanPatch(value)
 		}

@@ -69,7 +69,7 @@ func TestNoValueSurvivesInItsSecret(t *testing.T) {
 		manifest := fmt.Sprintf(form, quoted, base64.StdEncoding.EncodeToString([]byte(value)))
 		var s Set
 		s.Scan(manifest)
-		if got := s.Redact(manifest); strings.Contains(got, "Q") || strings.Count(got, Mask) < 2 {
+		if got := s.Redact(manifest); strings.Contains(got, "Q") || strings.Count(got, "(redacted)") < 2 {
 			t.Fatalf("%s becomes %s", manifest, got)
 		}
 	})

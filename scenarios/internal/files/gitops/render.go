@@ -67,7 +67,7 @@ func build(w *kustomize.Warnings, t *tree, folder string, limits types.LoadRestr
 			return nil, nil, err
 		}
 		if err := k.Unmarshal(format.Text(data)); err != nil {
-			return nil, nil, &format.Error{File: file, What: "kustomize: " + err.Error(), Cause: err}
+			return nil, nil, kustomize.DecodingError(file, err)
 		}
 	}
 	if err := edit(&k); err != nil {

@@ -117,11 +117,14 @@ func (f *fileSystem) resolve(path string) string {
 func (f *fileSystem) ReadFile(path string) ([]byte, error) {
 	path = f.resolve(path)
 	data, err := f.read(outside(path))
-	isManifest := slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path)) || filepath.Base(path) == "Kustomization"
-	if isManifest && !format.IsText(data) {
+	if isManifest(path) && !format.IsText(data) {
 		data = format.Text(data)
 	}
 	return slices.Clone(data), err
+}
+
+func isManifest(path string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path)) || filepath.Base(path) == "Kustomization"
 }
 
 func (f *fileSystem) IsDir(path string) bool {

@@ -39,6 +39,8 @@ type guard struct {
 	// hasSchema says that a kustomization sets the OpenAPI schema.
 	hasSchema bool
 	warnings  *Warnings
+	// kustomizations are those that it has seen.
+	kustomizations []file
 }
 
 // visit is a folder, and whether its objects configure generators and transformers.
@@ -81,8 +83,9 @@ func (g *guard) checkFolder(v visit) error {
 func (g *guard) checkKustomization(v visit, f file) error {
 	var k types.Kustomization
 	if err := k.Unmarshal(f.data); err != nil {
-		return &format.Error{File: f.path, What: "kustomize: " + err.Error(), Cause: err}
+		return DecodingError(f.path, err)
 	}
+	g.kustomizations = append(g.kustomizations, f)
 	g.warnings.addDeprecated(f.path, &k)
 	k.FixKustomization()
 	g.hasSchema = g.hasSchema || len(k.OpenAPI) > 0

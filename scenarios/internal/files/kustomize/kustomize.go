@@ -86,7 +86,10 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, 
 			err = fmt.Errorf("%v", r)
 		}
 		if problem := new(format.Error); err != nil && !errors.As(err, &problem) {
-			err = &format.Error{File: folder, What: "kustomize: " + shorten(err.Error()), Cause: errors.Join(err, files.syntaxError())}
+			err = &format.Error{File: folder, What: "kustomize: " + err.Error(), Cause: errors.Join(err, files.syntaxError())}
+		}
+		if err != nil {
+			err = files.redacted(err)
 		}
 	}()
 	g := &guard{files: files, seen: map[visit]bool{}, warnings: warnings}
@@ -104,6 +107,11 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, 
 	options.Reorder = krusty.ReorderOptionUnspecified // The same order as kubectl's, without a warning if the kustomization sets one.
 	objects, err := krusty.MakeKustomizer(options).Run(files, inside(folder))
 	if err != nil {
+		for _, f := range g.kustomizations {
+			if problem := f.wrongEntry(files, err.Error()); problem != nil {
+				return nil, problem
+			}
+		}
 		return nil, err
 	}
 	return objects.AsYaml()

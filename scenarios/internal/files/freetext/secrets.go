@@ -1,4 +1,4 @@
-package secrets
+package freetext
 
 import (
 	"cmp"
@@ -12,12 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
-
-// Mask takes the place of a value.
-const Mask = freetext.Mask
 
 // The lengths from which a value is replaced between quotes, and everywhere.
 const (
@@ -25,8 +21,17 @@ const (
 	minDistinctLength = 8
 )
 
-// Set contains the values of Secrets. The zero value is empty.
-type Set struct {
+// Secrets contains the values of Secrets. The zero value is empty. Redact replaces them in any text:
+//
+//   - A value in base64 or as a list of bytes is replaced everywhere.
+//   - A value is replaced where it follows its key, as in "password: x" or "password=x".
+//   - A value of four or more characters is replaced where it stands between quotes, or is the password of a URL.
+//   - A value of eight or more characters is replaced everywhere, unless it is a word of fewer than twelve lower-case letters.
+//     The same applies to each line of a value that has several, and to the beginning of a value that was truncated.
+//
+// The last two rules don't apply to a value that is also the name of an object, such as the user "postgres" of the StatefulSet
+// "postgres". Replacing such names and ordinary words would make a report unreadable, and would show what the value is.
+type Secrets struct {
 	forms []form
 	known map[form]bool
 	// sorted is true if forms is ordered by descending length, so that a value is replaced before a part of it.
@@ -39,19 +44,40 @@ type Set struct {
 type form struct {
 	key, text string
 	encoded   bool
+	// isPassword says that the text is replaced wherever it is a whole word, unless it is a name.
+	isPassword bool
 }
 
 // Empty reports whether the set has no values.
-func (s *Set) Empty() bool { return len(s.forms) == 0 }
+func (s *Secrets) Empty() bool { return len(s.forms) == 0 }
 
 // AddSecret adds the values of a Secret.
-func (s *Set) AddSecret(secret *corev1.Secret) {
+func (s *Secrets) AddSecret(secret *corev1.Secret) {
 	for _, key := range api.SortedKeys(secret.Data) {
-		s.add(key, string(secret.Data[key]))
+		s.Add(key, string(secret.Data[key]))
 	}
 }
 
-func (s *Set) add(key, value string) {
+// AddName adds the name of an object, which is not confidential.
+func (s *Secrets) AddName(name string) {
+	if s.names == nil {
+		s.names = map[string]bool{}
+	}
+	s.names[name] = true
+}
+
+// AddAll adds the values and names of another set.
+func (s *Secrets) AddAll(other *Secrets) {
+	for _, f := range other.forms {
+		s.addForm(f)
+	}
+	for name := range other.names { //sim:unordered it fills a set
+		s.AddName(name)
+	}
+}
+
+// Add adds the value of a key.
+func (s *Secrets) Add(key, value string) {
 	s.addForm(form{key: key, text: base64.StdEncoding.EncodeToString([]byte(value)), encoded: true})
 	if value != "" {
 		s.addForm(form{key: key, text: fmt.Sprintf("%d", []byte(value)), encoded: true}) // As CEL's bytes are printed.
@@ -67,7 +93,7 @@ func (s *Set) add(key, value string) {
 	}
 }
 
-func (s *Set) addForm(f form) {
+func (s *Secrets) addForm(f form) {
 	if f.text == "" || s.known[f] {
 		return
 	}
@@ -78,7 +104,7 @@ func (s *Set) addForm(f form) {
 }
 
 // Redact returns the text with Mask in place of the set's values.
-func (s *Set) Redact(text string) string {
+func (s *Secrets) Redact(text string) string {
 	if !s.sorted {
 		sorting.Stable(s.forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
 		s.sorted = true
@@ -102,7 +128,7 @@ func (s *Set) Redact(text string) string {
 const ellipsis = "..."
 
 // replaceTruncated replaces the beginning of a value at the end of a text.
-func (s *Set) replaceTruncated(text string) string {
+func (s *Secrets) replaceTruncated(text string) string {
 	for _, f := range s.forms {
 		for n := min(len(f.text), len(text)); n >= minQuotedLength; n-- {
 			if before, found := strings.CutSuffix(text, f.text[:n]); found && (n >= minDistinctLength || followsKey(before, f.key)) {
@@ -113,7 +139,7 @@ func (s *Set) replaceTruncated(text string) string {
 	return text
 }
 
-func (s *Set) replace(text string, f form) string {
+func (s *Secrets) replace(text string, f form) string {
 	var b strings.Builder
 	for from := 0; ; {
 		i := strings.Index(text[from:], f.text)
@@ -137,8 +163,8 @@ var (
 	wordAtStart   = regexp.MustCompile(`^\w`)
 )
 
-// reveals reports whether a form must be replaced where it stands between two texts. See the package comment.
-func (s *Set) reveals(f form, before, after string) bool {
+// reveals reports whether a form must be replaced where it stands between two texts. See Secrets.
+func (s *Secrets) reveals(f form, before, after string) bool {
 	isName := s.names[f.text]
 	if len(f.text) >= minDistinctLength && (f.encoded || !isName && !lowerCaseWord.MatchString(f.text)) {
 		return true
@@ -148,7 +174,7 @@ func (s *Set) reveals(f form, before, after string) bool {
 	}
 	quoted := strings.TrimRight(before, `"'“`) != before && strings.TrimLeft(after, `"'\”`) != after
 	quoted = quoted || strings.HasSuffix(before, ":") && strings.HasPrefix(after, "@") // The password of a URL.
-	return f.encoded || followsKey(before, f.key) || quoted && len(f.text) >= minQuotedLength && !isName
+	return f.encoded || followsKey(before, f.key) || (quoted || f.isPassword) && len(f.text) >= minQuotedLength && !isName
 }
 
 // followsKey reports whether a text ends with a key and an assignment or comparison in YAML, JSON, CEL or a flag, or with a key and "is".
