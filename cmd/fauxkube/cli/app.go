@@ -59,6 +59,8 @@ type app struct {
 	files   int
 	// outputs decides which files the command may write.
 	outputs outfile.Set
+	// oldTrees has the folder of --from, within which the links of old charts may lead.
+	oldTrees []string
 	// saved is the command's result, or nil if it has none yet.
 	saved *result
 	// started sees every simulation before its first step, and placed its cluster. Tests plant faults there.

@@ -37,6 +37,9 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 		return errors.New("--from needs the repository, which the pods of --on do not have: use --shard and --part")
 	}
 	f.version, err = revision.Open(a.ctx, f.name, origins)
+	if err == nil {
+		a.oldTrees = []string{f.version.Root()}
+	}
 	return err
 }
 

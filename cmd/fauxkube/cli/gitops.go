@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,11 +30,14 @@ func (g *gitOpsFlags) add(flags *pflag.FlagSet) {
 
 // gitOpsOptions returns the options that the flags ask for. Rendering a chart adds to notes.
 func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.GitOpsOptions, error) {
+	sources := map[string]string{}
 	o := &scenarios.GitOpsOptions{
-		Sources: map[string]string{}, Skip: m.gitOps.skipped,
+		Sources: sources, Skip: m.gitOps.skipped,
 		CheckoutOf: checkoutFinder(a.ctx, m.origins()),
 		Render: func(c scenarios.GitOpsChart) ([]byte, error) {
-			result, err := renderShipped(a.ctx, sourceRelease(c))
+			release := sourceRelease(c)
+			release.Folders = slices.Collect(maps.Values(sources))
+			result, err := renderShipped(a, release)
 			if err != nil {
 				return nil, err
 			}

@@ -257,7 +257,7 @@ func (m *manifestFlags) setDeployment(a *app, o *scenarios.ManifestOptions) {
 // chartRenderer renders the charts that Helm deploys.
 func chartRenderer(a *app) scenarios.ChartRenderer {
 	return func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
-		result, err := renderShipped(a.ctx, helm.Release{
+		result, err := renderShipped(a, helm.Release{
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
@@ -274,7 +274,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 
 // renderChart renders a chart without a release.
 func renderChart(a *app, f *runFlags, apiVersions []string) (data []byte, notes []reports.Note, err error) {
-	result, err := renderShipped(a.ctx, helm.Release{
+	result, err := renderShipped(a, helm.Release{
 		Chart: f.charts[0], Values: f.values, Name: f.release, Namespace: cmp.Or(f.namespace, "default"),
 		KubeVersion: f.chartVersion(a.cluster), APIVersions: apiVersions,
 	})

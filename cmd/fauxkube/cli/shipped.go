@@ -2,12 +2,12 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
@@ -66,7 +66,7 @@ func isShipped(file string) bool {
 }
 
 // renderShipped is helm.Render. The result is shipped to pods, which have no helm and must all get the same random values.
-func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
+func renderShipped(a *app, r helm.Release) (*helm.Result, error) {
 	type rendered struct {
 		Manifests, RemoteSchema, NotKept, Release string
 		Major, GuessedRevision                    int
@@ -79,7 +79,8 @@ func renderShipped(ctx context.Context, r helm.Release) (*helm.Result, error) {
 	key := inputs.Key{Kind: inputs.Chart, Name: r.Chart, From: fmt.Sprintf("%x", sha256.Sum256(request))} // A chart can be rendered in several ways.
 	var warnings string
 	kept, err := inputs.Derive(key, func() (kept rendered, err error) {
-		result, err := helm.Render(ctx, r)
+		r.Folders = slices.Concat(r.Folders, a.folders, a.oldTrees)
+		result, err := helm.Render(a.ctx, r)
 		if err != nil {
 			return kept, err
 		}

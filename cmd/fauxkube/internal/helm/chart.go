@@ -30,8 +30,10 @@ type chart struct {
 
 	// path is absolute, so that helm cannot take it for the name of a chart in a repository.
 	path string
-	// isCopy says that Fauxkube has written the files.
-	isCopy bool
+	// links says where they may lead, whether or not a template seems to read them.
+	links confinement
+	// defaults are the files values.yaml.
+	defaults [][]byte
 	// requirements is the text of the files that also name the versions of dependencies.
 	requirements []byte
 	// present are the names of the charts below this one.
@@ -55,9 +57,6 @@ type chart struct {
 
 type dependency struct{ Name, Version, Repository string }
 
-// confinement is a guard of inputs that allows only some folders.
-type confinement interface{ Allows(path string) error }
-
 // ownFiles are the entries of a chart's folder that helm itself looks at.
 var ownFiles = []string{
 	"Chart.yaml", "Chart.lock", "requirements.yaml", "requirements.lock", "values.yaml", "values.schema.json", ".helmignore", "templates", "charts", "crds",
@@ -72,10 +71,13 @@ func (c *chart) digest(u uses) []byte {
 	return c.own.Sum(nil)
 }
 
-// readChart reads all files of a chart.
-func readChart(name string) (*chart, error) { return loadChart(name, false) }
+// readChart reads all files of a chart. folders are Release.Folders.
+func readChart(name string, folders ...string) (*chart, error) {
+	return loadChart(name, confinementOf(name, folders), false)
+}
 
-func loadChart(name string, isCopy bool) (*chart, error) {
+// loadChart is readChart. isCopy says that Fauxkube has written the files.
+func loadChart(name string, links confinement, isCopy bool) (*chart, error) {
 	if strings.Contains(name, "://") {
 		return nil, &format.Error{File: name, What: notDownloaded + ", with helm pull"}
 	}
@@ -83,9 +85,12 @@ func loadChart(name string, isCopy bool) (*chart, error) {
 	if err != nil {
 		return nil, &format.Error{File: name, What: "no such folder: --chart takes a local chart, which helm pull downloads", Cause: err}
 	}
-	c := &chart{own: sha256.New(), others: sha256.New(), isCopy: isCopy}
+	c := &chart{own: sha256.New(), others: sha256.New(), links: links}
 	if c.path, err = filepath.Abs(name); err != nil {
 		return nil, err
+	}
+	if err := links.Allows(c.path); err != nil {
+		return nil, &format.Error{File: name, What: err.Error(), Cause: err}
 	}
 	if !info.IsDir() {
 		err = c.addFile(c.path, "chart.tgz")
@@ -133,12 +138,15 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 	cache, _ := cacheFolder()
 	for _, entry := range inputs.WithoutOutputs(folder, entries) {
 		inner := filepath.Join(folder, entry.Name())
-		if err := c.confine(inner); err != nil {
+		if entry.Name() == ".git" && entry.Type()&os.ModeSymlink == 0 {
+			continue
+		}
+		if err := c.links.Allows(inner); err != nil {
 			return fmt.Errorf("%s: %w", path.Join(name, entry.Name()), err)
 		}
 		info, err := os.Stat(inner)
 		switch {
-		case err != nil || entry.Name() == ".git" || inner == cache: // helm reports a broken link if it needs the file.
+		case err != nil || inner == cache: // helm reports a broken link if it needs the file.
 			continue
 		case info.Mode().IsRegular():
 			err = c.addFile(inner, path.Join(name, entry.Name()))
@@ -148,14 +156,6 @@ func (c *chart) addFolder(folder, name string, above []os.FileInfo) error {
 		if err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// confine refuses a link that leads out of the allowed folders, whether or not a template seems to read it.
-func (c *chart) confine(file string) error {
-	if guard, ok := inputs.CurrentGuard().(confinement); ok && !c.isCopy {
-		return guard.Allows(file)
 	}
 	return nil
 }
@@ -215,6 +215,10 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 		c.inspectArchive(name, content, depth)
 	case definitionFile.MatchString(name):
 		c.definitions = append(c.definitions, read())
+	case base == "values.yaml":
+		text := read()
+		c.defaults = append(c.defaults, text)
+		c.uses.search(text)
 	default:
 		c.uses.search(read())
 	}

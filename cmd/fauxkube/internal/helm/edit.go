@@ -16,6 +16,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -31,9 +32,9 @@ type Edit struct {
 	Next bool `json:",omitempty"`
 }
 
-// readEdited reads a chart, or an edited copy that exists until remove is called.
-func readEdited(name string, e Edit) (c *chart, remove func(), err error) {
-	c, err = readChart(name)
+// readEdited reads a chart, or an edited copy that exists until remove is called. open is Release.Folders.
+func readEdited(name string, e Edit, open ...string) (c *chart, remove func(), err error) {
+	c, err = readChart(name, open...)
 	if err != nil || e.Version == "" && !e.Next && len(e.Subcharts)+len(e.Without) == 0 {
 		return c, func() {}, err
 	}
@@ -42,19 +43,19 @@ func readEdited(name string, e Edit) (c *chart, remove func(), err error) {
 		return nil, func() {}, err
 	}
 	remove = func() { _ = os.RemoveAll(folder) }
-	if err := e.write(c, folder); err != nil {
+	if err := e.write(c, folder, open); err != nil {
 		return nil, remove, err
 	}
-	c, err = loadChart(folder, true)
+	c, err = loadChart(folder, openFolders{outfile.Resolved(folder)}, true)
 	return c, remove, err
 }
 
-func (e Edit) write(c *chart, folder string) error {
+func (e Edit) write(c *chart, folder string, open []string) error {
 	if err := c.unpackInto(folder); err != nil {
 		return err
 	}
 	for _, name := range e.Subcharts {
-		inner, err := readChart(name)
+		inner, err := readChart(name, open...)
 		if err == nil {
 			err = inner.unpackInto(filepath.Join(folder, "charts", "chart-"+filepath.Base(inner.Name)))
 		}

@@ -30,6 +30,8 @@ type Release struct {
 	// Chart is a folder or a .tgz file.
 	Chart string
 	Edit  Edit `json:",omitzero"`
+	// Folders are those outside of the repository into which the chart's links may lead.
+	Folders []string `json:"-"`
 	// Values are files; a later one takes precedence.
 	Values []string
 	// Inline are values that follow those of the files.
@@ -86,7 +88,7 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 	if r.Files != nil {
 		return renderFiles(ctx, r)
 	}
-	c, remove, err := readEdited(r.Chart, r.Edit)
+	c, remove, err := readEdited(r.Chart, r.Edit, r.Folders...)
 	defer remove()
 	if err != nil {
 		return nil, err
@@ -131,8 +133,9 @@ func Render(ctx context.Context, r Release) (*Result, error) {
 		return t.render(ctx, r)
 	})
 	if err != nil {
-		return nil, err
+		return nil, t.redactError(r, err)
 	}
+	result.Warnings = t.redact(r, result.Warnings)
 	if err := t.checkSize(ctx, r, result.Manifests); err != nil { // It also depends on files that the key leaves out.
 		return nil, err
 	}
@@ -190,6 +193,8 @@ type template struct {
 	looksUp   bool
 	objects   []api.Object
 	noObjects error
+	// foundByLookup keeps the objects after the chart is rendered without them, because the warning may quote them.
+	foundByLookup []api.Object
 	// unsure is that of the last server.
 	unsure bool
 }
@@ -203,6 +208,7 @@ func newTemplate(ctx context.Context, r Release, program string, c *chart, value
 	t.looksUp = t.uses.lookup && r.Objects != nil
 	if t.looksUp {
 		t.objects, t.noObjects = r.Objects(ctx)
+		t.foundByLookup = t.objects
 	}
 	return t
 }

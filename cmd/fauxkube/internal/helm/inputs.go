@@ -23,7 +23,7 @@ type Inputs struct {
 
 // Inspect reads the files of a release.
 func Inspect(r Release) (Inputs, error) {
-	c, remove, err := readEdited(r.Chart, r.Edit)
+	c, remove, err := readEdited(r.Chart, r.Edit, r.Folders...)
 	defer remove()
 	if err != nil {
 		return Inputs{}, err
