@@ -26,6 +26,13 @@ const (
 // demand has an amount of each quotaResource: thousandths of GPUs and of CPUs, and bytes.
 type demand [quotaResources]int64
 
+func (d demand) minus(less demand) demand {
+	for r, amount := range less {
+		d[r] -= amount
+	}
+	return d
+}
+
 // unlimited is far above any cluster, and leaves room for sums.
 const unlimited = math.MaxInt64 / 4
 
@@ -206,20 +213,5 @@ func (c *cohort) admits(a *account, d demand) bool {
 
 // hasUnused reports whether all quotas together have room for more, once something is freed.
 func (c *cohort) hasUnused(d demand, freed *total) bool {
-	held := c.plugin.held.demand()
-	for r, amount := range freed.demand() {
-		held[r] -= amount
-	}
-	return !c.exceeds(held, d, c.total)
-}
-
-// borrows reports whether a queue holds more than its quota, even without some of its jobs.
-func (c *cohort) borrows(a *account, without *total) bool {
-	held, less := a.queue.held.demand(), without.demand()
-	for r, covered := range c.covered {
-		if covered && held[r]-less[r] > a.quota[r] {
-			return true
-		}
-	}
-	return false
+	return !c.exceeds(c.plugin.held.demand().minus(freed.demand()), d, c.total)
 }

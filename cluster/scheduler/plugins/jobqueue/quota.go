@@ -89,13 +89,13 @@ func (t admissible) passes(j *Job) bool {
 	return t.cohort.admits(t.cohort.accountOf(j.queue), demandOf(j)) && t.hasRoom.passes(j)
 }
 
-// entitled is the test that a job needs a resource with a quota, and that its queue borrows nothing even with it. Two jobs therefore never
-// take their room from each other in turn.
+// entitled is the test that a job needs a resource with a quota, and that even with it, its queue borrows nothing that the job needs.
 type entitled struct{ cohort *cohort }
 
 func (t entitled) mayPass(l *line, least *needs) bool {
 	a := t.cohort.accountOf(l.queue)
-	return !t.cohort.borrows(a, &total{}) && (l.class.mixed || t.cohort.withinQuota(a, l.class.demand(least)))
+	hasQuotaLeft := t.cohort.above(a.quota, l.queue.held.demand()) != 0
+	return hasQuotaLeft && (l.class.mixed || t.cohort.withinQuota(a, l.class.demand(least)))
 }
 
 func (t entitled) passes(j *Job) bool {
@@ -115,7 +115,7 @@ func (c *cohort) reclaim(r *Round, before *Job) bool {
 		return false
 	}
 	for _, j := range claimants {
-		t := &reclaiming{reservation: project(r, j), cohort: c, demand: demandOf(j), omitted: map[*queue]*total{}}
+		t := &reclaiming{reservation: project(r, j), cohort: c, demand: demandOf(j), short: c.shortage(r, j), omitted: map[*queue]*total{}}
 		if makeRoom(r, j, candidates, t) {
 			return true
 		}
@@ -125,7 +125,7 @@ func (c *cohort) reclaim(r *Round, before *Job) bool {
 
 // isBorrowing reports whether a running job holds a resource with a quota, and its queue more than its quota.
 func (c *cohort) isBorrowing(j *Job) bool {
-	return c.borrows(c.accountOf(j.queue), &total{}) && c.isCovered(demandOfMembers(j.members))
+	return c.borrowed(j.queue, &total{}) != 0 && c.isCovered(demandOfMembers(j.members))
 }
 
 // claimants returns the first job of each class that stays within its queue's quota, in their order.
@@ -143,18 +143,26 @@ func (c *cohort) claimants(before *Job) (all []*Job) {
 	return all
 }
 
-// reclaiming is the trial of a job that takes back its queue's quota. A queue loses no more jobs once it has ceased to borrow.
+// reclaiming is the trial of a job that takes back its queue's quota.
 type reclaiming struct {
 	*reservation
 	cohort *cohort
 	demand demand
+	short  resourceSet
 	// omitted has what the omitted jobs of each queue hold, and freed is the sum.
 	omitted map[*queue]*total
 	freed   total
 }
 
+// mayOmit reports whether a job holds a resource that is short, and its queue still borrows one (pkg/scheduler/preemption/classical).
 func (t *reclaiming) mayOmit(j *Job) bool {
-	return t.cohort.borrows(t.cohort.accountOf(j.queue), t.omittedOf(j.queue))
+	borrowed := t.short & t.cohort.borrowed(j.queue, t.omittedOf(j.queue))
+	if borrowed == 0 {
+		return false
+	}
+	held := t.short & t.cohort.above(demandOfMembers(j.members), demand{})
+	// If both queues borrow, the victim must hold what its queue borrows. Otherwise two jobs could preempt each other forever.
+	return held&borrowed != 0 || held != 0 && t.cohort.borrowed(t.job.queue, &total{}) == 0
 }
 
 func (t *reclaiming) omittedOf(q *queue) *total {
