@@ -26,7 +26,8 @@ var beforeBind = failpoints.Declare(failpoints.Site{
 func (a *attempt) bind(waits []runtime.PermitWait) {
 	busy, status := a.fw.PreFlight(a.cycle, a.result.Node)
 	if status.IsError() || status.IsRejected() {
-		a.bindingFailed(status)
+		// The loop continues first. Otherwise the next member of a gang would activate this pod, and no member would ever back off.
+		a.s.process.After(0, func() { a.bindingFailed(status) })
 		return
 	}
 	waiting := a.s.waitOnPermit(a.pod.Pod, waits)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
@@ -61,10 +61,8 @@ func (f *fakeAPI) serve(r *api.Request) (api.Object, error) {
 			return nil, err
 		}
 	}
-	if r.Resource == api.EventsV1 {
-		if r.Verb == api.VerbCreate {
-			f.events = append(f.events, r.Object.(*eventsv1.Event))
-		}
+	if r.Resource == api.EventsV1 && r.Verb == api.VerbCreate {
+		f.events = append(f.events, r.Object.(*eventsv1.Event))
 		return r.Object, nil
 	}
 	old := f.objects[r.Resource][api.Key(r.Namespace, r.Name)]
@@ -80,6 +78,8 @@ func (f *fakeAPI) serve(r *api.Request) (api.Object, error) {
 			return nil, err
 		}
 		return f.put(patched), nil
+	case r.Verb == api.VerbUpdate:
+		return f.put(r.Object), nil
 	case r.Verb == api.VerbDelete:
 		f.delete(old)
 		return old, nil
@@ -162,9 +162,15 @@ func (f *fakeAPI) pod(name string) *corev1.Pod {
 	return pod
 }
 
+// tester is a *testing.T or a *rapid.T.
+type tester interface {
+	rapid.TB
+	Cleanup(func())
+}
+
 // world contains a fake API server and a scheduler on two machines.
 type world struct {
-	t         testing.TB
+	t         tester
 	s         *sim.Simulation
 	api       *fakeAPI
 	scheduler *Scheduler
@@ -174,7 +180,7 @@ type world struct {
 
 const fakeAddress network.Address = "cp-1:6443"
 
-func newWorld(t testing.TB, c Config, objects ...api.Object) *world {
+func newWorld(t tester, c Config, objects ...api.Object) *world {
 	t.Helper()
 	w := &world{t: t, s: sim.New(sim.Config{Seed: 1}), metrics: metrics.NewRegistry()}
 	t.Cleanup(w.s.Close)

@@ -8,6 +8,7 @@ import (
 	configv1 "k8s.io/kube-scheduler/config/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/gpushare"
@@ -66,6 +67,17 @@ func bindFirst(entries []entry, enabled map[string][]string) {
 	for _, e := range entries {
 		if !e.only && slices.Contains(gpushare.Names(), e.name) {
 			enabled["Bind"] = []string{e.name}
+		}
+	}
+}
+
+// keepPreFilter enables the PreFilter of a plugin of package gpushare, because its other extension points need the pod's request.
+func keepPreFilter(entries []entry, p *scheduler.Profile) {
+	const point = "PreFilter"
+	for _, e := range entries {
+		isOff := e.only || slices.Contains(p.Disabled[point], "*") || slices.Contains(p.Disabled[point], e.name)
+		if isOff && slices.Contains(gpushare.Names(), e.name) && !slices.Contains(p.Enabled[point], e.name) {
+			p.Enabled[point] = append(p.Enabled[point], e.name)
 		}
 	}
 }

@@ -46,6 +46,7 @@ func buildProfile(p *configv1.KubeSchedulerProfile, o Options) (scheduler.Profil
 		}
 	}
 	bindFirst(entries, profile.Enabled)
+	keepPreFilter(entries, &profile)
 	profile.Plugins = func(h *framework.Handle) ([]runtime.Enabled, error) {
 		h.ScoresResultingBalance = o.Minor != 0 && o.Minor < 36
 		h.SynchronousPreemption = !o.enabled("SchedulerAsyncPreemption")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // point is an extension point: which plugins have it, and how one is taken in.
@@ -106,6 +107,7 @@ func (f *Framework) enableAll() error {
 			return err
 		}
 	}
+	f.resolveUnprepared()
 	return nil
 }
 
@@ -139,6 +141,8 @@ func (f *Framework) enableAt(p point, byName map[string]Enabled) error {
 			return fmt.Errorf("%s plugin %q does not exist", p.name, name)
 		case slices.Contains(order[:i], name):
 			return fmt.Errorf("plugin %q already registered as %q", name, p.name+"Plugin")
+		case name == names.VolumeBinding && (p.name == "PreScore" || p.name == "Score"):
+			// Upstream's plugin has these, but they do nothing without the feature gate StorageCapacityScoring.
 		case !(framework.Has(e.Plugin, p.name) && p.add(f, e)) && slices.Contains(named, name):
 			return fmt.Errorf("plugin %q does not extend %s plugin", name, p.name+"Plugin")
 		}

@@ -27,7 +27,10 @@ const (
 // Reserve reserves the devices that Filter found on the chosen node.
 func (p *DynamicResources) Reserve(c *framework.Cycle, node string) *framework.Status {
 	s := framework.StateOf[state](c, p.key)
-	if s == nil || s.allocator == nil {
+	if s == nil {
+		return errNotFound
+	}
+	if s.allocator == nil {
 		return nil
 	}
 	found, ok := s.byNode[node]
@@ -81,7 +84,10 @@ func (p *DynamicResources) Unreserve(c *framework.Cycle, _ string) {
 
 // PreFlight returns Skip for pods without claims.
 func (p *DynamicResources) PreFlight(c *framework.Cycle, _ string) *framework.Status {
-	if s := framework.StateOf[state](c, p.key); s == nil || len(s.claims) == 0 {
+	switch s := framework.StateOf[state](c, p.key); {
+	case s == nil:
+		return errNotFound
+	case len(s.claims) == 0:
 		return skip
 	}
 	return nil

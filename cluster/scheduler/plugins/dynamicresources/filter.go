@@ -17,6 +17,9 @@ import (
 // Filter checks that allocated devices can be used on the node, and finds devices for the other claims.
 func (p *DynamicResources) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework.Status {
 	s := framework.StateOf[state](c, p.key)
+	if s == nil {
+		return errNotFound
+	}
 	usable := true
 	for i := range s.claims {
 		if claim := &s.claims[i]; claim.nodes != nil && !claim.nodes.Match(node.Node) {
@@ -56,7 +59,7 @@ func (s *state) unallocated() []*resourcev1.ResourceClaim {
 
 // PreScore skips Score for pods without claims.
 func (p *DynamicResources) PreScore(c *framework.Cycle, _ []int32) *framework.Status {
-	if s := framework.StateOf[state](c, p.key); s == nil || len(s.byNode) == 0 {
+	if s := framework.StateOf[state](c, p.key); s != nil && len(s.byNode) == 0 {
 		return skip
 	}
 	return nil
@@ -66,6 +69,9 @@ func (p *DynamicResources) PreScore(c *framework.Cycle, _ []int32) *framework.St
 // with the n-th allocation, although claims with devices have none.
 func (p *DynamicResources) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
 	s := framework.StateOf[state](c, p.key)
+	if s == nil {
+		return 0, errNotFound
+	}
 	found, ok := s.byNode[node.Name()]
 	if !ok {
 		return 0, nil

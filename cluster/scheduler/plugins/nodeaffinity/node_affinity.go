@@ -135,6 +135,10 @@ func (p *NodeAffinity) Filter(c *framework.Cycle, node *framework.NodeInfo) *fra
 		return errEnforced
 	}
 	match := framework.StateOf[nodeaffinity.RequiredNodeAffinity](c, p.filterState)
+	if match == nil { // PreFilter is disabled.
+		match = new(nodeaffinity.GetRequiredNodeAffinity(c.Pod.Pod))
+		c.Write(p.filterState, match)
+	}
 	if matched, _ := match.Match(node.Node); !matched { // Invalid terms match nothing.
 		return errPod
 	}
@@ -173,6 +177,11 @@ func (p *NodeAffinity) PreScore(c *framework.Cycle, _ []int32) *framework.Status
 
 // Score sums the weights of the preferred terms that the node matches.
 func (p *NodeAffinity) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
+	if c.Read(p.scoreState) == nil { // PreScore may be disabled.
+		if status := p.PreScore(c, nil); status.IsError() {
+			return 0, status
+		}
+	}
 	var sum int64
 	if p.addedPreferred != nil {
 		sum += p.addedPreferred.Score(node.Node)

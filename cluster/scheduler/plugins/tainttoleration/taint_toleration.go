@@ -40,6 +40,9 @@ func (p TaintToleration) AppendLocalScoreClass(key []byte, c *framework.Cycle) [
 	return p.AppendScoreClass(key, c.Pod.Pod)
 }
 
+// PreScore has nothing to prepare. As upstream, a profile must enable it together with Score.
+func (TaintToleration) PreScore(*framework.Cycle, []int32) *framework.Status { return nil }
+
 // Score returns the number of PreferNoSchedule taints that the pod does not tolerate.
 func (TaintToleration) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
 	var untolerated int64

@@ -19,8 +19,12 @@ const pollInterval = time.Second
 // Reserve reserves the volumes that Filter found on the chosen node.
 func (p *VolumeBinding) Reserve(c *framework.Cycle, node string) *framework.Status {
 	s := framework.StateOf[state](c, p.key)
-	if s == nil {
-		return nil // The pod has no unbound claims.
+	switch s {
+	case nil:
+		return errNotFound
+	case noClaims, nothingToBind:
+		c.Write(p.key, nothingToBind)
+		return nil
 	}
 	found := s.byNode[node]
 	if s.allBound = found == nil || p.areBound(s.waiting); s.allBound {
@@ -41,7 +45,7 @@ func (p *VolumeBinding) areBound(claims []*corev1.PersistentVolumeClaim) bool {
 
 // assume reserves the volumes, and assigns the claims to be provisioned to the node.
 func (p *VolumeBinding) assume(found *choice, node string) error {
-	taken := &choice{}
+	taken := &choice{reserved: true}
 	fail := func(err error) error {
 		p.assumed.revert(taken.bindings, taken.provisions)
 		return err
@@ -81,7 +85,9 @@ func (p *VolumeBinding) Unreserve(c *framework.Cycle, node string) {
 func (p *VolumeBinding) PreFlight(c *framework.Cycle, node string) *framework.Status {
 	s := framework.StateOf[state](c, p.key)
 	switch {
-	case s == nil || s.allBound:
+	case s == nil:
+		return errNotFound
+	case s.allBound:
 		return skip
 	case s.byNode[node] == nil:
 		return framework.AsStatus(fmt.Errorf("no pod volume found for node %q", node))
@@ -92,6 +98,10 @@ func (p *VolumeBinding) PreFlight(c *framework.Cycle, node string) *framework.St
 // PreBind writes the reservations one by one, and then waits until the volume controller has bound the claims.
 func (p *VolumeBinding) PreBind(c *framework.Cycle, node string, done func(*framework.Status)) {
 	b := &binder{p: p, pod: c.Pod.Pod, choice: framework.StateOf[state](c, p.key).byNode[node], done: func(err error) { done(framework.AsStatus(err)) }}
+	if !b.choice.reserved && len(b.choice.bindings) == 0 {
+		b.done(fmt.Errorf("failed to get cached bindings for pod %q", api.KeyOf(b.pod)))
+		return
+	}
 	b.write(0)
 }
 

@@ -22,6 +22,9 @@ const (
 // Filter finds volumes for the pod's claims on a node, and stores them for Reserve.
 func (p *VolumeBinding) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework.Status {
 	s := framework.StateOf[state](c, p.key)
+	if s == nil {
+		return errNotFound
+	}
 	reasons := p.reach(s.bound, node.Node)
 	found, more, err := p.choose(s, node.Node)
 	if err != nil {

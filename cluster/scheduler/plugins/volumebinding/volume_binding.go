@@ -58,6 +58,7 @@ type state struct {
 type choice struct {
 	bindings   []binding
 	provisions []*corev1.PersistentVolumeClaim
+	reserved   bool
 }
 
 // binding assigns a volume to a claim.
@@ -66,7 +67,13 @@ type binding struct {
 	pv  *corev1.PersistentVolume
 }
 
-var skip = framework.NewStatus(framework.Skip)
+var (
+	skip        = framework.NewStatus(framework.Skip)
+	errNotFound = framework.NewStatus(framework.Error, "not found") // upstream's error if PreFilter has not run
+)
+
+// All pods without claims share these states, before and after Reserve. They are never modified.
+var noClaims, nothingToBind = &state{}, &state{allBound: true}
 
 func refuse(reasons ...string) *framework.Status {
 	return framework.Rejection(names.VolumeBinding, framework.UnschedulableAndUnresolvable, reasons...)
@@ -76,6 +83,7 @@ func refuse(reasons ...string) *framework.Status {
 func (p *VolumeBinding) PreFilter(c *framework.Cycle) (*framework.PreFilterResult, *framework.Status) {
 	pod := c.Pod.Pod
 	if !helper.HasClaims(pod) {
+		c.Write(p.key, noClaims)
 		return nil, skip
 	}
 	if why := p.illegal(pod); why != "" {

@@ -116,7 +116,10 @@ func (p *VolumeRestrictions) Filter(c *framework.Cycle, node *framework.NodeInfo
 			return errDisk
 		}
 	}
-	if framework.StateOf[state](c, p.key).users > 0 {
+	switch s := framework.StateOf[state](c, p.key); {
+	case s == nil:
+		return framework.NewStatus(framework.Error, `cannot read "PreFilterVolumeRestrictions" from cycleState`)
+	case s.users > 0:
 		return errExclusive
 	}
 	return nil

@@ -138,6 +138,14 @@ func topologiesOf(pv *corev1.PersistentVolume) []topology {
 
 // Filter rejects nodes in other zones or regions. Nodes without any of the labels are accepted.
 func (p *VolumeZone) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework.Status {
+	if c.Read(p.key) == nil { // PreFilter is disabled.
+		switch _, status := p.PreFilter(c); {
+		case status.IsSkip():
+			return nil
+		case status != nil:
+			return status
+		}
+	}
 	labels := node.Node.Labels
 	if !slices.ContainsFunc(topologyLabels, func(l string) bool { _, ok := labels[l]; return ok }) {
 		return nil
