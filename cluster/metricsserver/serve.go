@@ -3,6 +3,7 @@ package metricsserver
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,7 +11,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
@@ -58,7 +61,20 @@ func (s *Server) answer(r *api.Request) ([]api.Object, error) {
 		kind := schema.GroupResource{Group: r.Resource.Group, Resource: strings.ToLower(r.Resource.Kind)}
 		return nil, apierrors.NewNotFound(kind, api.Key(r.Namespace, r.Name)) // So pkg/api names them.
 	}
-	return items, nil
+	return withFields(items, r.FieldSelector)
+}
+
+// withFields applies a field selector, which may be nil. metrics-server knows only names and namespaces (pkg/api/filter.go).
+func withFields(items []api.Object, selector fields.Selector) ([]api.Object, error) {
+	if selector == nil {
+		return items, nil
+	}
+	if _, err := selector.Transform(runtime.DefaultMetaV1FieldSelectorConversion); err != nil {
+		return nil, apierrors.NewBadRequest(err.Error())
+	}
+	return slices.DeleteFunc(items, func(o api.Object) bool {
+		return !selector.Matches(fields.Set{"metadata.name": o.GetName(), "metadata.namespace": o.GetNamespace()})
+	}), nil
 }
 
 func (s *Server) podMetrics(r *api.Request, selector labels.Selector) (items []api.Object) {

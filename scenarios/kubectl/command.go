@@ -261,8 +261,12 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 		if c.objects, err = c.options.readManifests(flags.Changed("namespace"), files); err != nil {
 			return nil, fmt.Errorf("kubectl %s: %w", line, err)
 		}
-	} else if len(c.args) < v.least {
+		c.objects = c.options.matching(c.objects)
+	} else if selectsNodes := v.usage == nodesUsage && c.options.hasSelector(); len(c.args) < v.least && !selectsNodes {
 		return nil, fmt.Errorf("kubectl %s: want kubectl %s %s", line, v.name, v.usage)
+	}
+	if err := c.checkSelection(); err != nil {
+		return c, fmt.Errorf("kubectl %s: %w", line, err)
 	}
 	return c, c.checkResources()
 }
@@ -293,10 +297,10 @@ func (c *Command) checkResources() error {
 			break
 		}
 		for kind := range strings.SplitSeq(name, ",") {
-			if pair && strings.Contains(name, "=") || kind == "all" {
+			if pair && strings.Contains(name, "=") {
 				continue
 			}
-			if c.resources.ForName(kind) == nil {
+			if len(c.resourcesOf(kind)) == 0 {
 				return fmt.Errorf("kubectl %s: %w", c.Line, errNoSuchType(kind))
 			}
 		}

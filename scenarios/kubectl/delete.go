@@ -26,6 +26,9 @@ func runDelete(e *execution) error {
 		e.printf("Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. " +
 			"The resource may continue to run on the cluster indefinitely.")
 	}
+	if e.options.hasSources() && len(e.objects) == 0 {
+		return e.nothingFound()
+	}
 	// All are deleted before any is waited for.
 	var gone []deleted
 	remove := func(t target, _ []string) error {
@@ -84,7 +87,7 @@ type deleted struct {
 // remove deletes one object and returns its uid, or "" if it is gone already.
 func (e *execution) remove(t target, options *metav1.DeleteOptions) (types.UID, error) {
 	response, err := e.client.Do(e.task, &api.Request{Verb: api.VerbDelete, Resource: t.resource, Namespace: t.namespace, Name: t.name, Delete: options})
-	if apierrors.IsNotFound(err) && (e.options.ignoreNotFound || e.options.all || e.options.selector != "") {
+	if apierrors.IsNotFound(err) && (e.options.ignoreNotFound || e.options.all || e.options.hasSelector()) {
 		return "", nil
 	}
 	if err != nil {

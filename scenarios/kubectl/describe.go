@@ -12,7 +12,7 @@ import (
 )
 
 func runDescribe(e *execution) error {
-	wants, err := e.wanted()
+	wants, err := e.wanted(e.args)
 	if err != nil {
 		return err
 	}

@@ -1,27 +1,15 @@
 package kubectl
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
-	"github.com/fauxkube/fauxkube/sim/sorting"
 )
-
-// wanted is one resource of which the arguments ask for some objects, or all that the selectors match.
-type wanted struct {
-	resource *api.Resource
-	names    []string // nil asks for all
-}
 
 // shown are the objects of one resource that were found.
 type shown struct {
@@ -35,7 +23,7 @@ func runGet(e *execution) error {
 	if err != nil {
 		return err
 	}
-	wants, err := e.wanted()
+	wants, err := e.wanted(e.args)
 	if err != nil {
 		return err
 	}
@@ -114,84 +102,20 @@ func (e *execution) writeTables(wants []wanted, found []shown, failed bool) erro
 	return nil
 }
 
-// wanted reads TYPE[,TYPE...] [NAME...] and TYPE/NAME...; the type all stands for many.
-func (e *execution) wanted() ([]wanted, error) {
-	var all []wanted
-	if strings.Contains(e.args[0], "/") {
-		for _, arg := range e.args {
-			kind, name, ok := strings.Cut(arg, "/")
-			r := e.resources.ForName(kind)
-			if ok && r == nil {
-				return nil, errNoSuchType(kind)
-			}
-			if !ok || name == "" {
-				return nil, fmt.Errorf("there is no need to specify a resource type as a separate argument when passing arguments in resource/name form: %q", arg)
-			}
-			if last := len(all) - 1; last >= 0 && all[last].resource == r {
-				all[last].names = append(all[last].names, name)
-				continue
-			}
-			all = append(all, wanted{r, []string{name}})
-		}
-		return all, nil
-	}
-	for kind := range strings.SplitSeq(e.args[0], ",") {
-		if kind == "all" {
-			all = append(all, e.inAll()...)
-			continue
-		}
-		r := e.resources.ForName(kind)
-		if r == nil {
-			return nil, errNoSuchType(kind)
-		}
-		all = append(all, wanted{r, nil})
-	}
-	for i := range all {
-		all[i].names = e.args[1:]
-	}
-	return all, nil
-}
-
-// inAll are the resources of "kubectl get all", in the order of discovery.
-func (e *execution) inAll() []wanted {
-	var all []wanted
-	for _, r := range e.resources.Resources() {
-		if r.InAll && r.Served(nil) && !r.Secondary {
-			all = append(all, wanted{r, nil})
-		}
-	}
-	sorting.Sort(all, func(a, b wanted) int {
-		return cmp.Or(cmp.Compare(a.resource.Group, b.resource.Group), cmp.Compare(a.resource.Name, b.resource.Name))
-	})
-	return all
-}
-
 // find reads what is wanted. What was found is returned beside the errors about the rest.
 func (e *execution) find(wants []wanted) (found []shown, problems []error) {
 	o := &e.options
-	selector, err := labels.Parse(o.selector)
-	if err != nil {
-		return nil, []error{err}
-	}
-	field, err := fields.ParseSelector(o.fieldSelector)
+	selector, field, err := o.selectors()
 	if err != nil {
 		return nil, []error{err}
 	}
 	for _, w := range wants {
-		namespace := o.namespace
-		if o.allNamespaces || !w.resource.Namespaced {
-			namespace = ""
-		}
+		namespace := o.namespaceOf(w.resource)
 		s := shown{resource: w.resource}
-		switch {
-		case len(w.names) == 0:
+		if len(w.names) == 0 {
 			if s.objects, err = e.reader.List(w.resource, namespace, selector, field); err != nil {
-				problems = append(problems, err)
+				problems = append(problems, o.listError(w.resource, err))
 			}
-		case !selector.Empty() || !field.Empty():
-			return nil, []error{errors.New("name cannot be provided when a selector is specified")}
-		case o.allNamespaces && w.resource.Namespaced:
-			return nil, []error{errors.New("a resource cannot be retrieved by name across all namespaces")}
 		}
 		for _, name := range w.names {
 			object, err := e.reader.Get(w.resource, namespace, name)

@@ -14,7 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-func containerFlag(f *pflag.FlagSet, o *options) {
+func setFlags(f *pflag.FlagSet, o *options) {
+	selectorFlag(f, o)
 	f.StringVarP(&o.container, "containers", "c", "*", "")
 }
 

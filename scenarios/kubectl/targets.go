@@ -4,11 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -26,51 +24,46 @@ type target struct {
 
 func (t target) title() string { return title(t.resource, t.name) }
 
-// targets reads TYPE/NAME..., or TYPE NAME..., or TYPE with a selector or --all; what follows the names (such as
-// labels to set) is returned as rest.
-func (e *execution) targets(isRest func(string) bool) (found []target, rest []string, err error) {
-	args := e.args
+// splitArguments separates types and names from what follows them, such as labels to set. isRest may be nil.
+func splitArguments(args []string, isRest func(string) bool) (names, rest []string) {
 	for i, arg := range args {
 		if isRest != nil && isRest(arg) {
-			args, rest = args[:i], args[i:]
-			break
+			return args[:i], args[i:]
 		}
 	}
+	return args, nil
+}
+
+// targets reads TYPE/NAME..., or TYPE NAME..., or TYPE with a selector or --all. If the API server refuses to list some types, it returns
+// the objects of the others beside the errors.
+func (e *execution) targets(args []string) (found []target, problems []error) {
 	if len(args) == 0 {
-		return nil, nil, fmt.Errorf("names no object: want kubectl %s %s", e.verb.name, e.verb.usage)
+		return nil, []error{fmt.Errorf("names no object: want kubectl %s %s", e.verb.name, e.verb.usage)}
 	}
-	if strings.Contains(args[0], "/") {
-		for _, arg := range args {
-			kind, name, ok := strings.Cut(arg, "/")
-			r := e.resources.ForName(kind)
-			if !ok {
-				return nil, nil, fmt.Errorf("%q is not TYPE/NAME of a served type", arg)
-			}
-			if r == nil {
-				return nil, nil, errNoSuchType(kind)
-			}
-			found = append(found, e.target(r, name))
-		}
-		return found, rest, nil
+	if e.verb.name == "taint" && (e.options.all || e.options.hasSelector()) {
+		args = args[:1] // kubectl ignores the names.
 	}
-	for kind := range strings.SplitSeq(args[0], ",") {
-		r := e.resources.ForName(kind)
-		if r == nil {
-			return nil, nil, errNoSuchType(kind)
+	wants, err := e.wanted(args)
+	if err != nil {
+		return nil, []error{err}
+	}
+	for _, w := range wants {
+		for _, name := range w.names {
+			found = append(found, e.target(w.resource, name))
 		}
-		if len(args) > 1 {
-			for _, name := range args[1:] {
-				found = append(found, e.target(r, name))
-			}
+		if len(w.names) > 0 {
 			continue
 		}
-		selected, err := e.selected(r)
-		if err != nil {
-			return nil, nil, err
+		switch selected, err := e.selected(w.resource); {
+		case err == nil:
+			found = append(found, selected...)
+		case apierrors.IsBadRequest(err), apierrors.IsForbidden(err):
+			problems = append(problems, e.options.listError(w.resource, err))
+		default:
+			return nil, []error{err}
 		}
-		found = append(found, selected...)
 	}
-	return found, rest, nil
+	return found, problems
 }
 
 // errNoSuchType is the error for a type that is not served. A type that was known when the command was parsed may not be served when
@@ -80,31 +73,19 @@ func errNoSuchType(name string) error {
 }
 
 func (e *execution) target(r *api.Resource, name string) target {
-	t := target{resource: r, name: name}
-	if r.Namespaced {
-		t.namespace = e.options.namespace
-	}
-	return t
+	return target{resource: r, namespace: e.options.namespaceOf(r), name: name}
 }
 
-// selected lists what -l or --all names.
+// selected lists what a selector or --all names.
 func (e *execution) selected(r *api.Resource) ([]target, error) {
-	if e.options.selector == "" && !e.options.all {
+	if !e.options.hasSelector() && !e.options.all {
 		want := "a name"
 		if e.options.takesAll {
 			want += ", -l SELECTOR or --all"
 		}
 		return nil, errors.New("resource(s) were provided, but no name was specified: want " + want)
 	}
-	selector, err := labels.Parse(e.options.selector)
-	if err != nil {
-		return nil, err
-	}
-	namespace := ""
-	if r.Namespaced {
-		namespace = e.options.namespace
-	}
-	objects, err := client.ListAll[api.Object](e.task, e.client, r, namespace, selector)
+	objects, err := e.list(r)
 	if err != nil {
 		return nil, err
 	}
@@ -113,6 +94,23 @@ func (e *execution) selected(r *api.Resource) ([]target, error) {
 		found = append(found, target{resource: r, namespace: o.GetNamespace(), name: o.GetName(), listed: o})
 	}
 	return found, nil
+}
+
+// list returns the objects that match the selectors.
+func (e *execution) list(r *api.Resource) ([]api.Object, error) {
+	selector, field, err := e.options.selectors()
+	if err != nil {
+		return nil, err
+	}
+	request := &api.Request{Verb: api.VerbList, Resource: r, Namespace: e.options.namespaceOf(r), LabelSelector: selector}
+	if !field.Empty() {
+		request.FieldSelector = field
+	}
+	response, err := e.client.Do(e.task, request)
+	if err != nil {
+		return nil, err
+	}
+	return response.List.Items, nil
 }
 
 // get reads a target.
@@ -153,14 +151,15 @@ func (e *execution) change(t target, fn func(api.Object) error) error {
 
 // each runs fn over the targets of the arguments and joins the errors.
 func (e *execution) each(isRest func(string) bool, fn func(t target, rest []string) error) error {
-	found, rest, err := e.targets(isRest)
-	if err != nil {
-		return err
-	}
-	if len(found) == 0 {
+	names, rest := splitArguments(e.args, isRest)
+	found, problems := e.targets(names)
+	switch {
+	case len(found) > 0:
+	case len(problems) == 0:
 		return e.nothingFound()
+	case len(problems) == 1:
+		return problems[0]
 	}
-	var problems []error
 	for _, t := range found {
 		e.touch(t.resource, t.namespace, t.name)
 		if err := fn(t, rest); err != nil {

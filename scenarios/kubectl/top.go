@@ -7,7 +7,6 @@ import (
 	"text/tabwriter"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -16,19 +15,21 @@ import (
 
 // runTop prints what pods or nodes use, as metrics-server knows it.
 func runTop(e *execution) error {
-	selector, err := labels.Parse(e.options.selector)
-	if err != nil {
-		return err
-	}
 	var name string
 	if len(e.args) > 1 {
 		name = e.args[1]
 	}
+	if name != "" && e.options.hasSelector() {
+		return errors.New("only one of NAME or selector can be provided")
+	}
 	switch e.resources.ForName(e.args[0]) {
 	case api.Pods:
-		return e.topPods(name, selector)
+		return e.topPods(name)
 	case api.Nodes:
-		return e.topNodes(name, selector)
+		if e.options.fieldSelector != "" {
+			return errors.New("unknown flag: --field-selector")
+		}
+		return e.topNodes(name)
 	}
 	return errors.New("want top pods or top nodes")
 }
@@ -36,17 +37,13 @@ func runTop(e *execution) error {
 // errNoMetrics is the error if there are objects, but no metrics of them.
 var errNoMetrics = errors.New("metrics not available yet")
 
-func (e *execution) topPods(name string, selector labels.Selector) error {
-	namespace := e.options.namespace
-	if e.options.allNamespaces {
-		namespace = ""
-	}
-	found, err := getOrList[*metricsv1beta1.PodMetrics](e, api.PodMetrics, namespace, name, selector)
+func (e *execution) topPods(name string) error {
+	found, err := getOrList[*metricsv1beta1.PodMetrics](e, api.PodMetrics, name)
 	if err != nil {
 		return err
 	}
 	if len(found) == 0 {
-		pods, err := client.ListAll[*corev1.Pod](e.task, e.client, api.Pods, namespace, selector)
+		pods, err := e.list(api.Pods)
 		if err != nil || len(pods) > 0 {
 			return errors.Join(err, errNoMetrics)
 		}
@@ -70,8 +67,8 @@ func (e *execution) topPods(name string, selector labels.Selector) error {
 	return e.writeRows(rows)
 }
 
-func (e *execution) topNodes(name string, selector labels.Selector) error {
-	found, err := getOrList[*metricsv1beta1.NodeMetrics](e, api.NodeMetrics, "", name, selector)
+func (e *execution) topNodes(name string) error {
+	found, err := getOrList[*metricsv1beta1.NodeMetrics](e, api.NodeMetrics, name)
 	if err != nil {
 		return err
 	}
@@ -79,7 +76,7 @@ func (e *execution) topNodes(name string, selector labels.Selector) error {
 		return errNoMetrics
 	}
 	rows := [][]string{{"NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"}}
-	nodes, err := getOrList[*corev1.Node](e, api.Nodes, "", name, selector)
+	nodes, err := getOrList[*corev1.Node](e, api.Nodes, name)
 	if err != nil {
 		return err
 	}
@@ -106,11 +103,15 @@ func (e *execution) topNodes(name string, selector labels.Selector) error {
 func percent(part, whole int64) string { return fmt.Sprintf("%d%%", part*100/max(whole, 1)) }
 
 // getOrList reads the object with a name, or all that match if there is none.
-func getOrList[T api.Object](e *execution, r *api.Resource, namespace, name string, selector labels.Selector) ([]T, error) {
+func getOrList[T api.Object](e *execution, r *api.Resource, name string) (all []T, err error) {
 	if name == "" {
-		return client.ListAll[T](e.task, e.client, r, namespace, selector)
+		objects, err := e.list(r)
+		for _, o := range objects {
+			all = append(all, o.(T))
+		}
+		return all, err
 	}
-	one, err := client.Get[T](e.task, e.client, r, namespace, name)
+	one, err := client.Get[T](e.task, e.client, r, e.options.namespaceOf(r), name)
 	return []T{one}, err
 }
 

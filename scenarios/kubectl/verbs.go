@@ -2,6 +2,8 @@ package kubectl
 
 import "github.com/spf13/pflag"
 
+const nodesUsage = "NODE... | -l SELECTOR"
+
 // verbs is the table of subcommands.
 func verbs() map[string]*verb {
 	all := []*verb{
@@ -14,6 +16,7 @@ func verbs() map[string]*verb {
 		{name: "describe", usage: "TYPE[,TYPE...] [NAME | NAME-PREFIX] | TYPE/NAME...", least: 1, run: runDescribe, flags: describeFlags, looks: true},
 		{name: "delete", usage: "TYPE NAME...", least: 1, run: runDelete, flags: deleteFlags},
 		{name: "scale", usage: "TYPE NAME --replicas=N", least: 1, run: runScale, flags: func(f *pflag.FlagSet, o *options) {
+			selectorFlag(f, o)
 			f.IntVar(&o.replicas, "replicas", -1, "")
 			f.IntVar(&o.currentReplicas, "current-replicas", -1, "")
 		}},
@@ -26,11 +29,11 @@ func verbs() map[string]*verb {
 			f.StringVar(&o.memory, "memory", "", "")
 		}},
 		{name: canI, usage: "VERB TYPE[/NAME] [--subresource=NAME] | VERB URL", least: 2, run: runCanI, flags: canIFlags},
-		{name: "top", usage: "TYPE [NAME] [-l SELECTOR] [-A]", least: 1, run: runTop, flags: lookFlags},
-		{name: "set image", usage: "TYPE NAME CONTAINER=IMAGE...", least: 2, run: runSetImage, flags: noFlags},
-		{name: "set env", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runSetEnv, flags: containerFlag},
+		{name: "top", usage: "TYPE [NAME] [-l SELECTOR] [-A]", least: 1, run: runTop, flags: topFlags},
+		{name: "set image", usage: "TYPE NAME CONTAINER=IMAGE...", least: 2, run: runSetImage, flags: selectorFlag},
+		{name: "set env", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runSetEnv, flags: setFlags},
 		{name: "set resources", usage: "TYPE NAME [--requests=cpu=100m,...] [--limits=memory=1Gi,...]", least: 1, run: runSetResources, flags: func(f *pflag.FlagSet, o *options) {
-			containerFlag(f, o)
+			setFlags(f, o)
 			f.StringToStringVar(&o.requests, "requests", nil, "")
 			f.StringToStringVar(&o.limits, "limits", nil, "")
 		}},
@@ -41,10 +44,10 @@ func verbs() map[string]*verb {
 		}},
 		{name: "label", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runLabel, flags: mapFlags},
 		{name: "annotate", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runAnnotate, flags: mapFlags},
-		{name: "taint", usage: "TYPE NAME KEY=VALUE:EFFECT|KEY-...", least: 2, run: runTaint, flags: mapFlags},
-		{name: "cordon", usage: "NODE...", least: 1, run: func(e *execution) error { return runCordon(e, true) }, flags: selectorFlag},
-		{name: "uncordon", usage: "NODE...", least: 1, run: func(e *execution) error { return runCordon(e, false) }, flags: selectorFlag},
-		{name: "drain", usage: "NODE...", least: 1, run: runDrain, flags: drainFlags},
+		{name: "taint", usage: "TYPE NAME KEY=VALUE:EFFECT|KEY-...", least: 2, run: runTaint, flags: taintFlags},
+		{name: "cordon", usage: nodesUsage, least: 1, run: func(e *execution) error { return runCordon(e, true) }, flags: selectorFlag},
+		{name: "uncordon", usage: nodesUsage, least: 1, run: func(e *execution) error { return runCordon(e, false) }, flags: selectorFlag},
+		{name: "drain", usage: nodesUsage, least: 1, run: runDrain, flags: drainFlags},
 		{name: "evict", usage: "POD...", least: 1, run: runEvict, flags: func(f *pflag.FlagSet, o *options) {
 			f.Int64Var(&o.gracePeriod, "grace-period", -1, "")
 		}},
@@ -62,7 +65,7 @@ func verbs() map[string]*verb {
 			f.DurationVar(&o.timeout, "timeout", 0, "")
 		}},
 		{name: "wait", usage: "TYPE NAME --for=condition=NAME|create|delete|jsonpath=EXPRESSION=VALUE", least: 1, run: runWait, flags: func(f *pflag.FlagSet, o *options) {
-			selectorFlag(f, o)
+			selectionFlags(f, o)
 			f.StringArrayVar(&o.conditions, "for", nil, "")
 			f.DurationVar(&o.timeout, "timeout", defaultWait, "")
 		}},
@@ -74,12 +77,17 @@ func verbs() map[string]*verb {
 	return byName
 }
 
-func noFlags(*pflag.FlagSet, *options) {}
-
 func selectorFlag(f *pflag.FlagSet, o *options) {
 	f.StringVarP(&o.selector, "selector", "l", "", "")
 	f.BoolVar(&o.all, "all", false, "")
 	o.takesAll = true
+}
+
+// selectionFlags are for the verbs that also select by fields and across namespaces.
+func selectionFlags(f *pflag.FlagSet, o *options) {
+	selectorFlag(f, o)
+	f.StringVar(&o.fieldSelector, "field-selector", "", "")
+	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "")
 }
 
 // rolloutFlags has no --all, like kubectl's rollout commands: a type without a name means all of its objects in the namespace.
@@ -93,9 +101,13 @@ func lookFlags(f *pflag.FlagSet, o *options) {
 	f.BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "show objects of all namespaces")
 }
 
-func getFlags(f *pflag.FlagSet, o *options) {
+func topFlags(f *pflag.FlagSet, o *options) {
 	lookFlags(f, o)
 	f.StringVar(&o.fieldSelector, "field-selector", "", "show only objects with these `FIELDS`, such as status.phase=Running")
+}
+
+func getFlags(f *pflag.FlagSet, o *options) {
+	topFlags(f, o)
 	f.StringVarP(&o.output, "output", "o", "", "`FORMAT`: wide, yaml, json, name, jsonpath={...} or custom-columns=HEADER:PATH,...")
 	f.BoolVar(&o.showLabels, "show-labels", false, "print all labels in a last column")
 	f.StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "add a column for each of these `LABELS`")
@@ -140,7 +152,7 @@ func createFlags(f *pflag.FlagSet, o *options) {
 }
 
 func deleteFlags(f *pflag.FlagSet, o *options) {
-	selectorFlag(f, o)
+	selectionFlags(f, o)
 	fileFlags(f, o)
 	f.BoolVar(&o.force, "force", false, "")
 	f.Int64Var(&o.gracePeriod, "grace-period", -1, "")
@@ -151,6 +163,11 @@ func deleteFlags(f *pflag.FlagSet, o *options) {
 }
 
 func mapFlags(f *pflag.FlagSet, o *options) {
+	selectionFlags(f, o)
+	f.BoolVar(&o.overwrite, "overwrite", false, "")
+}
+
+func taintFlags(f *pflag.FlagSet, o *options) {
 	selectorFlag(f, o)
 	f.BoolVar(&o.overwrite, "overwrite", false, "")
 }

@@ -31,6 +31,11 @@ func runWait(e *execution) error {
 	if err != nil {
 		return err
 	}
+	if e.waitsFor("create") && (e.options.all || e.options.hasSelector()) {
+		if err := e.awaitMatch(); err != nil {
+			return err
+		}
+	}
 	return e.each(nil, func(t target, _ []string) error {
 		_, err := e.get(t)
 		switch missing := apierrors.IsNotFound(err); {
@@ -51,6 +56,22 @@ func runWait(e *execution) error {
 		}
 		return nil
 	})
+}
+
+// awaitMatch lists objects until there is one.
+func (e *execution) awaitMatch() error {
+	const interval = 500 * time.Millisecond // k8s.io/kubectl/pkg/cmd/wait/wait.go
+	process := e.task.Process()
+	start := process.Monotonic()
+	for {
+		if found, problems := e.targets(e.args); len(found)+len(problems) > 0 {
+			return errors.Join(problems...)
+		}
+		if e.options.timeout >= 0 && process.Monotonic().Sub(start) >= e.options.timeout {
+			return fmt.Errorf("%w: %w", errTimedOut, errNoMatch)
+		}
+		e.task.Sleep(interval)
+	}
 }
 
 func (e *execution) waitsFor(condition string) bool {
