@@ -6,8 +6,12 @@ GO ?= go
 # configuration file, so begin with what is in effect.
 # TAGS keeps package plugin out of kustomize. Fauxkube loads no plugin, and with that package the linker keeps 30 MB of unused code.
 TAGS = kustomize_disable_go_plugin_support
-override GOFLAGS := -tags=$(TAGS) $(filter-out -trimpath -tags=$(TAGS),$(shell $(GO) env GOFLAGS)) -trimpath
+# Debug data slows down the compiler and the linker. Stack traces and profiles do not need it. For a debugger, use go build.
+OWN_FLAGS = -tags=$(TAGS) -gcflags=all=-dwarf=false -ldflags=-s
+override GOFLAGS := $(OWN_FLAGS) $(filter-out -trimpath $(OWN_FLAGS),$(shell $(GO) env GOFLAGS)) -trimpath
 export GOFLAGS
+# The compiler is faster if it collects garbage less often. GOGC is not exported, because it would change what `make bench` measures.
+BUILD = GOGC=400 $(GO) build
 # The commands that tests run must not write annotations and summaries on GitHub's runners.
 unexport GITHUB_ACTIONS GITHUB_STEP_SUMMARY
 
@@ -21,8 +25,9 @@ PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}
 CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record)
 CLUSTER_CHECKS = 10
 
-# The program has at most so many bytes, and imports none of FORBIDDEN. `make bench` limits the time that it takes to start.
-MAX_BYTES = 140000000
+# The program, stripped as in a release, has at most so many bytes, and imports none of FORBIDDEN.
+# `make bench` limits the time that it takes to start.
+MAX_BYTES = 130000000
 FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
 
 # TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
@@ -40,7 +45,13 @@ EACH = MAKE='$(MAKE)' .ci/each
 
 # bin/fauxkube.
 build:
-	$(GO) build -o bin/ ./cmd/fauxkube
+	$(BUILD) -o bin/ ./cmd/fauxkube
+
+# A first result.
+.PHONY: demo
+demo: build
+	bin/fauxkube run scenarios/demo/demo.yaml --html bin/demo.html
+	@cat scenarios/demo/next.txt
 
 .PHONY: dist installed workflows
 
@@ -79,7 +90,7 @@ test-modules: tools
 	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) . ./envtest ./internal/...
 
 tools:
-	$(GO) build -o bin/tools/ ./cmd/internal/testrun
+	$(BUILD) -o bin/tools/ ./cmd/internal/testrun
 
 # CONCURRENT prints the packages of the current module that start goroutines outside of their tests.
 CONCURRENT = $(GO) list -f '{{range .GoFiles}}"{{$$.Dir}}/{{.}}" {{end}}' ./... | \
@@ -108,7 +119,7 @@ lint: api build width
 	if [ $$bytes -gt $(MAX_BYTES) ]; then echo "bin/fauxkube has $$bytes bytes, at most $(MAX_BYTES) are allowed"; exit 1; fi
 	$(GO) vet -tags long,$(TAGS) ./...
 	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint ./...
-	$(GO) build -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
+	$(BUILD) -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
 	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
 	GO=$(GO) .ci/lint-new $(SKIPPED)
 
@@ -138,7 +149,7 @@ api-append: api
 	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release 18a5da09, and fails if a row is too slow.
+# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release db61bdc8, and fails if a row is too slow.
 # The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)
@@ -179,7 +190,7 @@ real-plane:
 .PHONY: bench-peer
 bench-peer: build
 	$(INSTALL_REAL_PLANE)
-	$(GO) build -o bin/tools/ ./cmd/internal/isolate
+	$(BUILD) -o bin/tools/ ./cmd/internal/isolate
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h -exec $(CURDIR)/bin/tools/isolate \
 	  ./cmd/fauxkube/internal/realplane -run '^TestPeer$$' -program $(CURDIR)/bin/fauxkube -only '$(ONLY)'
 
@@ -195,8 +206,8 @@ lint-conformance:
 
 # ONLY is an expression that chooses tests by name.
 conformance-kubernetes: build
-	$(GO) build -o bin/tools/ ./cmd/internal/isolate
-	$(GO) build -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.36.8' \
+	$(BUILD) -o bin/tools/ ./cmd/internal/isolate
+	$(BUILD) -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.36.8' \
 	  -o $(CURDIR)/bin/conformance/kubernetes/ ./suite ./kubectl
 	$(GO) test -C $(CONFORMANCE)/kubernetes -count 1 -v -timeout 1h -exec $(CURDIR)/bin/tools/isolate . \
 	  -program $(CURDIR)/bin/fauxkube -tools $(CURDIR)/bin/conformance/kubernetes -only '$(ONLY)'
@@ -208,7 +219,7 @@ conformance-controller-runtime:
 # cluster/internal/hosting/guest/mutexes.go says what the tag and the flag are for.
 .PHONY: controllers check-controllers race-controllers lint-controllers
 controllers:
-	$(GO) build -C cmd/fauxkube-controllers -tags fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -o $(CURDIR)/bin/ .
+	$(BUILD) -C cmd/fauxkube-controllers -tags fauxkube_mutexes,$(TAGS) -ldflags='-s -checklinkname=0' -o $(CURDIR)/bin/ .
 
 CONTROLLERS_TEST = $(GO) test -C cmd/fauxkube-controllers -count 1 -vet=off -tags long,fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -timeout 1h
 check-controllers:
