@@ -185,7 +185,7 @@ func (t *terminal) finding(i int, f *Finding) {
 
 // some lists as many names as fit a width, and counts the others.
 func (t *terminal) some(names []string, width int) string {
-	for n := min(len(names), width); ; n-- {
+	for n := mostNames(names, width); ; n-- {
 		text, rest := layout.OneLine(strings.Join(names[:n], ", ")), ""
 		if n < len(names) {
 			t.omitted, rest = true, fmt.Sprintf(" and %d more", len(names)-n)
@@ -197,6 +197,15 @@ func (t *terminal) some(names []string, width int) string {
 			return layout.Cut(text, width-len(rest)) + rest
 		}
 	}
+}
+
+// mostNames returns a number of names beyond which no list fits a width.
+func mostNames(names []string, width int) int {
+	n := 0
+	for used := 0; n < min(len(names), width) && used <= width; n++ {
+		used += layout.Width(layout.OneLine(names[n]))
+	}
+	return n
 }
 
 func (t *terminal) fact(f Fact, indent string, lines int) {
