@@ -30,7 +30,10 @@ func TestACronJobNeedsOneCompletedJob(t *testing.T) {
 		"only failed attempts":     {health.Jobs{Started: 1, FailedAttempts: 2}, 1, 0, true},
 	} {
 		w := &health.Workload{Owner: health.Owner{Object: &batchv1.CronJob{Spec: batchv1.CronJobSpec{Schedule: "* * * * *"}}}, Jobs: &c.jobs}
-		j := cronjobs.Judge{CronJobs: []*health.Workload{w}, Start: time.Unix(0, 0).UTC(), Disturbed: 10, Excused: func(api.Object) bool { return false }}
+		j := cronjobs.Judge{
+			CronJobs: []*health.Workload{w}, Start: time.Unix(0, 0).UTC(), Disturbed: 10,
+			Excused: func(api.Object) bool { return false },
+		}
 		a := judges.Agenda{Now: sim.Time(time.Hour), Limit: math.MaxInt64}
 		j.Pending(&a)
 		if findings, notes := j.Report(); len(findings) != c.findings || len(notes) != c.notes || (a.Until > 0) != c.pending {

@@ -12,7 +12,8 @@ import (
 )
 
 func TestKindMustHaveBeenEstablishedOnce(t *testing.T) {
-	j := &definitions.Judge{Run: judgetest.Run(t), Read: func() []*api.Resource { return []*api.Resource{{Name: "wikis", Group: "example.com"}} }}
+	read := []*api.Resource{{Name: "wikis", Group: "example.com"}}
+	j := &definitions.Judge{Run: judgetest.Run(t), Read: func() []*api.Resource { return read }}
 	d := &apiextensionsv1.CustomResourceDefinition{}
 	deletion := &cluster.Commit{Changes: []cluster.Change{{Resource: api.CustomResourceDefinitions, Key: "wikis.example.com", Old: d}}}
 	j.Observe(deletion)

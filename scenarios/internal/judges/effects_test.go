@@ -14,7 +14,8 @@ import (
 )
 
 func TestLongestOperationIsAwaited(t *testing.T) {
-	j := &effects.Lasting{Run: judgetest.Run(t), Operations: func() []effects.Operation { return []effects.Operation{{For: time.Minute}, {For: time.Second}} }}
+	operations := []effects.Operation{{For: time.Minute}, {For: time.Second}}
+	j := &effects.Lasting{Run: judgetest.Run(t), Operations: func() []effects.Operation { return operations }}
 	a := judges.Agenda{Limit: sim.Time(time.Hour)}
 	if j.Pending(&a); a.Until.Duration() != time.Minute {
 		t.Errorf("the run waits until %v, want 1m", a.Until)
@@ -46,7 +47,8 @@ func TestScheduleThatEndsBeforeRequestsIsNoted(t *testing.T) {
 }
 
 func TestNotesOfDocumentsNameStepAndSource(t *testing.T) {
-	j := &effects.Documents{All: []effects.Document{{Step: "s", Field: "chaos.", Source: "a.yaml: ", Notes: []reports.Note{{Subject: "chaos.spec.mode"}}}}}
+	given := []reports.Note{{Subject: "chaos.spec.mode"}}
+	j := &effects.Documents{All: []effects.Document{{Step: "s", Field: "chaos.", Source: "a.yaml: ", Notes: given}}}
 	if _, notes := j.Report(); len(notes) != 1 || notes[0].Subject != "s/a.yaml: spec.mode" {
 		t.Errorf("got %+v", notes)
 	}

@@ -107,7 +107,8 @@ func TestCrashLoopIsOneFinding(t *testing.T) {
 		deploy("a", "image: crash") + `{at: 200s, kubectl: scale deploy/a --replicas=4}, {wait: "false", within: 10s}`,
 		deploy("a", crash) + "{kubectl: expose deploy/a --port=80}, {kubectl: rollout status deploy/a, within: 3m}",
 	} {
-		findings := slices.DeleteFunc(findingsOf(t, 1, "steps: ["+steps+"]"), func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
+		findings := findingsOf(t, 1, "steps: ["+steps+"]")
+		findings = slices.DeleteFunc(findings, func(f reports.Finding) bool { return f.Reason != "CrashLoopBackOff" })
 		if len(findings) != 1 || len(findings[0].Objects) < 3 || findings[0].Undecided {
 			t.Errorf("got %v, want one finding about all pods", findings)
 		}

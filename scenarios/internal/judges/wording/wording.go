@@ -3,8 +3,12 @@ package wording
 
 import "github.com/fauxkube/fauxkube/reports"
 
-// reword is nil except in this package's tests, which set it while no run is going on.
+// reword is nil except in tests.
 var reword func(string) string
+
+// SetReword installs the function through which all messages pass, or removes it if it is nil. Call it while no run is going on.
+// It is not in a test file, because Go would then compile every package above this one again for the test.
+func SetReword(f func(string) string) { reword = f }
 
 // Text returns a message as a run reports it. An empty message stays empty.
 func Text(message string) string {

@@ -1,4 +1,4 @@
-package wording_test
+package judges_test
 
 import (
 	"fmt"

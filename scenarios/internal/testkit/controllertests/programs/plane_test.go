@@ -1,7 +1,8 @@
 //go:build linux
 
-// Package plane_test runs a small program of our own in the place of the controller manager and the scheduler.
-package plane_test
+// These tests run a small program of our own in the place of the controller manager and the scheduler.
+
+package programs_test
 
 import (
 	"errors"
@@ -142,7 +143,7 @@ func (o outcome) paused(g reports.Guarantee, why reports.Reason) bool {
 
 func TestProgramsOfTheControlPlane(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "plane")
-	err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata", Package: ".", Output: file})
+	err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/plane", Package: ".", Output: file})
 	if errors.Is(err, errors.ErrUnsupported) {
 		t.Skip(err)
 	}
