@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -135,7 +136,8 @@ func TestWebhookStopsHeartbeats(t *testing.T) {
 		"chaos: {kind: NetworkChaos, spec: {mode: all, duration: 2m, selector: {labelSelectors: {app: hook}}, action: delay, delay: {latency: 4s}}}",
 	} {
 		r := run(t, "  acceptUnready: ['node/*']\n"+withHook("", "", hook)+"  - {name: idle, after: hook+1m, wait: 'true'}\n  - {"+stop+"}\n"+
-			"  expect: [{eventually: \"!ready(get('Node', 'n-1'))\", after: idle, within: 2m}]", scenarios.Options{Seed: 1})
+			"  expect: [{eventually: \"!ready(get('Node', 'n-1'))\", after: idle, within: 2m}]",
+			scenarios.Options{Seed: 1, Duration: 4 * time.Minute})
 		if r.Expectations[0].Verdict != reports.Held || r.Store.SkippedRequests > 0 {
 			t.Errorf("%s: findings %q, %d requests left out", stop, messages(r), r.Store.SkippedRequests)
 		}

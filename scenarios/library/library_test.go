@@ -1,6 +1,7 @@
 package library_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -31,24 +32,28 @@ func TestEntries(t *testing.T) {
 
 // Every scenario holds, whatever the seed and the mode, and nobody changes a stored object meanwhile.
 func TestEverythingHolds(t *testing.T) {
+	for _, o := range libraryRuns {
+		t.Run(fmt.Sprint("seed-", o.Seed), func(t *testing.T) { everythingHolds(t, o) })
+	}
+}
+
+func everythingHolds(t *testing.T, o scenarios.Options) {
 	for _, name := range library.Names() {
-		for _, o := range libraryRuns {
-			s, err := library.Load(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			o.Topology = func(c *cluster.Topology) { c.DetectMutations = true }
-			r, err := scenarios.Run(t.Context(), s, o)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if r.Verdict() != reports.Held {
-				t.Errorf("%s, seed %d, %v: %v", name, o.Seed, o.Mode, r.Findings())
-			}
-			for _, n := range r.AllNotes() {
-				if n.Code == "component-forbidden" {
-					t.Errorf("%s, seed %d, %v: %s", name, o.Seed, o.Mode, n.Message)
-				}
+		s, err := library.Load(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o.Topology = func(c *cluster.Topology) { c.DetectMutations = true }
+		r, err := scenarios.Run(t.Context(), s, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Verdict() != reports.Held {
+			t.Errorf("%s, seed %d, %v: %v", name, o.Seed, o.Mode, r.Findings())
+		}
+		for _, n := range r.AllNotes() {
+			if n.Code == "component-forbidden" {
+				t.Errorf("%s, seed %d, %v: %s", name, o.Seed, o.Mode, n.Message)
 			}
 		}
 	}

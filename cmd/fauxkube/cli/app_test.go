@@ -177,6 +177,7 @@ func scriptsIn(folder string, variables ...string) testscript.Params {
 		},
 		Setup: func(e *testscript.Env) error {
 			e.Vars = append(e.Vars, variables...)
+			e.Setenv("GOGC", "400") // As Main does for a small heap.
 			e.Setenv("TMPDIR", e.WorkDir)
 			e.Setenv("GITHUB_STEP_SUMMARY", "")
 			testdata, err := filepath.Abs("testdata")

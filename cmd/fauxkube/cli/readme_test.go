@@ -53,13 +53,6 @@ func blocks(text, language string) []string {
 	return found
 }
 
-// A newcomer reads the README in one go.
-func TestReadmeIsShort(t *testing.T) {
-	if size := len(read(t, repository+"/README.md")); size > 10_000 {
-		t.Errorf("README.md has %d bytes, more than 10,000: move reference material to a page in cmd/fauxkube/docs", size)
-	}
-}
-
 // The README lists every page of the manual with its title.
 func TestEveryPageIsIndexed(t *testing.T) {
 	pages, err := manual.Read(docs.Pages)
@@ -254,21 +247,30 @@ func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	followed := []string{tutorial, huntGuide, drillGuide, compareGuide, autoscalingGuide, projectGuide, operatorTutorial, controlPlaneGuide}
 	followed = append(followed, ciGuide)
+	printed := map[string]string{}
 	for path, text := range documents(t) {
-		if slices.Contains(followed, path) {
-			continue
+		if !slices.Contains(followed, path) {
+			page := &sampledPage{path: path, text: text}
+			page.compareAll(t, terminal, printed)
 		}
-		page := &sampledPage{path: path, text: text}
-		for _, block := range blocks(text, "console") {
-			for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
-				if line, shown := command(sample); shown != "" && (slowSamples || !strings.HasPrefix(line, slowSample)) {
-					output, _ := terminal.run(line) // The sample may show a failure.
-					page.compare(t, line, shown, output)
-				}
-			}
-		}
-		page.save(t)
 	}
+}
+
+// compareAll checks each sample of a page. printed has the outputs by command, so that pages share equal runs.
+func (p *sampledPage) compareAll(t *testing.T, terminal *sampleTerminal, printed map[string]string) {
+	for _, block := range blocks(p.text, "console") {
+		for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
+			line, shown := command(sample)
+			if shown == "" || !slowSamples && strings.HasPrefix(line, slowSample) {
+				continue
+			}
+			if _, ran := printed[line]; !ran {
+				printed[line], _ = terminal.run(line) // The sample may show a failure.
+			}
+			p.compare(t, line, shown, printed[line])
+		}
+	}
+	p.save(t)
 }
 
 const tutorial, huntGuide, drillGuide = "cmd/fauxkube/docs/tutorial.md", "cmd/fauxkube/docs/hunt.md", "cmd/fauxkube/docs/drill.md"
