@@ -19,8 +19,9 @@ unexport GITHUB_ACTIONS GITHUB_STEP_SUMMARY
 SEED ?= 1
 # The comparison of controllers. cluster/oracle/controllers/mutexes_test.go says what the flags are for.
 CONTROLLERS = -ldflags=-checklinkname=0 ./controllers
-PACKAGES = $(shell $(GO) list ./...)
-PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' ./...)
+# What `make test` and `make lint-packages` check.
+PACKAGES = ./...
+PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' $(PACKAGES))
 # Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` at least 100.
 CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster/controller/manager ./scenarios/generated ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record)
 CLUSTER_CHECKS = 10
@@ -38,6 +39,7 @@ TEST = GOGC=400 $(CURDIR)/bin/tools/testrun $(SKIPPED) $(GO) test -vet=off -time
 LONG_FLAGS = -count 1 -tags long,$(TAGS) -timeout 1h
 LONG_TEST = $(TEST) $(LONG_FLAGS)
 VERBOSE_TEST = GOGC=400 $(GO) test -v -vet=off $(LONG_FLAGS)
+SUBMAKE = $(MAKE) --no-print-directory
 # EACH makes the targets that follow it, even if one fails, and ends with a summary.
 EACH = MAKE='$(MAKE)' .ci/each
 
@@ -69,16 +71,49 @@ WORKFLOW_TOOLS ?= $(CURDIR)/bin/tools/workflows/bin
 workflows:
 	test -x $(WORKFLOW_TOOLS)/actionlint || micromamba create -y -p $(dir $(WORKFLOW_TOOLS)) -c conda-forge actionlint shellcheck
 	$(WORKFLOW_TOOLS)/actionlint -shellcheck $(WORKFLOW_TOOLS)/shellcheck
-	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh .ci/each .ci/run
+	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh .ci/each .ci/more-tests .ci/run .ci/timed
 
-# The tests of the main module. It ends with a list of those that were skipped.
-test: tools
+.PHONY: test-more test-changed test-times test-packages lint-packages
+
+# The tests of the main module, except those in .ci/more-tests.txt. It ends with a list of those that were skipped.
+test:
 	@rm -f $(SKIPPED)
-	@status=0; \
-	$(TEST) $(filter-out $(PROPERTIES),$(PACKAGES)) || status=1; \
-	$(TEST) $(filter-out $(CLUSTER_PROPERTIES),$(PROPERTIES)) -rapid.seed=$(SEED) || status=1; \
-	$(TEST) $(CLUSTER_PROPERTIES) -rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS) || status=1; \
-	$(LIST_SKIPPED); exit $$status
+	@$(SUBMAKE) test-packages CHOICE=-skip EXCEPT='$(MORE_PACKAGES)'
+
+# The tests in .ci/more-tests.txt.
+MORE_PACKAGES = $(shell grep '^\./' .ci/more-tests.txt)
+test-more:
+	@packages=$$(GO=$(GO) .ci/more-tests packages) || exit 2; status=0; \
+	$(SUBMAKE) test-packages CHOICE=-run PACKAGES="$$packages" LIST_SKIPPED=: || status=1; \
+	$(SUBMAKE) test-packages PACKAGES='$(MORE_PACKAGES)' || status=1; \
+	exit $$status
+
+# All tests and linters for the packages that differ from BASE. It does not test the packages that import them.
+BASE ?= $(if $(shell git rev-parse -q --verify origin/main),origin/main,main)
+test-changed:
+	@rm -f $(SKIPPED)
+	@packages=$$($(GO) run ./cmd/internal/changed '$(BASE)') || exit 2; \
+	if [ -z "$$packages" ]; then echo "No package differs from $(BASE)."; exit 0; fi; \
+	$(SUBMAKE) --keep-going test-packages lint-packages PACKAGES="$$packages"
+
+# The processor time in which `make test` compiles, links and runs each package. Packages in Go's build cache are not compiled again.
+TIMES = $(CURDIR)/bin/tools/times.txt
+test-times:
+	@rm -f $(TIMES)
+	@$(SUBMAKE) test TEST_FLAGS="-toolexec '$(CURDIR)/.ci/timed $(TIMES)' -exec '$(CURDIR)/.ci/timed $(TIMES)'"
+	@.ci/timed $(TIMES)
+
+# Tests PACKAGES, but not those in EXCEPT. CHOICE is -skip or -run, for the single tests in .ci/more-tests.txt.
+# There are three groups, because a test program refuses flags that it does not know.
+test-packages: tools
+	@$(call TEST_GROUPS,$(or $(TESTED),$(error no package to test in $(PACKAGES))),$(PROPERTIES),$(CLUSTER_PROPERTIES))
+TESTED = $(filter-out $(if $(EXCEPT),$(shell $(GO) list $(EXCEPT))),$(shell $(GO) list -e $(PACKAGES)))
+TEST_GROUPS = status=0; \
+  $(call TEST_GROUP,$(filter-out $2 $3,$1)) \
+  $(call TEST_GROUP,$(filter-out $3,$(filter $2,$1)),-rapid.seed=$(SEED)) \
+  $(call TEST_GROUP,$(filter $3,$1),-rapid.seed=$(SEED) -rapid.checks=$(CLUSTER_CHECKS)) \
+  $(LIST_SKIPPED); exit $$status
+TEST_GROUP = $(if $1,$(TEST) $(TEST_FLAGS) $(if $(CHOICE),$(CHOICE) "$$(.ci/more-tests pattern)") $1 $2 || status=1;)
 
 .PHONY: skipped
 skipped:
@@ -108,20 +143,23 @@ else
 	@echo "race detector: NOT RUN, because cgo is off: install a C compiler" | tee -a $(SKIPPED)
 endif
 
-# Formatting, the program's imports and size, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run
-# rarely included. Then golangci-lint on what is new since the release 8ec1a8b.
-lint: api build width
-	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
-	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
+# The released API, the linters, and the program's imports and size.
+lint: api build lint-packages
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; \
 	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi
 	@bytes=$$(wc -c <bin/fauxkube$$($(GO) env GOEXE)) || exit 1; \
 	if [ $$bytes -gt $(MAX_BYTES) ]; then echo "bin/fauxkube has $$bytes bytes, at most $(MAX_BYTES) are allowed"; exit 1; fi
-	$(GO) vet -tags long,$(TAGS) ./...
-	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint ./...
+
+# Formatting, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run rarely included. Then
+# golangci-lint on what is new since the release 8ec1a8b.
+lint-packages: width
+	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
+	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
+	$(GO) vet -tags long,$(TAGS) $(PACKAGES)
+	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint $(PACKAGES)
 	$(BUILD) -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ honnef.co/go/tools/cmd/staticcheck
-	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 ./...
-	GO=$(GO) .ci/lint-new $(SKIPPED)
+	bin/tools/staticcheck -tags long,$(TAGS) -checks inherit,-SA1019,-ST1005 $(PACKAGES)
+	GO=$(GO) PACKAGES='$(PACKAGES)' .ci/lint-new $(SKIPPED)
 
 # Lines of Go that are new or changed since the release 18a5da09 have at most 140 columns.
 WIDTH_SINCE = 18a5da091199b08ad4cc91adba8dd2a96476d19c

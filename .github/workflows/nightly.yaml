@@ -19,8 +19,9 @@ jobs:
     - uses: actions/checkout@v7
     - uses: actions/setup-go@v7
       with: {go-version: "${{ matrix.go }}", check-latest: true}
-    - run: make
+    - run: make demo
     - run: make test
+    - run: make test-more
     - name: List the library's digests
       if: ${{ !cancelled() }}
       env: {VERSION: "${{ matrix.go }}"}
