@@ -15,11 +15,7 @@ func verbs() map[string]*verb {
 		{name: "get", usage: "TYPE[,TYPE...] [NAME...] | TYPE/NAME...", least: 1, run: runGet, flags: getFlags, looks: true},
 		{name: "describe", usage: "TYPE[,TYPE...] [NAME | NAME-PREFIX] | TYPE/NAME...", least: 1, run: runDescribe, flags: describeFlags, looks: true},
 		{name: "delete", usage: "TYPE NAME...", least: 1, run: runDelete, flags: deleteFlags},
-		{name: "scale", usage: "TYPE NAME --replicas=N", least: 1, run: runScale, flags: func(f *pflag.FlagSet, o *options) {
-			selectorFlag(f, o)
-			f.IntVar(&o.replicas, "replicas", -1, "")
-			f.IntVar(&o.currentReplicas, "current-replicas", -1, "")
-		}},
+		{name: "scale", usage: "TYPE NAME --replicas=N", least: 1, run: runScale, flags: scaleFlags},
 		{name: "autoscale", usage: "TYPE NAME --max=N [--min=N] [--cpu=80%|500m] [--memory=80%|1Gi] [--name=NAME]", least: 1, run: runAutoscale, flags: func(f *pflag.FlagSet, o *options) {
 			f.Int32Var(&o.min, "min", -1, "")
 			f.Int32Var(&o.max, "max", -1, "")
@@ -160,6 +156,12 @@ func deleteFlags(f *pflag.FlagSet, o *options) {
 	f.DurationVar(&o.timeout, "timeout", 0, "")
 	f.BoolVar(&o.ignoreNotFound, "ignore-not-found", false, "")
 	f.StringVar(&o.cascade, "cascade", "background", "")
+}
+
+func scaleFlags(f *pflag.FlagSet, o *options) {
+	selectorFlag(f, o)
+	f.IntVar(&o.replicas, "replicas", -1, "")
+	f.IntVar(&o.currentReplicas, "current-replicas", -1, "")
 }
 
 func mapFlags(f *pflag.FlagSet, o *options) {
