@@ -101,10 +101,14 @@ func TestATypeWithoutAName(t *testing.T) {
   steps:
   - kubectl: [create deployment a --image=a, create deployment b --image=b, rollout restart deployment]
   - wait: list('Deployment', 'default').all(d, d.metadata.generation == 2)
+  - {name: patch, kubectl: "patch deployment -p {}", mayFail: true}
   - {name: scale, kubectl: scale deployment --replicas=2}
 `, scenarios.Options{})
-	if s := stepOf(t, r, "scale"); strings.Count(s.Error, "kubectl scale") != 1 || !strings.HasSuffix(s.Error, "want a name") {
-		t.Errorf("got %s: %s", s.Verdict, s.Error)
+	for verb, want := range map[string]string{"patch": "want a name", "scale": "want a name, -l SELECTOR or --all"} {
+		s := stepOf(t, r, verb)
+		if got := s.Error + s.Tolerated; strings.Count(got, "kubectl "+verb) != 1 || !strings.HasSuffix(got, want) {
+			t.Errorf("%s: got %s: %s", verb, s.Verdict, got)
+		}
 	}
 }
 
