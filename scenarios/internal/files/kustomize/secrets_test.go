@@ -41,7 +41,7 @@ func TestErrorsNameTheMistakeWithoutValues(t *testing.T) {
 		{text: "resources: [file]", file: edited("Dummy", "!!int Dummy"), want: "cannot decode"},
 		{text: "resources: [file]", file: edited("Dummy", "{{Dummy}}"), want: "map key"},
 		{text: "resources: [file]", file: edited("Dummy", "Dummy, key: Dummy"), want: "already defined"},
-		{text: "resources: [file]", file: edited("Dummy", "Dummy, 1: a"), want: "unsupported type"},
+		{text: "resources: [file]", file: edited("Dummy", "Dummy, a: .nan"), want: "unsupported value"},
 		{text: "secretGenerator: [{name: a, envs: [a=Dummy]}]", want: ":1: secretGenerator[0].envs[0]: "},
 		{text: "secretGenerator: [{name: a, files: [a=file, b=Dummy]}]", want: ":1: secretGenerator[0].files[1]: "},
 		{text: `patches: [{path: "data:\n  a: Dummy"}]`, want: ":1: patches[0]: "},
