@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
@@ -19,7 +20,8 @@ func ContentsOf(s *Scenario) (*contents.Contents, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &contents.Contents{Steps: map[string]contents.Step{}}
+	c := &contents.Contents{Scenario: s, Steps: map[string]contents.Step{}, Nothing: Wait("true")}
+	c.Kubectl = func(lines ...string) format.Action { return Kubectl{Commands: lines} }
 	c.Locator = func() *refs.Locator { return locatorOf(p, func(string) bool { return true }) }
 	for _, step := range p.steps {
 		all, _ := step.operation.(commands)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 )
 
 // root is equal for weaknesses that have one cause.

@@ -11,8 +11,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 )
 
 // Fix is a change that has helped a workload in trials, and has made nothing worse.
@@ -67,9 +68,11 @@ func tryFixes(ctx context.Context, d *drill) error {
 	for _, r := range open {
 		lists = append(lists, &r.candidates)
 	}
-	if err := patches.AdaptEach(d.scenario, lists...); err != nil {
+	objects, err := scenarios.ContentsOf(d.scenario)
+	if err != nil {
 		return fmt.Errorf("try changes: %w", err)
 	}
+	patches.AdaptEach(objects, lists...)
 	for rounds := 0; ; rounds++ {
 		if open = slices.DeleteFunc(open, func(r *remedy) bool { return len(r.candidates) == 0 }); len(open) == 0 || rounds == mostRounds {
 			break
@@ -109,7 +112,11 @@ func (r *round) run(ctx context.Context) error {
 	for _, m := range r.remedies {
 		all = withPatch(all, m.candidates[0])
 	}
-	s, err := patches.Apply(r.before.scenario, all)
+	objects, err := scenarios.ContentsOf(r.before.scenario)
+	if err != nil {
+		return err
+	}
+	s, err := patches.Apply(objects, all)
 	if r.refusal = err; s == nil {
 		return nil
 	}

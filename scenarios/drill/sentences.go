@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 

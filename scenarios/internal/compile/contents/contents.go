@@ -2,6 +2,7 @@
 package contents
 
 import (
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -11,6 +12,10 @@ import (
 
 // Contents are shared with the scenario and must not be modified.
 type Contents struct {
+	Scenario *format.Scenario
+	// Kubectl returns the action of a step that runs commands. Nothing is an action without any effect.
+	Kubectl func(lines ...string) format.Action
+	Nothing format.Action
 	// Steps are those that read manifests, by name.
 	Steps map[string]Step
 	// Model is the imported cluster, or nil.

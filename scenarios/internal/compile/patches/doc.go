@@ -1,4 +1,4 @@
-// Package patches has the changes that a drill tries, as values.
+// Package patches has the changes that drills and experiments try, as values.
 //
 // Constructors such as Spread and Sleep take an object as an API server stores it, and return valid candidates, the smallest first. They
 // return none if the change does not apply or changes nothing, or if an owner or an add-on manager would undo it. Apply returns a scenario

@@ -9,7 +9,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -29,11 +28,8 @@ func (x index) add(o api.Object) { x[refs.Of(o)] = o }
 
 func (x index) get(ref reports.Ref) api.Object { return x[ref] }
 
-func targetsOf(s *scenarios.Scenario) (*targets, error) {
-	c, err := scenarios.ContentsOf(s)
-	if err != nil {
-		return nil, err
-	}
+func targetsOf(c *contents.Contents) *targets {
+	s := c.Scenario
 	t := &targets{c, index{}, index{}, s.WithoutNamespace, newest, newest}
 	for i := range s.Spec.Steps { // Manifests come after the step with the role Adopt, and replace its objects.
 		for _, m := range c.Steps[s.Spec.Steps[i].Name].Objects {
@@ -48,7 +44,7 @@ func targetsOf(s *scenarios.Scenario) (*targets, error) {
 			}
 		}
 	}
-	return t, nil
+	return t
 }
 
 // ErrNoTarget says that a patch is for an object that is neither in the manifests nor in the dump, such as a simulated add-on.
@@ -57,20 +53,13 @@ var ErrNoTarget = errors.New("neither the manifests nor the imported cluster hav
 // Adapt returns patches as Apply uses them. Call it before Component, Write and YAML, because a stored object does not show which
 // containers were injected, whether its manifest names a namespace, and which fields the real cluster has. Patches that only change
 // injected containers, or that have no form for the cluster's version, are left out.
-func Adapt(s *scenarios.Scenario, all []Patch) ([]Patch, error) {
-	t, err := targetsOf(s)
-	if err != nil {
-		return nil, err
-	}
-	return t.adapt(all)
+func Adapt(c *contents.Contents, all []Patch) ([]Patch, error) {
+	return targetsOf(c).adapt(all)
 }
 
 // AdaptEach calls Adapt for the patches of several lists, one by one, and removes those that have no target.
-func AdaptEach(s *scenarios.Scenario, lists ...*[]Patch) error {
-	t, err := targetsOf(s)
-	if err != nil {
-		return err
-	}
+func AdaptEach(c *contents.Contents, lists ...*[]Patch) {
+	t := targetsOf(c)
 	for _, list := range lists {
 		var usable []Patch
 		for _, p := range *list {
@@ -80,7 +69,6 @@ func AdaptEach(s *scenarios.Scenario, lists ...*[]Patch) error {
 		}
 		*list = usable
 	}
-	return nil
 }
 
 func (t *targets) adapt(all []Patch) (adapted []Patch, err error) {

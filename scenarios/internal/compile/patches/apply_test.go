@@ -1,4 +1,4 @@
-package patches
+package patches_test
 
 import (
 	"fmt"
@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -41,10 +42,10 @@ func TestPatchedScenariosRun(t *testing.T) {
 	}}))
 	for name, s := range map[string]*scenarios.Scenario{
 		"kubectl apply": live,
-		"list":          must(Apply(scenarioOf(list, scenarios.ManifestOptions{AcceptInactive: []string{"Thing"}}), all)),
-		"chart":         must(Apply(chart, all)),
-		"twin":          must(Apply(twinOf(app), all)),
-		"on a twin":     must(Apply(scenarioOf(app, scenarios.ManifestOptions{Cluster: twinOf(app)}), all)),
+		"list":          must(apply(scenarioOf(list, scenarios.ManifestOptions{AcceptInactive: []string{"Thing"}}), all)),
+		"chart":         must(apply(chart, all)),
+		"twin":          must(apply(twinOf(app), all)),
+		"on a twin":     must(apply(scenarioOf(app, scenarios.ManifestOptions{Cluster: twinOf(app)}), all)),
 	} {
 		findings, list := finish(t, s)
 		nodes := map[string]bool{}
@@ -80,15 +81,15 @@ status: {phase: Running, conditions: [{type: Ready, status: "True"}]}
 
 func TestInjectedContainersStayOutOfPatches(t *testing.T) {
 	s := twinOf(web("", containers))
-	all := sleep5(must(targetsOf(s)).imported.get(refs.To(api.Deployments, "default/web")))
-	if adapted := must(Adapt(s, all))[0].YAML(); !strings.Contains(all[0].YAML(), "proxy") || strings.Contains(adapted, "proxy") {
+	all := sleep5(patches.TargetsOf(must(scenarios.ContentsOf(s))).Imported(refs.To(api.Deployments, "default/web")))
+	if adapted := must(adapt(s, all))[0].YAML(); !strings.Contains(all[0].YAML(), "proxy") || strings.Contains(adapted, "proxy") {
 		t.Error(all[0].YAML(), adapted)
 	}
 }
 
 func TestAMoveThatNeverEndsFailsTheRun(t *testing.T) {
 	app := web("", containers)
-	findings, _ := finish(t, must(Apply(twinOf(app), Spread(first(app), "rack"))))
+	findings, _ := finish(t, must(apply(twinOf(app), patches.Spread(first(app), "rack"))))
 	if !slices.ContainsFunc(findings, func(f reports.Finding) bool { return slices.Contains(f.Objects, refs.Of(first(app))) }) {
 		t.Error("no finding names the Deployment:", findings)
 	}
@@ -98,7 +99,7 @@ func TestExemptPodsNeedNoWebhook(t *testing.T) {
 	s := scenarioOf(webhooks+web("", containers)+"---\napiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 443, targetPort: 80}]}\n",
 		scenarios.ManifestOptions{Within: 2 * time.Minute})
 	before, _ := finish(t, s)
-	if after, _ := finish(t, must(Apply(s, exempt(first(webhooks))))); len(before) == 0 || len(after) > 0 {
+	if after, _ := finish(t, must(apply(s, exempt(first(webhooks))))); len(before) == 0 || len(after) > 0 {
 		t.Errorf("before: %v\nafter: %v", before, after)
 	}
 }
@@ -107,14 +108,14 @@ func TestATwinBeginsWithItsPatches(t *testing.T) {
 	s := scenarios.LeftAlone(must(scenarios.FromCluster("../../../examples/cluster.json.gz", scenarios.ClusterOptions{})), time.Minute)
 	model := must(scenarios.ContentsOf(s)).Model
 	before := encoded(model.Objects...)
-	var all []Patch
+	var all []patches.Patch
 	for _, o := range model.Objects {
-		if all = slices.Concat(all, Sleep(o, 17), MakeWay(o), AddBudget(o)); api.ResourceOf(o) == api.PodDisruptionBudgets {
+		if all = slices.Concat(all, patches.Sleep(o, 17), patches.MakeWay(o), patches.AddBudget(o)); api.ResourceOf(o) == api.PodDisruptionBudgets {
 			all = append(all, allow(o)...)
 		}
 	}
-	patched := must(Apply(s, all))
-	begin := must(targetsOf(patched))
+	patched := must(apply(s, all))
+	begin := patches.TargetsOf(must(scenarios.ContentsOf(patched)))
 	findings, list := finish(t, patched)
 	if len(findings) > 0 || encoded(must(scenarios.ContentsOf(s)).Model.Objects...) != before {
 		t.Error("the run fails, or the original has changed:", findings)
@@ -133,7 +134,7 @@ func TestATwinBeginsWithItsPatches(t *testing.T) {
 		t.Error("only the pods of these sleep:", sleeping)
 	}
 	for _, o := range slices.Concat(list(api.ReplicaSets), list(api.ControllerRevisions), list(api.PodDisruptionBudgets)) {
-		old := begin.imported.get(refs.Of(o))
+		old := begin.Imported(refs.Of(o))
 		if b, isBudget := o.(*policyv1.PodDisruptionBudget); old == nil {
 			t.Error("new:", refs.Of(o))
 		} else if isBudget && !equality.Semantic.DeepEqual(b.Status, old.(*policyv1.PodDisruptionBudget).Status) {
@@ -146,8 +147,16 @@ func TestAUsersStepCalledAdoptIsPatched(t *testing.T) {
 	app := web("", containers)
 	s := scenarioOf(app, scenarios.ManifestOptions{Inline: true})
 	s.Spec.Expect, s.Spec.Steps = nil, []format.Step{{Name: "adopt", Do: s.Spec.Steps[0].Do, Manifest: app}}
-	patched := must(Apply(s, sleep5(must(targetsOf(s)).applied.get(refs.To(api.Deployments, "default/web")))))
+	patched := must(apply(s, sleep5(patches.TargetsOf(must(scenarios.ContentsOf(s))).Applied(refs.To(api.Deployments, "default/web")))))
 	if text := patched.Spec.Steps[0].Manifest; !strings.Contains(text, "preStop") {
 		t.Errorf("the step applies %s", text)
 	}
+}
+
+func apply(s *scenarios.Scenario, all []patches.Patch) (*scenarios.Scenario, error) {
+	return patches.Apply(must(scenarios.ContentsOf(s)), all)
+}
+
+func adapt(s *scenarios.Scenario, all []patches.Patch) ([]patches.Patch, error) {
+	return patches.Adapt(must(scenarios.ContentsOf(s)), all)
 }

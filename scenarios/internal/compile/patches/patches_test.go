@@ -1,4 +1,4 @@
-package patches
+package patches_test
 
 import (
 	"cmp"
@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -66,11 +67,13 @@ func stored(text, namespace string) (all []api.Object) {
 
 func first(text string) api.Object { return stored(text, "default")[0] }
 
-func sleep5(o api.Object) []Patch { return Sleep(o, 5) }
-func spread(o api.Object) []Patch { return Spread(o, host) }
-func allow(o api.Object) []Patch  { return AllowEviction(o.(*policyv1.PodDisruptionBudget)) }
-func exempt(o api.Object) []Patch {
-	return ExemptOwnPods(o, "b.example.com", &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Labels: labels.Set{"app": "web", "pod-template-hash": "x"}}})
+func sleep5(o api.Object) []patches.Patch { return patches.Sleep(o, 5) }
+func spread(o api.Object) []patches.Patch { return patches.Spread(o, host) }
+func allow(o api.Object) []patches.Patch {
+	return patches.AllowEviction(o.(*policyv1.PodDisruptionBudget))
+}
+func exempt(o api.Object) []patches.Patch {
+	return patches.ExemptOwnPods(o, "b.example.com", &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Labels: labels.Set{"app": "web", "pod-template-hash": "x"}}})
 }
 
 func put(t *testing.T, path, text string) {
@@ -81,13 +84,13 @@ func put(t *testing.T, path, text string) {
 }
 
 // build returns what kustomize makes of the component over an overlay.
-func build(t *testing.T, manifests, overlay string, all []Patch) string {
+func build(t *testing.T, manifests, overlay string, all []patches.Patch) string {
 	t.Helper()
 	folder := t.TempDir()
 	put(t, folder+"/app/app.yaml", manifests)
 	put(t, folder+"/app/kustomization.yaml", "resources: [app.yaml]\n"+overlay)
 	put(t, folder+"/kustomization.yaml", "resources: [app]\ncomponents: [fixes]\n")
-	if err := Write(folder+"/fixes", all); err != nil {
+	if err := patches.Write(folder+"/fixes", all); err != nil {
 		t.Fatal(err)
 	}
 	return string(must(kustomize.Build(folders.Disk, folder)))
@@ -118,7 +121,7 @@ func TestCandidates(t *testing.T) {
 	plain := web("", containers)
 	for _, c := range []struct {
 		manifest string
-		propose  func(api.Object) []Patch
+		propose  func(api.Object) []patches.Patch
 		want     string
 	}{
 		{plain, sleep5, "add a preStop hook that sleeps for 5s"},
@@ -131,13 +134,13 @@ func TestCandidates(t *testing.T) {
 		{withMetadata(plain, "ownerReferences: [{apiVersion: a.io/v1, kind: A, name: a, uid: a}]"), spread, ""},
 		{plain, spread, "spread its pods over " + host},
 		{web("", containers+soft+together), spread, "spread its pods over " + host + ", and drop their affinity to each other"},
-		{plain, MakeWay, "roll out with maxUnavailable: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
-		{web("strategy: {rollingUpdate: {maxSurge: 1}}, ", containers), Recreate, "roll out with the strategy Recreate"},
-		{plain, OneByOne, ""},
-		{web(recreate, containers), OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
-		{web(recreate, containers+", volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]"), OneByOne, ""},
-		{web(recreate, onHost("false")), OneByOne, ""},
-		{web(recreate, onHost("true")), OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
+		{plain, patches.MakeWay, "roll out with maxUnavailable: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
+		{web("strategy: {rollingUpdate: {maxSurge: 1}}, ", containers), patches.Recreate, "roll out with the strategy Recreate"},
+		{plain, patches.OneByOne, ""},
+		{web(recreate, containers), patches.OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
+		{web(recreate, containers+", volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]"), patches.OneByOne, ""},
+		{web(recreate, onHost("false")), patches.OneByOne, ""},
+		{web(recreate, onHost("true")), patches.OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
 		{budget, allow, "replace minAvailable with maxUnavailable: 1"},
 		{webhooks, exempt, "add a match condition that exempts new pods with app=web in the namespace default"},
 		{strings.Replace(webhooks, "'default'", "'hash-text-0123456789abcdef'", 1), exempt, ""},
@@ -146,11 +149,11 @@ func TestCandidates(t *testing.T) {
 		var texts []string
 		for _, p := range c.propose(o) {
 			texts = append(texts, p.Text)
-			result := must(p.result())
-			if got := encoded(first(build(t, c.manifest, "", []Patch{p}))); got != encoded(result) {
+			result := must(patches.Result(p))
+			if got := encoded(first(build(t, c.manifest, "", []patches.Patch{p}))); got != encoded(result) {
 				t.Errorf("%s: kustomize gives\n%s\nwant\n%s", p.Text, got, encoded(result))
 			}
-			if slices.ContainsFunc(c.propose(result), func(q Patch) bool { return q.YAML() == p.YAML() }) {
+			if slices.ContainsFunc(c.propose(result), func(q patches.Patch) bool { return q.YAML() == p.YAML() }) {
 				t.Errorf("%s: proposed again", p.Text)
 			}
 		}
@@ -161,12 +164,12 @@ func TestCandidates(t *testing.T) {
 }
 
 // several returns patches for the first Deployment and the first budget.
-func several(objects []api.Object) []Patch {
+func several(objects []api.Object) []patches.Patch {
 	of := func(r *api.Resource) api.Object {
 		return objects[slices.IndexFunc(objects, func(o api.Object) bool { return api.ResourceOf(o) == r })]
 	}
 	d := of(api.Deployments)
-	return slices.Concat(spread(d), Spread(d, zone), sleep5(d), Recreate(d), AddBudget(d), Remove(of(api.PodDisruptionBudgets)))
+	return slices.Concat(spread(d), patches.Spread(d, zone), sleep5(d), patches.Recreate(d), patches.AddBudget(d), patches.Remove(of(api.PodDisruptionBudgets)))
 }
 
 func TestKustomizeGivesWhatWasTried(t *testing.T) {
@@ -181,9 +184,9 @@ func TestKustomizeGivesWhatWasTried(t *testing.T) {
 		before, namespace := build(t, c.text, c.overlay, nil), cmp.Or(c.namespace, "default")
 		s := scenarioOf(before, scenarios.ManifestOptions{Namespace: c.namespace})
 		all := several(stored(before, namespace))
-		steps := must(Apply(s, all)).Spec.Steps
+		steps := must(apply(s, all)).Spec.Steps
 		want := encoded(stored(steps[len(steps)-1].Manifest, namespace)...)
-		if got := encoded(stored(build(t, c.text, c.overlay, must(Adapt(s, all))), namespace)...); got != want || strings.Count(got, "DoNotSchedule") != 2 {
+		if got := encoded(stored(build(t, c.text, c.overlay, must(adapt(s, all))), namespace)...); got != want || strings.Count(got, "DoNotSchedule") != 2 {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, want)
 		}
 	}
@@ -191,17 +194,17 @@ func TestKustomizeGivesWhatWasTried(t *testing.T) {
 
 func TestWriteChangesOnlyItsOwnFiles(t *testing.T) {
 	folder, o := filepath.Join(t.TempDir(), "fixes"), first(web("", containers))
-	if err := CheckFolder(folder); err != nil || len(must(os.ReadDir(filepath.Dir(folder)))) > 0 {
+	if err := patches.CheckFolder(folder); err != nil || len(must(os.ReadDir(filepath.Dir(folder)))) > 0 {
 		t.Fatal("a new folder is refused or created:", err)
 	}
 	put(t, folder+"/mine.yaml", "mine")
-	if err := errors.Join(Write(folder, sleep5(o)), Write(folder, spread(o))); err != nil || len(must(os.ReadDir(folder))) != 4 {
+	if err := errors.Join(patches.Write(folder, sleep5(o)), patches.Write(folder, spread(o))); err != nil || len(must(os.ReadDir(folder))) != 4 {
 		t.Fatal(err, must(os.ReadDir(folder)))
 	}
 	path := folder + "/fix-deployment-default-web-spread.yaml"
 	edited := string(must(os.ReadFile(path))) + "# mine\n"
 	put(t, path, edited)
-	if CheckFolder(folder) == nil || Write(folder, nil) == nil || string(must(os.ReadFile(path))) != edited || CheckFolder(path) == nil {
+	if patches.CheckFolder(folder) == nil || patches.Write(folder, nil) == nil || string(must(os.ReadFile(path))) != edited || patches.CheckFolder(path) == nil {
 		t.Error("an edited file is not protected")
 	}
 }

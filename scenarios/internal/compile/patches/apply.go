@@ -13,8 +13,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -24,11 +24,8 @@ import (
 
 // Apply returns a copy of a scenario of FromManifests or FromCluster with patches. Objects of manifests are patched before they are applied.
 // An imported cluster begins with the other patches in place, except those with Moves: a first step sends these to the API server.
-func Apply(s *scenarios.Scenario, all []Patch) (*scenarios.Scenario, error) {
-	t, err := targetsOf(s)
-	if err != nil {
-		return nil, err
-	}
+func Apply(c *contents.Contents, all []Patch) (_ *format.Scenario, err error) {
+	s, t := c.Scenario, targetsOf(c)
 	if all, err = t.adapt(all); err != nil {
 		return nil, err
 	}
@@ -62,7 +59,7 @@ func Apply(s *scenarios.Scenario, all []Patch) (*scenarios.Scenario, error) {
 		}
 	}
 	if len(lines) > 0 {
-		step := format.Step{Name: fmt.Sprint("patch-", len(s.Spec.Steps)), Do: scenarios.Kubectl{Commands: lines}}
+		step := format.Step{Name: fmt.Sprint("patch-", len(s.Spec.Steps)), Do: t.Kubectl(lines...)}
 		patched.Spec.Steps = slices.Insert(patched.Spec.Steps, 0, step)
 	}
 	if len(inPlace) > 0 {
@@ -96,15 +93,12 @@ func (t *targets) patchStep(step *format.Step, all []Patch) (err error) {
 	read, changed := t.Steps[step.Name], false
 	objects := read.Objects
 	for _, p := range all {
-		isTarget := func(m kubectl.Manifest) bool {
-			return m.Object().GetName() == p.Target.Name && refs.Of(m.Object()) == p.Target
-		}
 		isOld := read.Role == roles.Adopt || read.Role == roles.Earlier
-		if isOld && p.action != removes || !slices.ContainsFunc(objects, isTarget) {
+		if isOld && p.action != removes || !slices.ContainsFunc(objects, p.isFor) {
 			continue
 		}
 		changed = true
-		if objects, err = t.patchManifests(slices.Clone(objects), p, isTarget); err != nil {
+		if objects, err = t.patchManifests(objects, p); err != nil {
 			return fmt.Errorf("%s: %w", p.Target, err)
 		}
 	}
@@ -112,10 +106,10 @@ func (t *targets) patchStep(step *format.Step, all []Patch) (err error) {
 	case !changed:
 		return nil
 	case len(objects) == 0:
-		step.Do, step.Manifest, step.Retry = scenarios.Wait("true"), "", false
+		step.Do, step.Manifest, step.Retry = t.Nothing, "", false
 		return nil
 	case step.Manifest == "": // It has named files. The objects have their namespaces by now.
-		step.Do = scenarios.Kubectl{Commands: format.Commands{"apply -f -"}}
+		step.Do = t.Kubectl("apply -f -")
 	}
 	step.Manifest, err = kubectl.Encode(objects)
 	for _, document := range read.Unserved {
@@ -125,16 +119,31 @@ func (t *targets) patchStep(step *format.Step, all []Patch) (err error) {
 	return err
 }
 
-func (t *targets) patchManifests(objects []kubectl.Manifest, p Patch, isTarget func(kubectl.Manifest) bool) ([]kubectl.Manifest, error) {
-	if p.action == removes {
-		return slices.DeleteFunc(objects, isTarget), nil
-	}
+func (t *targets) patchManifests(objects []kubectl.Manifest, p Patch) ([]kubectl.Manifest, error) {
 	if p.action == addsBudget {
-		m, err := t.newBudget(p)
+		if _, err := t.newBudget(p); err != nil {
+			return nil, err
+		}
+	}
+	return p.Rewrite(objects)
+}
+
+func (p Patch) isFor(m kubectl.Manifest) bool {
+	return m.Object().GetName() == p.Target.Name && refs.Of(m.Object()) == p.Target
+}
+
+// Rewrite returns a copy of some manifests with the patch. They stay as they are unless the target is among them.
+func (p Patch) Rewrite(objects []kubectl.Manifest) ([]kubectl.Manifest, error) {
+	objects = slices.Clone(objects)
+	if p.action == removes {
+		return slices.DeleteFunc(objects, p.isFor), nil
+	}
+	if p.action == addsBudget && slices.ContainsFunc(objects, p.isFor) {
+		m, err := p.manifest()
 		return append(objects, m), err
 	}
 	for i, m := range objects {
-		if !isTarget(m) {
+		if !p.isFor(m) {
 			continue
 		}
 		var merging, decoding error
