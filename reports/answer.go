@@ -176,7 +176,7 @@ func (r *Report) AnswerTo(f *Finding) Answer {
 		a.Text, a.When = name+": "+reading.String(), reading.When
 	}
 	if !a.plain && !a.Established && !a.Timing {
-		a.Cause = "not established; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
+		a.Cause = f.Cause.notEstablished() + "; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
 	}
 	a.Text, a.Cause = r.NameSteps(a.Text), r.NameSteps(a.Cause)
 	return a

@@ -37,16 +37,17 @@ func (c runCause) describeMissing(at int) sheet.Finding {
 		out.Facts = append(out.Facts, sheet.Fact{Label: "missing", Text: text, Whole: true})
 	}
 	const advice = "add them to the manifests, or correct their names; if your cluster has them, --stubs FILE writes stubs to give to -f"
-	out.Facts = append(out.Facts, sheet.Fact{Label: "try", Text: advice, Whole: true})
+	out.Facts = append(out.Facts, sheet.Fact{Label: sheet.NotTried, Text: advice, Whole: true})
 	return out
 }
 
 // adviseStub adds the advice for one missing thing after any other.
 func adviseStub(f sheet.Finding) sheet.Finding {
 	advice := sheet.Fact{Label: "or", Text: "if your cluster has what is missing, --stubs FILE writes a stub to give to -f", Whole: true}
-	at := slices.IndexFunc(f.Facts, func(fact sheet.Fact) bool { return fact.Label == "try" })
+	at := slices.IndexFunc(f.Facts, func(fact sheet.Fact) bool { return fact.Label == sheet.NotTried })
 	if at < 0 {
-		advice.Label = "try"
+		at = len(f.Facts) - 1
+		advice.Label = sheet.NotTried
 	} else {
 		f.Facts[at].Whole = true
 	}

@@ -20,6 +20,9 @@ type RootCause struct {
 	Text string `json:"text"`
 	// Origin is nil if the links that the run has recorded do not lead to one.
 	Origin *Origin `json:"origin,omitempty"`
+	// Basis says how the cause is known. Evidence may be nil.
+	Basis    CauseBasis `json:"basis,omitempty"`
+	Evidence *Evidence  `json:"evidence,omitempty"`
 }
 
 // Origin is where a failure began.
@@ -30,7 +33,7 @@ type Origin struct {
 	Field  string `json:"field,omitempty"`
 	// Links lead from the origin to the finding, in at most four sentences for people.
 	Links []string `json:"links"`
-	// Advice says what may help.
+	// Advice says what may help. It was not tried.
 	Advice string `json:"advice,omitempty"`
 }
 
@@ -39,10 +42,11 @@ type OriginKind string
 
 // Values of OriginKind.
 const (
-	OriginStep  OriginKind = "step"  // a step has changed something
-	OriginFault OriginKind = "fault" // a step has injected a fault
-	OriginField OriginKind = "field" // a field has had its value since the object was created
-	OriginLimit OriginKind = "limit" // a quota, a budget, an autoscaler or a policy holds something back
+	OriginStep    OriginKind = "step"    // a step has changed something
+	OriginFault   OriginKind = "fault"   // a step has injected a fault
+	OriginField   OriginKind = "field"   // a field has had its value since the object was created
+	OriginSetting OriginKind = "setting" // a field of the scenario that describes the cluster or an application
+	OriginLimit   OriginKind = "limit"   // a quota, a budget, an autoscaler or a policy holds something back
 )
 
 // CauseKind says what is at the root of a finding.
@@ -62,6 +66,7 @@ const (
 	CauseFault      CauseKind = "fault"      // the same, and the origin is a fault
 	CauseField      CauseKind = "field"      // the same, and the origin is a field of Object
 	CauseLimit      CauseKind = "limit"      // Object, such as an autoscaler or a policy, holds something back
+	CauseSetting    CauseKind = "setting"    // the field Subject of the scenario, such as a setting of a component
 	CauseWait       CauseKind = "wait"       // a time was too long; Subject is the setting, or else the name, of its longest part
 	CauseUntraced   CauseKind = "untraced"   // no single root is known beyond the finding itself
 )

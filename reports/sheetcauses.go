@@ -2,7 +2,6 @@ package reports
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -161,32 +160,13 @@ func (c runCause) describe() sheet.Finding {
 		return c.describeMissing(at)
 	}
 	r, f := c.run, &c.findings[0]
-	answer, seen := r.AnswerTo(f), r.inWords(f)
-	out := sheet.Finding{Text: seen, Place: c.place()}
+	seen, out := r.inWords(f), r.SheetCause(f)
+	out.Text, out.Place = cmp.Or(out.Text, seen), c.place()
 	fact := func(label, text string) {
 		if text != "" {
 			out.Facts = append(out.Facts, sheet.Fact{Label: label, Text: text})
 		}
 	}
-	switch traced := f.Cause != nil && f.Cause.Kind != CauseUntraced; {
-	case traced && f.Cause.Kind == CauseWait:
-		out.Facts = r.splitFacts(f)
-	case traced && f.Cause.Origin != nil:
-		out.Text = r.NameSteps(f.Cause.Text)
-		if sequel := r.ExplanationOf(f).Sequel; sequel != "" {
-			out.Text += "; " + sequel
-		}
-	case traced && f.Source == SourceObject && f.Cause.Kind != CauseNode && slices.Contains(f.Objects, f.Cause.Witness): // It says the cause itself.
-	case answer.Established:
-		out.Text = answer.Cause
-	case traced:
-		out.Text = r.NameSteps(f.Cause.Text)
-	case answer.Timing:
-		fact("time", answer.Cause)
-	default:
-		fact("cause", answer.Cause)
-	}
-	fact("try", f.remedy(r))
 	if out.Text != seen {
 		fact("seen", seen)
 	}
@@ -302,53 +282,4 @@ func (c runCause) commands() (facts []sheet.Fact) {
 		}
 	}
 	return append(facts, sheet.Repeat(c.run.Repeat))
-}
-
-// remedy says what to do about a finding. It is empty where the messages say so themselves.
-func (f *Finding) remedy(r *Report) string {
-	const controllerLog = "log --controller-output for the errors that the controller prints"
-	c := cmp.Or(f.Cause, &RootCause{})
-	switch {
-	case c.Kind == CauseWait:
-		return r.splitAdvice(f)
-	case c.Origin != nil && c.Origin.Advice != "":
-		return c.Origin.Advice
-	case c.Origin != nil && c.Origin.Kind != OriginField &&
-		!slices.Contains([]CauseKind{CauseScheduling, CauseWebhook, CauseMissing}, c.Kind):
-		return "run --html FILE, whose timeline shows all links"
-	case c.Kind == CauseMissing && c.Object != Ref{}:
-		return fmt.Sprintf("add %s to the manifests, or correct its name in the pods' spec", c.Object)
-	case c.Kind == CauseImage:
-		return fmt.Sprintf("check the name %s, and what the scenario says about its pulls", c.Subject)
-	case c.Kind == CauseScheduling && c.Field == "schedulerName":
-		return "correct the pods' schedulerName, or add that scheduler to the cluster"
-	case c.Kind == CauseScheduling && c.Field != "" && c.Origin == nil:
-		return fmt.Sprintf("check the pods' %s, or add nodes that suit them", c.Field)
-	case c.Kind == CauseScheduling:
-		return "run --explain POD, which shows why each node was refused"
-	case c.Kind == CauseNode:
-		return "allow the time that it takes to replace pods"
-	case c.Kind == CauseQuota:
-		return fmt.Sprintf("compare what the pods request with spec.hard of %s", c.Object)
-	case c.Kind == CauseBudget:
-		return fmt.Sprintf("have more ready replicas than %s requires", c.Object)
-	case c.Kind == CauseWebhook:
-		return fmt.Sprintf("check that the webhook %s has ready pods, and that it allows this object", c.Subject)
-	case c.Field != "":
-		return fmt.Sprintf("check the pods' %s", c.Field)
-	case f.Code == CodeStepUnfinished && f.Reason == ReasonTimedOut && len(r.Controllers) > 0:
-		return controllerLog + ", or run --duration if the step only needs more time"
-	case f.Code == CodeStepUnfinished && f.Reason == ReasonTimedOut:
-		return "if the step only needs more time, allow it with run --duration or the scenario's timeout"
-	case f.Code == CodeMeasureOutOfBounds:
-		return "--verbose for all latencies, or --html FILE for charts"
-	case c.Kind == CauseState, f.Code == CodeExpectationViolated, f.Code == CodeExpectationOverdue:
-		if len(r.Controllers) > 0 {
-			return controllerLog + ", or run --html FILE for a timeline"
-		}
-		return "run --html FILE, whose timeline shows what led to it"
-	case (f.Code == CodeStepFailed || f.Code == CodeStepUnfinished) && len(r.Controllers) > 0:
-		return controllerLog
-	}
-	return ""
 }

@@ -144,6 +144,9 @@ func (r *Report) basisOfMeasure(m *Measure) string {
 // splitFacts returns the cause of a time that was too long, and its basis if costs decide it.
 func (r *Report) splitFacts(f *Finding) []sheet.Fact {
 	facts := []sheet.Fact{{Label: "cause", Text: r.NameSteps(f.Cause.Text), Whole: true}}
+	if f.Cause.Basis == ByExperiment { // The origin stands above.
+		facts[0].Label = "time"
+	}
 	if s := r.SplitOfMeasure(f.Subject); s != nil && s.RestsOnCosts() {
 		facts = append(facts, sheet.Fact{Label: "basis", Text: s.Bases() + "; the real time may differ widely"})
 	}

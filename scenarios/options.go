@@ -46,6 +46,11 @@ type Options struct {
 	// Splits makes the run record critical paths, so that the report has Splits. A scenario with measures or a benchmark
 	// always does. The digest stays the same.
 	Splits bool
+	// Trail makes the run record what led to each change, so that a failure needs no second run for its causes. The digest stays
+	// the same.
+	Trail bool
+	// NoExperiments keeps Run and TraceCauses from repeating a failed run with changes, by which they confirm causes and try fixes.
+	NoExperiments bool
 	// Trace receives the binary trace (package sim/trace).
 	Trace io.Writer
 	// Webhooks answer in place of the webhooks with these names; the name of a conversion webhook is that of its definition. A handler gets a

@@ -212,6 +212,9 @@ func configOf(p *plan, o *Options, topology *cluster.Topology) sim.Config {
 	if o.Configure != nil {
 		o.Configure(&config)
 	}
+	if o.Trail {
+		keepTrail(&config)
+	}
 	return config
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
-	"github.com/fauxkube/fauxkube/sim"
 )
 
 // longestTraced is the number of the kernel's steps, which take about a minute, from which a run is not repeated for its causes.
@@ -26,15 +25,9 @@ func TraceCauses(ctx context.Context, s *Scenario, o Options, report *reports.Re
 			return
 		}
 	}
-	configure := o.Configure
 	o.Trace, o.Progress, o.SecondRun, o.RecordFailuresIn = nil, nil, false, ""
 	o.writesNothing = true
-	o.Configure = func(c *sim.Config) {
-		if configure != nil {
-			configure(c)
-		}
-		c.Log = &sim.Log{}
-	}
+	o.Trail = true
 	traced, err := runOnce(ctx, s, o)
 	if err == nil && traced.Digest == report.Digest {
 		explain.Adopt(report, traced)

@@ -50,7 +50,7 @@ func (r *Result) sheet() *sheet.Sheet {
 		if s.Status = sheet.Failed; len(r.Problems) > 0 && !r.broke() {
 			s.Status, advice = sheet.Undecided, "run the same scenarios and seeds as in the baseline"
 		}
-		s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: "try", Text: advice})
+		s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: sheet.Hint, Text: advice})
 	}
 	reports.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, func(n reports.Note) bool { return n.Code == codeWinnerChanged })...)
 	if r.Host != "" {

@@ -125,7 +125,7 @@ func (d view) next() (small []sheet.Line) {
 			if why := d.Hopeless(); why != "" {
 				text += ", because " + why
 			}
-			return sheet.Lines("try: " + text)
+			return sheet.Lines("hint: " + text)
 		}
 	}
 	return small[:min(len(small), 1)]
@@ -189,7 +189,8 @@ func (d view) failureOf(scenario string, candidates []string) sheet.Finding {
 		}
 	}
 	if len(d.eligible(scenario)) == 0 {
-		f.Facts = slices.Insert(f.Facts, 1, sheet.Fact{Label: "try", Text: "correct the " + d.noun() + ", or the scenario if that fails with any " + d.noun()})
+		advice := "correct the " + d.noun() + ", or the scenario if that fails with any " + d.noun()
+		f.Facts = slices.Insert(f.Facts, 1, sheet.Fact{Label: sheet.NotTried, Text: advice})
 	}
 	f.Facts = append(f.Facts, sheet.Repeat(first[0].Repeat))
 	for _, s := range candidates {

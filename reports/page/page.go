@@ -109,7 +109,8 @@ func shortenFindings(s *sheet.Sheet) {
 	for _, f := range s.Findings {
 		f.Facts = slices.DeleteFunc(slices.Clone(f.Facts), func(fact sheet.Fact) bool {
 			isExcerpt := fact.Label == "" && len(f.Details) > 0
-			return isExcerpt || fact.Label == "try" && strings.Contains(fact.Text, "--html FILE") //wording:allow only shortens what is shown
+			//wording:allow only shortens what is shown
+			return isExcerpt || fact.Label == sheet.Hint && strings.Contains(fact.Text, "--html FILE")
 		})
 		s.Page.Findings = append(s.Page.Findings, f)
 	}

@@ -21,6 +21,9 @@ func (s *Sheet) WriteCSV(w io.Writer) error {
 	add("result", s.Subject, "reason", s.Heading())
 	for i := range s.Findings {
 		add("findings", strconv.Itoa(i+1), "finding", s.Findings[i].Text)
+		for n, link := range s.Findings[i].Chain {
+			add("findings", strconv.Itoa(i+1), "link "+strconv.Itoa(n+1), link)
+		}
 		for _, f := range s.Findings[i].facts() {
 			add("findings", strconv.Itoa(i+1), f.Label, f.Text)
 		}

@@ -18,6 +18,9 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	for i := range s.Findings {
 		f := &s.Findings[i]
 		m.block(fmt.Sprintf("### %d. %%s", i+1), f.title())
+		for _, link := range f.Chain {
+			m.block("%s", link)
+		}
 		m.facts(f.facts())
 		m.code(strings.Join(f.Details, "\n"))
 	}

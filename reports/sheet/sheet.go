@@ -56,6 +56,8 @@ const (
 // Finding is one cause with its effects.
 type Finding struct {
 	Text string
+	// Chain leads from the origin, which Text names, to the failure.
+	Chain []string
 	// Place is the file and line of what is to blame, or empty.
 	Place string
 	// Affects names the objects, steps or expectations that suffer from it.
@@ -65,6 +67,13 @@ type Finding struct {
 	// Details are not in the short form.
 	Details []string
 }
+
+// The labels of advice.
+const (
+	Try      = "try"       // a change with which a run was better
+	NotTried = "not tried" // a change that may help
+	Hint     = "hint"      // a way to find out more
+)
 
 // Fact is a sentence or a command with a short label, such as "change" or "repeat with". A command is never wrapped or cut.
 type Fact struct {

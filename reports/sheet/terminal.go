@@ -149,11 +149,16 @@ func (t *terminal) finding(i int, f *Finding) {
 	const indent = "   "
 	title, lines, room := t.title, t.lines, t.facts
 	if i == 0 {
-		title, lines, room = max(t.first, t.lead), t.first, max(room, 4)
+		title, lines, room = max(t.first, t.lead), t.first, max(room, 6)
 	}
 	t.apart = i == 0 || t.spaced
 	t.wrap(f.Text, fmt.Sprintf("%d. ", i+1), indent, title)
 	t.addPlace(f, indent)
+	chain := f.Chain[max(len(f.Chain)-room, 0):]
+	t.omitted = t.omitted || len(chain) < len(f.Chain)
+	for _, link := range chain {
+		t.wrap(link, indent+"- ", indent+"  ", title)
+	}
 	for _, fact := range f.facts() {
 		if fact.Label == affects && !t.Verbose && len(f.Affects) > 0 {
 			fact.Text = t.some(f.Affects, t.text-len(indent+affects+": "))

@@ -24,7 +24,8 @@ func (d *Document) limitFindings(limits []*limit) (all []sheet.Finding) {
 			continue
 		}
 		if l.saturated != nil {
-			f.Facts, shown = append(f.Facts, sheet.Fact{Label: "try", Text: l.saturated.shortages[0].advice}), l.saturated.run
+			f.Facts = append(f.Facts, sheet.Fact{Label: sheet.NotTried, Text: l.saturated.shortages[0].advice})
+			shown = l.saturated.run
 		}
 		f.Facts = append(f.Facts, sheet.Repeat(shown.Repeat))
 		all = append(all, f)

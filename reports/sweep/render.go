@@ -40,7 +40,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	}
 	if d.VariesNothing {
 		s.Reason = d.Name + " changes nothing in this scenario, so it has not been tested"
-		s.Next = []sheet.Fact{{Label: "try", Text: "values that are further apart, or a scenario that depends on " + d.Name}}
+		s.Next = []sheet.Fact{{Label: sheet.Hint, Text: "values that are further apart, or a scenario that depends on " + d.Name}}
 	}
 	stated := o.stateEffect(s)
 	s.Sections = slices.Insert(s.Sections, 0, d.effectSection(stated))
@@ -143,17 +143,19 @@ func (d *Document) causes() (all []sheet.Finding) {
 // advice says what to do about a result that has a finding.
 func (d *Document) advice(r *Result) sheet.Fact {
 	if isFewerJobs(*r.Finding) {
-		return sheet.Fact{Label: "try", Text: "a value of " + d.Name + " at which these jobs fit, or a table without them"}
+		return sheet.Fact{Label: sheet.Hint, Text: "a value of " + d.Name + " at which these jobs fit, or a table without them"}
 	}
 	for _, f := range r.run.SheetFindings([]reports.Finding{*r.Finding})[0].Facts {
-		if f.Label == "try" && !strings.HasPrefix(f.Text, "run --") { //wording:allow The flags of one run do not apply to a sweep.
+		//wording:allow The flags of one run do not apply to a sweep.
+		if f.Label == sheet.NotTried || f.Label == sheet.Hint && !strings.HasPrefix(f.Text, "run --") {
 			return f
 		}
 	}
 	if slices.ContainsFunc(d.Whole.Results, func(r *Result) bool { return r.Verdict == reports.Held }) {
-		return sheet.Fact{Label: "try", Text: "keep " + d.Name + " at a value that holds, or repeat this run to see what to change"}
+		text := "keep " + d.Name + " at a value that holds, or repeat this run to see what to change"
+		return sheet.Fact{Label: sheet.Hint, Text: text}
 	}
-	return sheet.Fact{Label: "try", Text: "other values of " + d.Name + ", or repeat this run to see what to change"}
+	return sheet.Fact{Label: sheet.Hint, Text: "other values of " + d.Name + ", or repeat this run to see what to change"}
 }
 
 func (d *Document) checkTable() sheet.Section {

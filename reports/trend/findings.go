@@ -32,7 +32,8 @@ func (d *Document) findings() []sheet.Finding {
 		}
 	}
 	for _, text := range d.unusable() {
-		incomplete = append(incomplete, sheet.Finding{Text: "not drawn: " + text, Facts: []sheet.Fact{{Label: "try", Text: "write it again, or move it out of the folder"}}})
+		hint := sheet.Fact{Label: sheet.Hint, Text: "write it again, or move it out of the folder"}
+		incomplete = append(incomplete, sheet.Finding{Text: "not drawn: " + text, Facts: []sheet.Fact{hint}})
 	}
 	return slices.Concat(bad, incomplete, still)
 }

@@ -84,7 +84,7 @@ func (p *Plan) next() (all []sheet.Fact) {
 		all = append(all, sheet.Fact{Label: "requires", Text: "that all pods are scheduled anew: draining the removed nodes alone leaves some without room"})
 	}
 	if p.Exhausted {
-		all = append(all, sheet.Fact{Label: "try", Text: "a higher --tries, which may find a better result"})
+		all = append(all, sheet.Fact{Label: sheet.Hint, Text: "a higher --tries, which may find a better result"})
 	}
 	return all
 }

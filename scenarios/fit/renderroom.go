@@ -22,7 +22,7 @@ func (r *Room) WriteTerminal(w io.Writer, screen reports.Screen) error {
 func (r *Room) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Reason: r.headline(), Findings: r.obstacle()}
 	if r.Stop.Cause == StopLimit {
-		s.Next = []sheet.Fact{{Label: "try", Text: "a higher --limit, at which counting has stopped"}}
+		s.Next = []sheet.Fact{{Label: sheet.Hint, Text: "a higher --limit, at which counting has stopped"}}
 	}
 	s.Sections = []sheet.Section{
 		{Table: r.poolTable()}, {Table: r.nodeTable(true)}, {Title: "Nodes that get no replica", Shown: sheet.Verbose, Table: r.nodeTable(false)},

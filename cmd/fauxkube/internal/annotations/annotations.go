@@ -128,17 +128,24 @@ const mostDetails = 8
 // textOf returns the cause of a finding, what was seen, and the command that repeats it.
 func textOf(f *reports.Tallied) string {
 	var lines []string
-	if f.Cause != nil && f.Cause.Kind != reports.CauseUntraced {
-		lines = append(lines, f.Cause.Text)
+	if f.Cause.IsEstablished() {
+		summary, chain := f.Cause.Lines()
+		lines = append([]string{summary}, chain...)
 	}
 	lines = append(lines, f.String())
+	if f.Cause != nil && f.Cause.Basis == reports.OnlySeen {
+		lines = append(lines, "recorded: "+f.Cause.Text)
+	}
 	for _, detail := range f.Details[:min(len(f.Details), mostDetails)] {
 		if !slices.Contains(lines, detail) { //wording:allow It only avoids saying the same twice.
 			lines = append(lines, detail)
 		}
 	}
-	if f.Cause != nil && f.Cause.Origin != nil && f.Cause.Origin.Advice != "" {
-		lines = append(lines, "try: "+f.Cause.Origin.Advice)
+	for _, fact := range f.Cause.Facts() {
+		lines = append(lines, fact.Label+": "+fact.Text)
+	}
+	if advice := f.Cause.UntriedAdvice(); advice != "" {
+		lines = append(lines, "not tried: "+advice)
 	}
 	if f.Repeat != "" {
 		lines = append(lines, "repeat with: "+f.Repeat)

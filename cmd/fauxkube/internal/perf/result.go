@@ -69,7 +69,8 @@ func (r *Result) causes() (all []sheet.Finding) {
 			}
 			known[key] = len(all)
 			all = append(all, sheet.Finding{Text: t.File + ": " + f.Message, Affects: []string{t.Name}, Facts: []sheet.Fact{
-				{Label: "try", Text: "check that operation's counts and templates against the nodes that the workload creates"}, sheet.Repeat(f.Repeat),
+				{Label: sheet.NotTried, Text: "check that operation's counts and templates against the nodes that the workload creates"},
+				sheet.Repeat(f.Repeat),
 			}})
 		}
 	}

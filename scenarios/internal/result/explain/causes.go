@@ -176,7 +176,7 @@ func (q *inquiry) explain(f *reports.Finding) reports.Explanation {
 	if found == nil || found.Cause.Kind == reports.CauseUntraced {
 		return q.circumstances(f)
 	}
-	x := reports.Explanation{Text: found.Cause.Text, Established: true, Focus: q.part(nameOf(found.Workload))}
+	x := reports.Explanation{Text: found.Cause.Text, Established: found.Cause.IsEstablished(), Focus: q.part(nameOf(found.Workload))}
 	if reading := q.report.ReadingOf(f); reading != nil {
 		x.Focus = cmp.Or(q.part(reading.Subject), x.Focus)
 	}

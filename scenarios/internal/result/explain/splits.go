@@ -19,6 +19,7 @@ func (q *inquiry) causeInSplit(f *reports.Finding) (reports.RootCause, bool) {
 	}
 	longest := s.Parts[0]
 	cause := reports.RootCause{Kind: reports.CauseWait, Subject: cmp.Or(longest.Setting, longest.Name), Text: s.String()}
+	cause.Basis = reports.ByCriticalPath
 	if step := onlyFault(q.report, s); longest.Fault && step != nil {
 		cause.Step, cause.Fault = step.ID, true
 		cause.Text += ". The fault is that of step " + step.ID
