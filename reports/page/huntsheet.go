@@ -23,14 +23,14 @@ func (h *Hunt) Sheet() *sheet.Sheet {
 		if excuse := f.excuse(); excuse != "" {
 			line := sheet.Line{Text: f.Title + " (" + excuse + ")", Status: sheet.Harmed, Command: f.Repeat}
 			s.Harms = append(s.Harms, sheet.Harm{Severity: sheet.Loss, Text: line.Text, InReason: true})
-			for _, fact := range f.facts() {
+			for _, fact := range append(f.causeFacts(), f.facts()...) {
 				if fact.Text != "" {
 					line.Details = append(line.Details, fact.Label+": "+fact.Text)
 				}
 			}
 			excused.Lines = append(excused.Lines, line)
 		} else {
-			s.Findings = append(s.Findings, sheet.Finding{Text: f.Title, Facts: append(f.facts(), sheet.Repeat(f.Repeat))})
+			s.Findings = append(s.Findings, f.sheet())
 		}
 		if f.Explanation != nil {
 			s.Sections = append(s.Sections, f.Explanation.Outline("What led to it: "+f.Title))
@@ -63,6 +63,19 @@ func (f *HuntFinding) excuse() string {
 	return ""
 }
 
+// sheet returns a finding that fails the hunt.
+func (f *HuntFinding) sheet() sheet.Finding {
+	out := sheet.Finding{Text: f.Title, Facts: f.causeFacts()}
+	if told := f.Explanation; told != nil && told.Diagnosis != nil {
+		out = told.Finding(f.Title)
+	}
+	out.Facts = append(out.Facts, f.facts()...)
+	out.Facts = append(out.Facts, sheet.Repeat(f.Repeat))
+	return out
+}
+
+func (f *HuntFinding) causeFacts() []sheet.Fact { return []sheet.Fact{{Label: "cause", Text: f.Cause}} }
+
 func (f *HuntFinding) facts() []sheet.Fact {
 	seen, planted, found := f.Answer, "", sheet.Fact{Label: "found in", Text: f.Count}
 	if told := f.Explanation; told != nil {
@@ -77,7 +90,7 @@ func (f *HuntFinding) facts() []sheet.Fact {
 	if planted != "" {
 		whose = sheet.Fact{Label: "this bug was planted", Text: planted}
 	}
-	return []sheet.Fact{{Label: "cause", Text: f.Cause}, whose, found, {Label: "hint", Text: f.Note}, {Label: "seen", Text: seen}}
+	return []sheet.Fact{whose, found, {Label: "hint", Text: f.Note}, {Label: "seen", Text: seen}}
 }
 
 // figures says what was tried, how long it took to recover, and which rare states were reached.

@@ -21,7 +21,7 @@ func (s *Story) WriteMarkdown(to io.Writer) error { return s.Sheet().WriteMarkdo
 
 // Sheet returns the whole story with its drawings.
 func (s *Story) Sheet() *sheet.Sheet {
-	found, data := sheet.Finding{Text: cmp.Or(s.Answer, s.Seen(), s.Title), Facts: []sheet.Fact{{Label: "cause", Text: s.Cause}}}, s.draw()
+	found, data := s.Finding(cmp.Or(s.Answer, s.Seen(), s.Title)), s.draw()
 	if s.Answer != "" && !strings.Contains(s.Answer, s.Message) { //wording:allow it only avoids saying the same twice
 		found.Facts = append(found.Facts, sheet.Fact{Label: "seen", Text: s.Seen()})
 	}
@@ -50,6 +50,19 @@ func (s *Story) Sheet() *sheet.Sheet {
 	}
 	doc.Sections = append(doc.Sections, sheet.Section{Title: "Notes", Lines: sheet.Lines(s.Notes...)}, sheet.Section{Title: "The scenario", Code: s.Scenario})
 	return doc
+}
+
+// Finding returns the cause with its evidence. broke says what broke, and is the headline unless Diagnosis has one.
+func (s *Story) Finding(broke string) sheet.Finding {
+	switch d := s.Diagnosis; {
+	case d == nil:
+		return sheet.Finding{Text: broke, Facts: []sheet.Fact{{Label: "cause", Text: s.Cause}}}
+	case d.Text == "":
+		return sheet.Finding{Text: broke, Facts: slices.Clone(d.Facts)}
+	default:
+		result := []sheet.Fact{{Label: "result", Text: broke, Whole: true}}
+		return sheet.Finding{Text: d.Text, Chain: d.Chain, Facts: slices.Concat(result, d.Facts)}
+	}
 }
 
 // Seen returns the message with its object, or "" if there is no message.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // Story explains one finding.
@@ -13,6 +14,9 @@ type Story struct {
 	Title, Message, Object string
 	// Answer has the value and the bound, if something was compared. Cause says in a sentence why it broke, or after what.
 	Answer, Cause string
+	// Diagnosis, if not nil, is shown in place of Cause. It has the origin, the chain from there, the evidence and advice. Without a text,
+	// only its facts are shown.
+	Diagnosis *sheet.Finding
 	// Planted names the bugs that were planted, each with what it does.
 	Planted []string
 	// Saturated says what the control plane ran out of before it broke.
@@ -29,7 +33,7 @@ type Story struct {
 	Causes []Event
 	// Changes shows objects before the last step and when the promise broke, as unified differences.
 	Changes []Change
-	// Chances says when the failure became inevitable.
+	// Chances says when the failure became inevitable. It is empty unless that was asked for.
 	Chances []Chance
 	// Notes are what a reader must know.
 	Notes []string

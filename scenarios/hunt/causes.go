@@ -16,18 +16,14 @@ import (
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
-// teller finds out what led to a finding. Nothing can be left out of a trial that was made small, so that every fault in it has to do with the
-// finding. What connects them is one of three things: the causes in the run's log; what the fault did to machines and programs; and changes
-// of which a program had not been told when it acted.
+// teller lists what led to a finding: the trail of its report, the faults, and the deeds of controllers. It adds the changes of which a
+// program had not been told, because no trail leads through something that did not happen.
 type teller struct {
 	log     *runlog.Recorder
 	cluster *cluster.Cluster
 	objects []object
 	finding *Finding
-	// byChange is true if an expectation broke with the commit that the finding names.
-	byChange bool
-	// from is when the first fault or operation began, 0 for a bug of Kubernetes. An application was fine until then.
-	from, end time.Duration
+	end     time.Duration
 	// wrong is what else was not as desired in the end.
 	wrong []reports.Finding
 	deeds *deeds
@@ -35,8 +31,6 @@ type teller struct {
 }
 
 const (
-	// mostEntries is how many entries of the log are shown for an object where no single change is to blame.
-	mostEntries = 12
 	// mostEffects is how many effects of a fault are shown.
 	mostEffects = 3
 	// mostWrites is how many writes are shown of each object that the finding names, and mostNamed of how many of them.
@@ -48,22 +42,16 @@ const (
 )
 
 // tell returns everything in the order in which it happened, and in the end what broke. timeline has the faults.
-func (t *teller) tell(timeline []story.Event) []story.Event {
+func (t *teller) tell(trail []reports.Cause, timeline []story.Event) []story.Event {
 	t.told = t.deeds.tell(t.finding)
-	main := t.chain()
-	for _, l := range main {
-		t.add(l, t.finding.Class != Promise && l.At >= t.from)
+	var requests []runlog.Line
+	if t.finding.Class == Promise || len(trail) == 0 {
+		requests = t.requests()
+	} else {
+		t.addTrail(trail)
 	}
-	if len(main) == 0 || t.finding.Class != Promise {
-		main = append(main, t.aboutObjects()...)
-	}
-	for _, l := range main {
+	for _, l := range requests {
 		t.add(l, false)
-	}
-	for _, name := range t.named() {
-		for _, l := range t.log.Writes(name, t.end, mostWrites) {
-			t.add(l, false)
-		}
 	}
 	for i := range timeline {
 		if e := &timeline[i]; e.Fault {
@@ -73,23 +61,31 @@ func (t *teller) tell(timeline []story.Event) []story.Event {
 		}
 	}
 	sorting.Stable(t.told, func(a, b story.Event) int { return int(a.At - b.At) })
-	t.told = slices.DeleteFunc(t.told, func(e story.Event) bool { return e.At < t.from && !e.Key })
-	t.addUnknown(t.related(main))
+	t.addUnknown(t.related(requests))
 	for _, f := range t.wrong[:min(len(t.wrong), mostNamed)] {
 		t.told = append(t.told, story.Event{At: t.end, Text: f.Object + ": " + f.Message, Key: true})
 	}
 	return append(t.told, story.Event{At: t.end, Text: "so it broke: " + strings.TrimPrefix(t.finding.Object+": ", ": ") + t.finding.Message, Key: true})
 }
 
-// chain is what led to the change with which it broke; nil if no single change did.
-func (t *teller) chain() []runlog.Line {
-	if t.byChange {
-		return t.log.Causes(t.finding.Reported.Revision)
+// addTrail takes over the links up to the failure. A run goes on after an outage.
+func (t *teller) addTrail(trail []reports.Cause) {
+	for _, link := range trail {
+		if at := seconds(link.At); at <= t.end+time.Microsecond {
+			t.told = append(t.told, story.Event{At: at, Text: link.Text, Key: true})
+		}
 	}
-	if t.finding.Class != Promise {
-		return nil
+}
+
+// requests returns the last writes of the objects concerned. For a violated guarantee, it begins with all requests that led to it.
+func (t *teller) requests() (all []runlog.Line) {
+	if t.finding.Class == Promise {
+		all = t.log.Broke(t.names())
 	}
-	return t.log.Broke(t.names())
+	for _, name := range t.named() {
+		all = append(all, t.log.Writes(name, t.end, mostWrites)...)
+	}
+	return all
 }
 
 // names are those of the objects concerned.
@@ -127,42 +123,9 @@ func (t *teller) addFault(e *story.Event) {
 		t.told = slices.DeleteFunc(t.told, func(other story.Event) bool { return isLine(other, start) })
 	}
 	t.told = append(t.told, story.Event{At: e.At, Text: "FAULT: " + e.Text, Fault: true, Key: true, Until: e.Until})
-	effects := t.log.Effects(e.Step, mostEffects)
-	if len(effects) == 0 {
-		effects = t.log.Said(t.machinesIn(e.Text), e.At, mostEffects)
-	}
-	for _, l := range withoutRepetitions(effects) {
+	for _, l := range withoutRepetitions(t.log.Effects(e.Step, mostEffects)) {
 		t.add(l, true)
 	}
-}
-
-// machinesIn lists the machines that the description of a fault names. It only chooses which lines of the log a story shows.
-func (t *teller) machinesIn(text string) (names []string) {
-	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,/:()", r) })
-	for _, m := range t.cluster.ControlPlane() {
-		names = append(names, m.Name())
-	}
-	for _, n := range t.cluster.Nodes() {
-		names = append(names, n.Name)
-	}
-	return slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(words, name) })
-}
-
-// aboutObjects is the chain that led to the last change of each object concerned, or what was last said about it.
-func (t *teller) aboutObjects() (all []runlog.Line) {
-	for _, o := range t.objects {
-		pattern, err := t.log.ParseObject(o.String())
-		if err != nil {
-			continue
-		}
-		lines := withoutRepetitions(t.log.Entries(&runlog.Selection{Objects: []*runlog.Pattern{pattern}, To: &t.end, From: new(time.Duration)}))
-		lines = lines[max(len(lines)-mostEntries, 0):]
-		if why := t.log.Why(pattern, &runlog.Selection{To: &t.end}); len(why) > 0 && t.end-why[len(why)-1].At < 10*time.Second {
-			lines = why
-		}
-		all = append(all, lines...)
-	}
-	return all
 }
 
 // related are the objects concerned, those in the story so far, and their controllers.

@@ -53,6 +53,9 @@
 // Findings belong together if they have the same reports.Key. Messages are used only for titles. whose.go says whose bug
 // each is, controlplane.go which ones the control plane has caused, and application.go which ones count against an application.
 //
+// The cause of a finding is the one in the report of its shrunk trial, as for scenarios.Run. The hunt adds the faults and operations
+// without which the failure is gone (needed.go, diagnosis.go). The story is the trail of that report, with the faults added (causes.go).
+//
 // # The fault limit
 //
 // A Budget says how many machines the scenario must do without at a time. Some plans go beyond it: what they break is reported, but

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -103,7 +104,7 @@ func (o *Outcome) pathOf(f *Found, number int) string {
 	return o.folder.free(fmt.Sprintf("%s-%d-%s", o.Scenario, number, strings.Trim(name[:min(len(name), 40)], "-")))
 }
 
-// writeFinding writes the scenario of a finding, and its story if it was shrunk.
+// writeFinding writes the scenario of a finding, and its story if it was shrunk and fails the hunt.
 func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error {
 	if o.folder == nil {
 		return nil
@@ -132,12 +133,29 @@ func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error 
 	if all, err := scenarios.Load(file); err != nil || scenarios.Check(all[0]) != nil {
 		f.Remarks = append(f.Remarks, "it reads other files: to run it, move it to where "+o.file+" is")
 	}
-	told, err := Tell(batch.InStage(ctx, fmt.Sprintf("explaining finding %d", number)), o.options.Runner, trial, small.Finding, f.Repeat)
+	if !f.fails() {
+		return nil
+	}
+	return o.writeStory(batch.InStage(ctx, fmt.Sprintf("explaining finding %d", number)), f, trial)
+}
+
+// writeStory gives a shrunk finding its cause and its story. trial runs the file that was written for it.
+func (o *Outcome) writeStory(ctx context.Context, f *Found, trial *Trial) error {
+	needed, err := f.Shrunk.neededSteps(ctx, o.options.Runner)
 	if err != nil {
 		return err
 	}
-	f.Story = told
-	return errors.Join(writePage(f.Path+".md", told.WriteMarkdown), writePage(f.Path+".html", told.WriteHTML))
+	q := inquiry{trial: trial, finding: f.Shrunk.Finding, needed: needed, experiments: !o.options.NoExperiments}
+	if err := q.tell(ctx, f.Repeat); err != nil {
+		return err
+	}
+	if o.options.Inevitable {
+		if err := q.addChances(ctx, o.options.Runner); err != nil {
+			return err
+		}
+	}
+	f.Story, f.Cause = q.story, cmp.Or(q.cause, f.Cause)
+	return errors.Join(writePage(f.Path+".md", f.Story.WriteMarkdown), writePage(f.Path+".html", f.Story.WriteHTML))
 }
 
 // writePlan writes the trial of a hunt with a single seed, for the commands run and log.

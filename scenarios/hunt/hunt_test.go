@@ -481,7 +481,7 @@ func TestStoriesFollowWhatChanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	causes := fmt.Sprint(told.Causes)
-	if !strings.Contains(causes, "patches the scale of deployment/default/web") || strings.Contains(causes, "serviceaccount") {
+	if !strings.Contains(causes, "step more set replicas of deployment default/web") || strings.Contains(causes, "serviceaccount") {
 		t.Errorf("the causes are %s", causes)
 	}
 }
@@ -492,7 +492,7 @@ func TestStoriesExplainApplications(t *testing.T) {
 		{`  - {name: ready, kubectl: rollout status deployment/web}
   - {at: 1m, kubectl: ["patch deployment web -p '{\"spec\":{\"strategy\":{\"type\":\"Recreate\",\"rollingUpdate\":null}}}'", rollout restart deployment/web]}
   expect: [{always: "get('Deployment', 'default/web').status.availableReplicas > 0", from: ready}]
-`, "0 replicas in place of 3"},
+`, "strategy: Recreate"},
 		{`  - {at: 1m, kubectl: set resources deployment web --requests=cpu=100}
   - {name: check, wait: "ready(get('Deployment', 'default/web'))", within: 12m}
 `, "Insufficient cpu"},

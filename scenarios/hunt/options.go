@@ -41,8 +41,13 @@ type Options struct {
 	For time.Duration
 	// FailFast ends the trials at the first finding that fails the hunt. Which one that is does not depend on the Runner.
 	FailFast bool
-	// Stories is how many findings are shrunk. With a Folder, they are also explained.
+	// Stories is how many findings are shrunk. With a Folder, those that fail the hunt are also explained.
 	Stories int
+	// NoExperiments explains findings without the runs that confirm fields and try fixes; see scenarios.Options. Shrinking still confirms
+	// faults and operations.
+	NoExperiments bool
+	// Inevitable adds to each story when its failure became inevitable, which takes up to 240 runs.
+	Inevitable bool
 	// Folder, if not empty, receives a journal, a page, and the scenario and the story of each finding. A hunt resumes from the
 	// journal that it finds there, unless Fresh is set.
 	Folder string

@@ -63,7 +63,7 @@ type Found struct {
 	Beyond string
 	// Runs is the number of trials that had the finding. It is 0 for findings of the drill and of the run without faults.
 	Runs int
-	// Shrunk and Story are nil unless the finding was shrunk and explained.
+	// Shrunk and Story are nil unless the finding was shrunk and explained. An excused finding has no story.
 	Shrunk *Shrunk
 	Story  *story.Story
 	// Path is that of the finding's files without their extensions, or empty.

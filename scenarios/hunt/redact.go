@@ -37,6 +37,15 @@ func redactStory(s *story.Story, hide func(string) string) {
 	scenario := s.Scenario
 	s.Scenario = freetext.MaskScenario(scenario)
 	redact(hide, &s.Title, &s.Answer, &s.Cause, &s.Message, &s.Object, &s.Scenario)
+	if d := s.Diagnosis; d != nil {
+		redact(hide, &d.Text)
+		for i := range d.Chain {
+			redact(hide, &d.Chain[i])
+		}
+		for i := range d.Facts {
+			redact(hide, &d.Facts[i].Text)
+		}
+	}
 	for _, events := range [][]story.Event{s.Timeline, s.Causes} {
 		for i := range events {
 			redact(hide, &events[i].Text)

@@ -105,11 +105,16 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 	if err := refuseBugsOfModels(s.Spec.Bugs); err != nil {
 		return nil, err
 	}
-	ground, report, err := survey(ctx, &bare, scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true}, watch)
+	options := scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true, NoExperiments: o.options.NoExperiments}
+	ground, report, err := survey(ctx, &bare, options, watch)
 	if err != nil || ctx.Err() != nil {
 		return nil, err
 	}
 	if o.Survey, o.Notes = report, report.AllNotes(); !report.Held() {
+		watch(nil)
+		if !o.options.Split.Sharding() {
+			scenarios.TraceCauses(ctx, scenarios.Embed(&bare), options, report)
+		}
 		o.addSurveyFindings(s)
 		if o.options.Split.OfOtherBuild() && o.options.Split.Has(batchName(s)) { // It held there, and the parts may have findings.
 			return ground, nil

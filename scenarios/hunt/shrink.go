@@ -30,10 +30,7 @@ type Shrunk struct {
 func (s *Shrunk) steps() (steps, faults int) {
 	scenario := s.mustDecode()
 	for _, step := range scenario.Spec.Steps {
-		if slices.ContainsFunc(s.items, func(i item) bool { return isEndOf(i.step, step.Name) }) {
-			continue // It is a part of its operation.
-		}
-		if _, ok := step.Do.(scenarios.Chaos); ok || slices.Contains(s.added, step.Name) {
+		if s.isTrigger(&step) {
 			faults++
 		}
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,88 +14,164 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
-// Tell explains why a trial fails. It runs the trial again, with a log. repeat is the command that does the same. The story
-// contains neither the values of Secrets nor the free text of objects.
+// Tell explains why a trial fails. It runs the trial again, with a log, and uses r for [Inevitable]. It makes no experiments. repeat is
+// the command that runs the trial. The story contains neither the values of Secrets nor the free text of objects.
 func Tell(ctx context.Context, r Runner, t *Trial, f *Finding, repeat string) (*story.Story, error) {
-	s, err := t.decode()
-	if err != nil {
+	q := inquiry{trial: t, finding: f}
+	if err := q.tell(ctx, repeat); err != nil {
 		return nil, err
 	}
-	told := &story.Story{Title: f.String(), Message: f.Message, Object: f.Object, Scenario: t.Scenario, Seed: t.Seed, Repeat: repeat, Planted: scenarios.Planted(s.Spec.Bugs)}
-	redactStory(told, secretsOf(t.Scenario).Redact)
-	if f.Class == Crash || f.Class == Livelock {
-		return told, nil // There is nothing to look at but the message.
+	return q.story, q.addChances(ctx, r)
+}
+
+// inquiry repeats a trial to find the cause and the story of its finding.
+type inquiry struct {
+	trial   *Trial
+	finding *Finding
+	// needed are the IDs of the steps without which the failure is gone.
+	needed []string
+	// experiments allows runs that confirm the cause and try fixes.
+	experiments bool
+
+	// The method tell sets the other fields. cause may be nil.
+	story    *story.Story
+	cause    *reports.RootCause
+	scenario *scenarios.Scenario
+	// boot is the time before the first step.
+	boot time.Duration
+	// floods says that the trial creates pods without end, and so cannot be run to its end.
+	floods bool
+}
+
+func (q *inquiry) tell(ctx context.Context, repeat string) (err error) {
+	t, f := q.trial, q.finding
+	if q.scenario, err = t.decode(); err != nil {
+		return err
 	}
+	q.story = &story.Story{
+		Title: f.String(), Message: f.Message, Object: f.Object, Scenario: t.Scenario, Seed: t.Seed, Repeat: repeat,
+		Planted: scenarios.Planted(q.scenario.Spec.Bugs),
+	}
+	redactStory(q.story, secretsOf(t.Scenario).Redact)
+	if f.Class == Crash || f.Class == Livelock {
+		return nil // There is nothing to look at but the message.
+	}
+	_, q.floods = f.floodAt()
 	if f.Class == Outage && t.replay == "" { // f may have the time of a run with other steps.
 		again := t.Run(ctx)
-		all := append([]*Finding{again.Finding}, again.Later...)
-		if i := slices.IndexFunc(all, f.Same); i >= 0 {
-			f = all[i]
+		q.floods = again.Flooded
+		if i := slices.IndexFunc(again.findings(), f.Same); i >= 0 {
+			q.finding = again.findings()[i]
 		}
 	}
+	return q.follow(ctx)
+}
+
+// follow runs the trial with a log up to its failure, and fills in the story.
+func (q *inquiry) follow(ctx context.Context) error {
+	t, f, told := q.trial, q.finding, q.story
 	var log runlog.Recorder
-	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: log.Configure, Replay: t.replay})
+	run, err := scenarios.Start(q.scenario, scenarios.Options{Seed: t.Seed, Configure: log.Configure, Replay: t.replay})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer run.Close()
 	outages, changed, deeds := followOutages(run), followBreakingChange(run, f), followDeeds(run)
 	moment, err := momentOf(run, f)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := log.Follow(ctx, run, moment); err != nil {
-		return nil, err
+		return err
 	}
 	told.At = run.Now()
-	boot := run.Simulation().Now().Duration() - told.At
+	q.boot = run.Simulation().Now().Duration() - told.At
 	objects := concerned(run.Cluster().Store(), f, *changed)
 	after := texts(run.Cluster().Store(), objects)
 	report := run.Report()
-	told.Timeline, told.Saturated = timeline(s, report, told.At, outages.events()), report.Saturated()
-	causes := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, byChange: len(*changed) > 0, deeds: deeds}
-	if f.Class != Promise {
-		causes.from = firstDisturbance(t, told.Timeline)
+	told.Timeline, told.Saturated = timeline(q.scenario, report, told.At, outages.events()), report.Saturated()
+	moveToWrites(told.Timeline, q.scenario, report)
+	d := newDiagnosis(cmp.Or(q.wholeReport(ctx), report), f, t.triggersIn(told.Timeline), q.needed)
+	q.setCause(d)
+	events := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, deeds: deeds}
+	if f.Class != Promise && len(*changed) == 0 { // Otherwise the run ended at once.
+		events.wrong = stillWrong(report, f)
 	}
-	if f.Class != Promise && !causes.byChange { // Otherwise the run ended at once.
-		causes.wrong = stillWrong(report, f)
-	}
-	moveToWrites(told.Timeline, s, report)
-	told.Causes = causes.tell(told.Timeline)
+	told.Causes = events.tell(d.trail(), told.Timeline)
 	for i := range told.Causes {
 		told.Causes[i].Text = report.NameSteps(told.Causes[i].Text)
 	}
-	told.Answer, told.Cause = answer(report, t, f, told.Timeline)
-	from := lastStep(report, told.At)
-	before, err := textsAt(ctx, s, t, from, objects)
+	err = q.addChanges(ctx, lastStep(report, told.At), objects, after)
+	redactStory(told, run.Redactor()) // It also knows the Secrets in other files.
+	return err
+}
+
+// wholeReport returns the report that the command run gives for the trial. It returns nil if the run with the log says as much.
+func (q *inquiry) wholeReport(ctx context.Context) *reports.Report {
+	if !q.isAboutManifests() || q.floods || !q.experiments && q.finding.Class != Outage {
+		return nil
+	}
+	report, err := batch.Guard(q.trial.label(), func(func(*sim.Simulation)) (*reports.Report, error) {
+		return scenarios.Run(ctx, q.scenario, scenarios.Options{Seed: q.trial.Seed, Trail: true, NoExperiments: !q.experiments})
+	})
+	if err != nil { // That must not cost the finding.
+		q.story.Notes = append(q.story.Notes, "No experiments were made: "+secretsOf(q.trial.Scenario).Redact(err.Error()))
+		return nil
+	}
+	if findingIn(report, q.finding) == nil {
+		return nil
+	}
+	return report
+}
+
+// isAboutManifests reports whether the origin can be expected in the scenario, and not in the code of Kubernetes or of a controller.
+func (q *inquiry) isAboutManifests() bool { return q.finding.Class != Promise && !q.trial.Controllers }
+
+func (q *inquiry) setCause(d *diagnosis) {
+	q.cause = d.cause()
+	q.story.Answer = d.answer()
+	q.story.Cause = d.sentence()
+	shown := d.sheet()
+	if !q.isAboutManifests() {
+		shown = belowTitle(shown)
+	}
+	q.story.Diagnosis = &shown
+}
+
+// addChanges adds how objects have changed since a moment. after has their texts at the failure.
+func (q *inquiry) addChanges(ctx context.Context, from time.Duration, objects []object, after []string) error {
+	before, err := textsAt(ctx, q.scenario, q.trial, from, objects)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for i, o := range objects {
 		if lines := difference(before[i], after[i]); len(lines) > 0 {
-			told.Changes = append(told.Changes, story.Change{Object: o.String(), From: from, Lines: lines})
+			q.story.Changes = append(q.story.Changes, story.Change{Object: o.String(), From: from, Lines: lines})
 		}
 	}
-	redactStory(told, run.Redactor()) // It also knows the Secrets in other files.
-	if _, isFlood := f.floodAt(); isFlood {
-		return told, nil
+	return nil
+}
+
+// addChances adds when the failure became inevitable. A controller's deeds say that, and each further run could wait 20 minutes for its
+// end state.
+func (q *inquiry) addChances(ctx context.Context, r Runner) (err error) {
+	if q.floods || q.trial.replay != "" || slices.Contains([]Class{Crash, Livelock, Controller}, q.finding.Class) {
+		return nil
 	}
-	if f.Class == Controller || t.replay != "" {
-		return told, nil // The controller's deeds say when, and each further run could wait 20 minutes for its end state.
-	}
-	told.Chances, err = Inevitable(ctx, r, t, f, boot, told.At)
-	return told, err
+	q.story.Chances, err = Inevitable(ctx, r, q.trial, q.finding, q.boot, q.story.At)
+	return err
 }
 
 // momentOf returns the moment at which the story of a finding ends. A run goes on after an outage, and fails only at its end.
@@ -108,54 +185,14 @@ func momentOf(run *scenarios.Execution, f *Finding) (scenarios.Moment, error) {
 	return run.Moment("failure")
 }
 
-// answer returns the value and the bound of a finding, if it has them, and its cause.
-func answer(report *reports.Report, t *Trial, f *Finding, timeline []story.Event) (text, cause string) {
-	all := report.Findings()
-	if i := slices.IndexFunc(all, func(other reports.Finding) bool { return other.Key() == f.reported().Key() }); i >= 0 {
-		if report.ReadingOf(&all[i]) != nil {
-			text = report.AnswerTo(&all[i]).Text
-		}
-		c := all[i].Cause
-		if c != nil && slices.ContainsFunc(timeline, func(e story.Event) bool {
-			return e.Step == c.Step && t.disturbs(&e)
-		}) && c.Origin != nil {
-			return text, c.Text
-		}
-		if why := report.ExplanationOf(&all[i]); why.Established {
-			cause = why.Text + "; "
-		}
-	}
-	const named = 3
-	var disturbances []string
+// triggersIn returns the faults of a timeline, and the operations that the hunt has added.
+func (t *Trial) triggersIn(timeline []story.Event) (triggers []story.Event) {
 	for _, e := range timeline {
-		if t.disturbs(&e) {
-			disturbances = append(disturbances, fmt.Sprintf("“%s” at %s", layout.Cut(layout.OneLine(e.Text), longestDisturbance), layout.Moment(e.At.Seconds())))
+		if (e.Fault || slices.Contains(t.added, e.Step)) && !t.endsItem(e.Step) {
+			triggers = append(triggers, e)
 		}
 	}
-	switch {
-	case len(disturbances) == 0 && len(report.Planted) > 0:
-		return text, cause + "it broke without any fault, in a run with a planted bug"
-	case len(disturbances) == 0:
-		return text, cause + "it broke without any fault or added operation"
-	}
-	if more := len(disturbances) - named; more > 0 {
-		disturbances = append(disturbances[:named], fmt.Sprintf("%d more", more))
-	}
-	return text, cause + "it broke after " + strings.Join(disturbances, " and ")
-}
-
-// longestDisturbance is the width at which a cause shortens the description of a fault.
-const longestDisturbance = 160
-
-// disturbs reports whether an event is a fault, or an operation that the hunt has added.
-func (t *Trial) disturbs(e *story.Event) bool { return e.Fault || slices.Contains(t.added, e.Step) }
-
-// firstDisturbance is when the first fault or operation began, 0 if there was none.
-func firstDisturbance(t *Trial, timeline []story.Event) time.Duration {
-	if i := slices.IndexFunc(timeline, func(e story.Event) bool { return t.disturbs(&e) }); i >= 0 {
-		return timeline[i].At
-	}
-	return 0
+	return triggers
 }
 
 // moveToWrites gives the faults that have waited for a controller's write or a failpoint the time at which they acted.
@@ -298,11 +335,11 @@ func lastStep(report *reports.Report, before time.Duration) time.Duration {
 // timeline lists the steps that had begun, the faults with their ends, and the outages of nodes.
 func timeline(s *scenarios.Scenario, report *reports.Report, until time.Duration, outages []story.Event) (all []story.Event) {
 	chaos := map[string]*fault.Fault{}
-	for _, step := range s.Spec.Steps {
+	for _, step := range expandedSteps(s) {
 		if c, ok := step.Do.(scenarios.Chaos); ok {
 			f, err := fault.Parse(s.File, "", (*format.Chaos)(&c))
 			if err == nil {
-				chaos[step.Name] = f
+				chaos[cmp.Or(step.Name, step.ID)] = f
 			}
 		}
 	}

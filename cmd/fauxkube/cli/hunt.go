@@ -37,7 +37,9 @@ type huntFlags struct {
 	fresh   bool
 	stories uint
 
-	failFast bool
+	failFast      bool
+	inevitable    bool
+	noExperiments bool
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -53,7 +55,8 @@ lost leaders) and operations (roll-outs, drains, scaling). After all faults have
 desired state and stay there. Most plans build on the runs that came closest to a failure. The others are random.
 
 Failures are grouped, shrunk and explained. For each finding, the folder of --out gets a scenario that reproduces it
-(.yaml), and the story of what led to it (.md, .html). --verbose adds the times to recover and the rare states reached.
+(.yaml). A finding that fails the hunt also gets the story of what led to it (.md, .html). --verbose adds the times
+to recover and the rare states reached.
 
 The fault limit (--budget) says how many simultaneous failures must be survived: by default one node, and a minority of
 the control plane's hosts. One random plan in ten exceeds the fault limit. What such a plan breaks is reported, but does
@@ -95,6 +98,8 @@ Exit status: 0 nothing broke within the fault limit; 1 something did, or the sce
 	flags.StringSliceVar(&f.faults, "faults", nil, "the only `KINDS` of faults and operations to add, such as \"node crash\"; controller stands for all faults of real controllers")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; can be repeated")
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written without shrinking")
+	flags.BoolVar(&f.inevitable, "inevitable", false, "add to each story when its failure became inevitable; takes up to 240 runs for each")
+	flags.BoolVar(&f.noExperiments, "no-experiments", false, "do not repeat failed runs with changes to confirm causes and try fixes")
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	flags.BoolVar(&f.failFast, "fail-fast", false, "stop at the first finding that fails the hunt")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
@@ -106,6 +111,7 @@ func (f *huntFlags) options() (hunt.Options, error) {
 	o := hunt.Options{
 		Shard: uint64(f.shard.Number), Shards: uint64(f.shard.Of), Application: f.hasManifests(),
 		For: time.Duration(f.lasts), Stories: int(f.stories), Folder: filepath.Clean(f.out), Fresh: f.fresh, FailFast: f.failFast,
+		Inevitable: f.inevitable, NoExperiments: f.noExperiments,
 	}
 	if o.Shards > 0 { // Shards on one machine must not replace each other's findings.
 		o.Folder = filepath.Join(f.out, fmt.Sprintf("shard-%d-of-%d", o.Shard, o.Shards))

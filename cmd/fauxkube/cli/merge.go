@@ -20,7 +20,7 @@ import (
 
 // mergeFlags are the flags, beside those of results, that change no run but only what is made of the runs. merge passes them on to the
 // command of the parts.
-var mergeFlags = []string{"baseline", "threshold", "out", "stories", "fresh", "patches", "stubs"}
+var mergeFlags = []string{"baseline", "threshold", "out", "stories", "inevitable", "fresh", "patches", "stubs"}
 
 func isMergeFlag(name string) bool {
 	return slices.Contains(mergeFlags, name) || slices.Contains(resultFlagNames(), name)

@@ -1,0 +1,83 @@
+package hunt
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/story"
+)
+
+const tinyCluster = "  cluster: {controlPlane: {apiservers: 1, etcd: 1, external: true}, nodePools: [{name: node, count: 2}]}\n"
+
+func TestOnlyStepsThatTheFailureNeedsAreConfirmed(t *testing.T) {
+	trial := &Trial{Seed: 1, added: []string{"a", "b", "harmless", "start"}, Scenario: small + `  - {name: start, at: 5s, kubectl: get pods}
+  - {name: a, at: 10s, kubectl: create configmap a}
+  - {name: harmless, at: 11s, kubectl: create configmap harmless}
+  - {name: b, at: 12s, kubectl: create configmap b}
+  expect: [{name: one, from: start, never: "exists('ConfigMap', 'default/a') && exists('ConfigMap', 'default/b')"}]
+` + tinyCluster}
+	f := trial.Run(t.Context()).Finding
+	for _, c := range []struct {
+		name   string
+		shrunk Shrunk
+		want   []string
+	}{
+		{"shrinking was cut short", Shrunk{Trial: trial, Finding: f, Unfinished: true}, []string{"a", "b"}},
+		{"it did not fail again", Shrunk{Trial: trial, Finding: f, Unsure: true}, nil},
+		{"it fails only sometimes", Shrunk{Trial: trial, Finding: f, Failed: 5, Of: 10}, nil},
+	} {
+		if got, err := c.shrunk.neededSteps(t.Context(), Here{}); err != nil || !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v (%v), want %v", c.name, got, err, c.want)
+		}
+	}
+}
+
+func TestARunThatFailsOtherwiseConfirmsNothing(t *testing.T) {
+	want := &Finding{Class: Expectation, What: "serves", Object: "serves"}
+	for _, r := range []*Result{{Invalid: "bad"}, {Unjudged: []string{"serves"}}, {Finding: &Finding{Class: Step}}, {Finding: want}} {
+		if r.rulesOut(want) {
+			t.Errorf("%+v rules the finding out", r)
+		}
+	}
+}
+
+func TestACauseNamesEveryNeededFault(t *testing.T) {
+	triggers, needed := []story.Event{{Step: "unproven", Text: "a pause", Fault: true}}, []string{}
+	for i := range 12 {
+		needed = append(needed, fmt.Sprintf("container-kill-%02d", i))
+		triggers = append(triggers, story.Event{Step: needed[i], Text: needed[i], Fault: true})
+	}
+	d := newDiagnosis(&reports.Report{}, &Finding{Class: Expectation}, triggers, needed)
+	c := d.cause()
+	if c.Basis != reports.ByExperiment || len(c.Evidence.Confirmed) != len(needed) || !strings.Contains(d.sentence(), "a pause") {
+		t.Errorf("the cause is %+v, in words: %s", c, d.sentence())
+	}
+	var text strings.Builder
+	shown := sheet.Sheet{Findings: []sheet.Finding{d.sheet()}}
+	if err := shown.WriteTerminal(&text, sheet.Screen{Width: 60}); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range needed {
+		if !strings.Contains(text.String(), step) || !strings.Contains(c.Text, step) {
+			t.Errorf("%s is missing from %q or from\n%s", step, c.Text, &text)
+		}
+	}
+}
+
+func TestAnExcusedFindingHasNoStory(t *testing.T) {
+	finding := findingOf(new(pendingPod("web")))
+	f := &Found{group: &Group{Finding: *finding}, Shrunk: &Shrunk{Trial: &Trial{Scenario: small}, Finding: finding}}
+	f.Excuse = reports.BeyondBudget
+	o := &Outcome{folder: &folder{path: t.TempDir()}}
+	if err := o.writeFinding(t.Context(), f, 1); err != nil {
+		t.Fatal(err)
+	}
+	if files, err := os.ReadDir(o.folder.path); err != nil || len(files) != 1 || f.Story != nil {
+		t.Errorf("want only the scenario, got %v (%v)", files, err)
+	}
+}
