@@ -45,6 +45,7 @@ func (u units) causeOf(s *step) *origins.Result {
 	}
 	return &origins.Result{Cause: reports.RootCause{
 		Kind: reports.CauseMissing, Object: missing, Text: links[0] + "; " + links[1],
+		Basis: reports.ByRefusal, Evidence: origins.EvidenceOf(links[0], links[1]),
 		Origin: &reports.Origin{
 			Kind: reports.OriginLimit, Object: missing, Links: links,
 			Advice: "have it created first: by an earlier wave or hook, or by another part that this one depends on",
@@ -81,9 +82,10 @@ func (u units) invalidObject(s *step) *origins.Result {
 		}
 		if m, found := s.manifestOf(details); found && len(mistakes) > 0 {
 			what := redactorOf(u.r)(strings.Join(mistakes, "; "))
+			text := fmt.Sprintf("%s in %s is invalid: %s", refs.Title(refs.Of(m.Object())), m.Source(), what)
 			return &origins.Result{Cause: reports.RootCause{
 				Kind: reports.CauseField, Reason: "Invalid", Subject: details.Kind + " " + what, Witness: refs.Of(m.Object()),
-				Text: fmt.Sprintf("%s in %s is invalid: %s", refs.Title(refs.Of(m.Object())), m.Source(), what),
+				Text: text, Basis: reports.ByRefusal, Evidence: origins.EvidenceOf(text),
 			}}
 		}
 	}

@@ -65,3 +65,14 @@ func admitsPods(w admissionregistrationv1.MutatingWebhook) bool {
 		return slices.Contains(r.Resources, api.Pods.Name) || slices.Contains(r.Resources, "*")
 	})
 }
+
+// admitters returns what can have changed a new pod, or have failed to. It is empty for other versions.
+func (t *Tracer) admitters(v *version) (all []suspect) {
+	if v.old != nil || v.of.Resource != api.Pods {
+		return nil
+	}
+	for _, in := range t.mutators("", v) {
+		all = append(all, suspect{object: in.Object, field: "failurePolicy"})
+	}
+	return all
+}

@@ -77,7 +77,7 @@ func (t *Tracer) byController(v *version) *trail {
 	case v.deletes():
 		return nil
 	case v.old == nil && v.of.Resource == api.Pods:
-		return t.wanted(owner, v)
+		return t.wanted(owner, v).onlySeen()
 	case changesSpec(v) && isWorkload(owner):
 		return t.rollOut(owner, v)
 	}
@@ -105,6 +105,7 @@ func (t *Tracer) rollOut(owner api.Object, v *version) *trail {
 		how = "maxUnavailable: " + u.MaxUnavailable.String()
 	}
 	text := "began a roll-out (" + how + ")"
+	found = found.suspectingFields(decision.Of(d), "strategy")
 	return found.continued(link{at: spec.at, about: decision.Of(d), text: text, minor: d.Spec.Strategy.RollingUpdate != nil})
 }
 
@@ -188,5 +189,5 @@ func (t *Tracer) byStep(step *Step, v *version, what, field string) *trail {
 	if step.Fault {
 		s.kind = reports.OriginFault
 	}
-	return &trail{links: []link{{at: v.at, text: step.Title + " " + what}}, source: s}
+	return &trail{links: []link{{at: v.at, text: step.Title + " " + what, step: step}}, source: s}
 }

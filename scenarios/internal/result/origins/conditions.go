@@ -79,7 +79,7 @@ func (t *Tracer) unmet(u *unmet) *trail {
 		turn = nil
 	}
 	if turn != nil && turn.of.Resource == api.Events {
-		return t.change(turn)
+		return t.change(turn).suspecting(t.admitters(turn)...)
 	}
 	return first(
 		func() *trail { return t.ofSize(u, turn) },
@@ -190,7 +190,7 @@ func (t *Tracer) justBroken(u *unmet, turn *version) *trail {
 	if turn.object != nil && isWorkload(turn.object) && !changesSpec(turn) && !turn.deletes() && u.toward() != decision.Fewer {
 		return cmp.Or(t.explain(t.actBehind(turn), nil), t.dropped(turn.object, t.Now), t.change(turn).unlessOnlyCreation())
 	}
-	return t.change(turn)
+	return t.change(turn).suspecting(t.admitters(turn)...)
 }
 
 // pending says what holds back the objects of a condition that is about their state. That of the last turn comes first.

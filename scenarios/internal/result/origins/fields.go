@@ -125,7 +125,7 @@ func (t *Tracer) fieldChange(v *version, r reader, o api.Object) *trail {
 	if s.absent {
 		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.field)
 	}
-	return &trail{links: []link{{at: v.at, text: text}}, source: s, advice: advice}
+	return &trail{links: []link{{at: v.at, text: text, step: step}}, source: s, advice: advice}
 }
 
 // byComponent says why a component has set a field. That of a new claim is the one of its StatefulSet's template.
@@ -176,6 +176,11 @@ var verbs = map[string]string{
 // edit describes what a version has changed in a field, in a way that continues the name of its author.
 func (t *Tracer) edit(v *version, r reader) string {
 	added, removed := difference(r.leaves(t.treeOf(v.old)), r.leaves(t.treeOf(v.object)))
+	return describeEdit(v, added, removed, r.leaves(t.shownTree(v.object)))
+}
+
+// describeEdit is edit for some of the leaves that have changed. shown are those whose values are no free text.
+func describeEdit(v *version, added, removed, shown []leaf) string {
 	switch {
 	case len(added) == 0 && len(removed) == 0:
 		return "changed " + v.of.String()
@@ -185,7 +190,7 @@ func (t *Tracer) edit(v *version, r reader) string {
 		return verbs[shortPath(added[0].path)] + " " + v.of.String()
 	case len(added) == 1 && added[0].path == "spec.taints.key":
 		return "tainted " + v.of.String() + " with " + added[0].value
-	case len(added) == 1 && isShown(added[0], r.leaves(t.shownTree(v.object))):
+	case len(added) == 1 && isShown(added[0], shown):
 		return fmt.Sprintf("set %s of %s to %s", shortPath(added[0].path), v.of, added[0].value)
 	}
 	return fmt.Sprintf("changed %s of %s", shortPath(commonPath(added)), v.of)

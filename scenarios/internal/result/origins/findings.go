@@ -28,6 +28,7 @@ func (t *Tracer) Objects(all []reports.Ref) (common *Result) {
 			continue
 		}
 		common.Cause.Origin, found.Cause.Origin = nil, nil
+		common.Leads = appendLeads(common.Leads, found.Leads...)
 		if common.Cause.Step, common.Cause.Fault = "", false; found.Cause.Key() != common.Cause.Key() {
 			return &Result{Cause: reports.RootCause{Kind: reports.CauseUntraced, Witness: common.Cause.Witness}}
 		}

@@ -126,7 +126,7 @@ func (t *Tracer) began(h *Harm) *trail {
 	if h.Step.Fault {
 		s.kind = reports.OriginFault
 	}
-	return &trail{links: []link{{at: h.From, text: text + " at " + duration(h.From.Sub(t.Began))}}, source: s}
+	return &trail{links: []link{{at: h.From, text: text + " at " + duration(h.From.Sub(t.Began)), step: h.Step}}, source: s}
 }
 
 // victims names the first thing that a harm has hit.

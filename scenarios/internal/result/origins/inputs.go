@@ -45,7 +45,7 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 		if w < weightState && d.Effect != decision.Acts && !slices.ContainsFunc(d.Inputs, isUntracedRequest(w)) {
 			best = t.withOccasion(best, d, occasion)
 		}
-		found := best.then(link{at: d.At, about: d.About, text: d.Text, minor: d.Effect == decision.Delays}).advising(d.Advice)
+		found := withDecision(best, d).advising(d.Advice)
 		found.lasts = d.Effect != decision.Delays
 		found.source.disturbs = found.source.disturbs || d.Reason == "Preempted" // The replacement then meets what the winner has left.
 		if d.Advice == "" && w <= weightOriginal && !advisesOnField(d, found) {
@@ -107,6 +107,7 @@ func (t *Tracer) withOccasion(tr *trail, d *decision.Recorded, occasion func() *
 
 // weigh returns the trail of the input that is to blame for a decision.
 func (t *Tracer) weigh(d *decision.Recorded) (best *trail, most weight) {
+	var suspects [weightDecisive + 1][]suspect
 	for _, in := range d.Inputs {
 		if in.IsTrigger {
 			continue
@@ -115,11 +116,16 @@ func (t *Tracer) weigh(d *decision.Recorded) (best *trail, most weight) {
 		if in.Object.Resource == api.Nodes {
 			tr = t.asNeighbour(tr, d)
 		}
-		if w := t.weightOf(tr, in, d); w > most || w == most && w == weightChanged && tr.source.at > best.source.at {
+		w := t.weightOf(tr, in, d)
+		if tr != nil {
+			suspects[w] = append(suspects[w], suspect{object: tr.source.object, field: tr.source.field})
+		}
+		if w > most || w == most && w == weightChanged && tr.source.at > best.source.at {
 			best, most = tr, w
 		}
 	}
-	return best, most
+	slices.Reverse(suspects[:])
+	return best.suspecting(slices.Concat(suspects[:]...)...), most
 }
 
 // asNeighbour makes a step the source if it has later created the workload that does harm through a node.

@@ -72,7 +72,7 @@ func (t *Tracer) heaviest(from, to sim.Time, least time.Duration, counts func(*d
 // slowest says why requests have waited at some pods. The time of calls counts where these have waited.
 func (t *Tracer) slowest(pods map[string]bool, from, to sim.Time, least time.Duration) *trail {
 	counts := func(w *decision.Wait) bool { return pods[w.Pod] && w.For != decision.ForCall }
-	return t.waited(cmp.Or(t.heaviest(from, to, least, counts), t.heaviest(from, to, 0, counts)))
+	return t.waited(cmp.Or(t.heaviest(from, to, least, counts), t.heaviest(from, to, 0, counts))).onlySeen().aboutRequests()
 }
 
 // waited says why requests have waited at one place.
@@ -172,7 +172,7 @@ func (t *Tracer) busyWith(w *decision.Wait, workload decision.Object, to sim.Tim
 		return nil
 	}
 	if found := t.waited(w); w.For != decision.ForWork || found.known() && !found.source.creation {
-		return found
+		return found.onlySeen()
 	}
 	return nil
 }

@@ -59,8 +59,9 @@ func (t *Tracer) lost(of Losses) *trail {
 	text := "requests were lost " + runtime.Moment(best.wait.Moment).Phrase() + " (" + best.wait.Cause + ")"
 	if 10*best.count < 9*total {
 		text = "most " + text
+		best.trail = best.trail.onlySeen()
 	}
-	return best.trail.continued(link{at: best.wait.At, text: text})
+	return best.trail.continued(link{at: best.wait.At, text: text}).aboutRequests()
 }
 
 func haveOneSource(a, b *trail) bool {
@@ -130,7 +131,7 @@ func (t *Tracer) byInputs(err error, inputs []decision.Input, pod *corev1.Pod, a
 	case found.root.Kind == reports.CauseNode && pod != nil:
 		return cmp.Or(t.onLostNode(pod, at), found)
 	case len(found.links) == 1 && found.source.object.Resource != nil: // Nothing says yet what the change has to do with requests.
-		return found.then(link{at: at, text: decision.TextOf(err)}).lasting(true)
+		return found.refusedBy(link{at: at, text: decision.TextOf(err)}, isCertain(found, d)).lasting(true)
 	}
 	return found
 }

@@ -108,6 +108,7 @@ func (t *Tracer) onLostNode(pod *corev1.Pod, at sim.Time) *trail {
 	}
 	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: fate})
 	found.root.Witness, found.lasts = refs.Of(pod), t.isLost(node, at)
+	found = found.suspectingFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
 	return found.advising(t.adviceForLostNode(pod, lostAt, isNoticed))
 }
 

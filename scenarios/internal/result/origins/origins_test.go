@@ -28,6 +28,9 @@ func (c *failure) check(t *testing.T) {
 	origin := api.Deref(f.Cause.Origin, reports.Origin{Kind: "none"})
 	got, text := fmt.Sprint(f.Cause.Kind, " ", origin.Kind, " ", f.Cause.Step), f.Cause.Text+" => "+origin.Advice
 	t.Log(text)
+	if f.Cause.Evidence != nil {
+		t.Log(f.Cause.Basis, f.Cause.Evidence.Summary)
+	}
 	if strings.TrimSpace(got) != c.want || !regexp.MustCompile(c.says).MatchString(text) || len(origin.Links) > 4 {
 		t.Errorf("the cause of %q is %q, want %q and %s", f, got, c.want, c.says)
 	}

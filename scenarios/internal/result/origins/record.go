@@ -21,6 +21,7 @@ type Record struct {
 	log       *sim.Log
 	Decisions *decision.Ledger
 
+	all        []*version
 	versions   map[decision.Object][]*version
 	ofKind     map[*api.Resource][]*version
 	byRevision map[int64]*version
@@ -87,6 +88,7 @@ func (r *Record) add(c *cluster.Commit, change *cluster.Change) {
 	if owner := health.ManagerOf(v.latest()); owner != nil && (v.old == nil || health.ManagerOf(v.old) == nil) {
 		r.controlled[owner.UID] = append(r.controlled[owner.UID], v.of)
 	}
+	r.all = append(r.all, v)
 	r.versions[v.of] = append(r.versions[v.of], v)
 	r.ofKind[change.Resource] = append(r.ofKind[change.Resource], v)
 	r.byRevision[c.Revision] = v

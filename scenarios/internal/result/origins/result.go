@@ -18,6 +18,10 @@ type Result struct {
 	Story []reports.Cause
 	// Workload is the one that the last links are about, if there is one.
 	Workload reports.Ref
+	// Leads are what may have had a part in the failure, the most suspect first.
+	Leads []Lead
+	// Steps has the IDs of the steps that the trail names.
+	Steps []string
 }
 
 // result puts a trail into the form of reports.
@@ -25,7 +29,8 @@ func (t *Tracer) result(tr *trail) *Result {
 	if tr == nil || len(tr.links) == 0 || tr.root.Kind == "" && !tr.known() {
 		return nil
 	}
-	r := &Result{Cause: tr.root}
+	r := &Result{Cause: tr.root, Leads: t.leads(tr), Steps: tr.stepIDs()}
+	r.Cause.Basis, r.Cause.Evidence = tr.basis(), t.evidence(tr)
 	links := t.sentences(tr.shortened())
 	r.Cause.Text = strings.Join(links, "; ")
 	for _, l := range tr.links {

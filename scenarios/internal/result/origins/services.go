@@ -163,6 +163,7 @@ func (t *Tracer) stillListed(pod *corev1.Pod, seen, at sim.Time) *trail {
 	if pod.DeletionTimestamp == nil || found == nil || found.root.Kind == reports.CauseNode {
 		return found
 	}
+	found = found.onlySeen().suspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds", "replicas")
 	if _, pods := t.family(t.top(pod, at), at); t.countServing(pods, at) == 0 {
 		stale.text = "stopped, and no other replica served"
 		return found.then(stale).advising("keep a replica serving: run more of them, and replace one at a time")

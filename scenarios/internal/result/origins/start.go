@@ -97,7 +97,7 @@ func (t *Tracer) slowStart(pod *corev1.Pod, at sim.Time) *trail {
 		p, took = longestPeriod(t.periods(pod, at))
 	}
 	if p.decision != nil {
-		return t.explainPod(t.withoutSmallDelays(p.decision, took), pod, at).lasting(false)
+		return t.explainPod(t.withoutSmallDelays(p.decision, took), pod, at).lasting(false).onlySeen()
 	}
 	if found := t.idleStage(pod, p); found != nil {
 		return found

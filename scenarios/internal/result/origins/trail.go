@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/sim"
@@ -19,6 +20,20 @@ type trail struct {
 	advice string
 	// lasts says that the last obstacle does not pass by itself.
 	lasts bool
+	// refusal is the link of a refusal or kill that by itself is what was asked about, or nil.
+	refusal *link
+	// certain says that the record leaves no other source for that refusal.
+	certain bool
+	// suspects are further inputs of the decisions on the trail, the most suspect first.
+	suspects []suspect
+	// ofRequests says that the trail ends with lost or slow requests.
+	ofRequests bool
+}
+
+// suspect is a field that may have had a part in a failure. An empty field stands for the object.
+type suspect struct {
+	object decision.Object
+	field  string
 }
 
 // source is a change, or a state that was always so.
@@ -35,6 +50,8 @@ type source struct {
 	disturbs, work bool
 	// weak says that the change is rarely enough for a failure.
 	weak bool
+	// told is the link that describes a limit, or nil.
+	told *link
 }
 
 // link is one step of a trail. Its text continues a sentence about the object, or is a whole one without an object.
@@ -44,12 +61,17 @@ type link struct {
 	text  string
 	// minor links are the first to be left out.
 	minor bool
+	// step is the step that the text names, or nil.
+	step *Step
 }
+
+// says reports whether two links have the same sentence.
+func (l link) says(other link) bool { return l.about == other.about && l.text == other.text }
 
 // then returns the trail with a further link.
 func (tr *trail) then(l link) *trail {
 	next := tr.clone()
-	if !slices.ContainsFunc(next.links, func(known link) bool { return known.about == l.about && known.text == l.text }) {
+	if !slices.ContainsFunc(next.links, l.says) {
 		next.links = append(next.links, l)
 	}
 	return next
@@ -113,6 +135,64 @@ func (tr *trail) after(occasion *trail) *trail {
 		next = next.then(l)
 	}
 	next.limit, next.advice = tr.source, cmp.Or(tr.advice, next.advice)
+	if len(tr.links) > 0 {
+		next.limit.told = &tr.links[0]
+	}
+	next.suspects = tr.suspecting(next.suspects...).suspects
+	return next
+}
+
+// mostSuspects keeps a trail short if its decisions have inputs for each node.
+const mostSuspects = 40
+
+// suspecting returns the trail with further suspects. Nodes are left out, since no manifest has them.
+func (tr *trail) suspecting(more ...suspect) *trail {
+	if tr == nil {
+		return nil
+	}
+	next := tr.clone()
+	next.suspects = slices.Clone(tr.suspects)
+	for _, s := range more {
+		counts := s.object.Key != "" && s.object.Resource != api.Nodes
+		if counts && len(next.suspects) < mostSuspects && !slices.Contains(next.suspects, s) {
+			next.suspects = append(next.suspects, s)
+		}
+	}
+	return next
+}
+
+// suspectingFields is suspecting for fields of one object.
+func (tr *trail) suspectingFields(o decision.Object, fields ...string) *trail {
+	for _, field := range fields {
+		tr = tr.suspecting(suspect{object: o, field: field})
+	}
+	return tr
+}
+
+// refusedBy returns the trail with a further link, which is a refusal that by itself is the failure.
+func (tr *trail) refusedBy(l link, certain bool) *trail {
+	next := tr.then(l)
+	next.refusal, next.certain = &l, certain
+	return next
+}
+
+// onlySeen returns the trail as one whose refusal, if it has one, is not enough for the failure.
+func (tr *trail) onlySeen() *trail {
+	if tr == nil {
+		return nil
+	}
+	next := tr.clone()
+	next.refusal, next.certain = nil, false
+	return next
+}
+
+// aboutRequests returns the trail as one that ends with lost or slow requests.
+func (tr *trail) aboutRequests() *trail {
+	if tr == nil {
+		return nil
+	}
+	next := tr.clone()
+	next.ofRequests = true
 	return next
 }
 

@@ -331,7 +331,7 @@ func (t *Tracer) dropped(w api.Object, at sim.Time) *trail {
 		for _, l := range found.links {
 			earlier = earlier.then(l)
 		}
-		return earlier
+		return earlier.suspecting(found.suspects...).onlySeen()
 	}
 	return found
 }
