@@ -101,6 +101,7 @@ func describeStep(s *step, redact func(string) string) *origins.Step {
 		described.Ended = s.ended
 	}
 	_, described.Fault = s.operation.(injections)
+	described.Writes, described.Touched = writesObjects(s), s.touched
 	return described
 }
 

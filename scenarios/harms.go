@@ -102,3 +102,12 @@ func faultsOf(s *step, described *origins.Step) (all []origins.Harm) {
 	}
 	return all
 }
+
+// writesObjects reports whether a step may write objects that it does not name as its victims.
+func writesObjects(s *step) bool {
+	switch s.operation.(type) {
+	case injections, sender, work, condition, resting, plannedLookup, save:
+		return false
+	}
+	return true
+}

@@ -132,14 +132,31 @@ func (t *Tracer) stepOf(v *version) *Step {
 			return t.Steps[i]
 		}
 	}
-	// A step that has waited for an object goes on because of that object's change.
-	var running *Step
+	return t.onlyWriter(v)
+}
+
+// onlyWriter returns the step that alone can have written a version, or nil. The log does not lead to a step that has waited for an
+// object, since that goes on because of the object's change.
+func (t *Tracer) onlyWriter(v *version) *Step {
+	var writing, touching []*Step
 	for _, s := range t.Steps {
-		if s.Began <= v.at && v.at <= s.Ended && (running == nil || s.Began > running.Began) {
-			running = s
+		if v.at < s.Began || s.Ended < v.at {
+			continue
+		}
+		if s.Writes {
+			writing = append(writing, s)
+		}
+		if (s.Writes || s.Fault) && slices.Contains(s.Touched, refOf(v.of)) {
+			touching = append(touching, s)
 		}
 	}
-	return running
+	switch {
+	case len(touching) == 1:
+		return touching[0]
+	case len(writing) == 1:
+		return writing[0]
+	}
+	return nil
 }
 
 // isComponent reports whether a user is a part of Kubernetes or a service account.

@@ -1,7 +1,6 @@
 package origins
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,7 +24,7 @@ func (t *Tracer) full(pod *corev1.Pod, what string, at sim.Time) *trail {
 	d := own(name, at, decision.Refuses, "TooManyConnections", what+" connections")
 	d.Obstacle = decision.Obstacle{Class: decision.Limit, By: t.workloadOf(name.Key)}
 	d.Advice = "keep the clients' replicas times the size of their pools below the server's maxConnections"
-	return t.explain(d, func() (grown *trail) {
+	found := t.explain(d, func() (grown *trail) {
 		for _, client := range clients {
 			if o := t.lastKnown(client, at); o != nil {
 				grown = newest(grown, t.change(t.lastSpec(o, at)))
@@ -34,8 +33,12 @@ func (t *Tracer) full(pod *corev1.Pod, what string, at sim.Time) *trail {
 		if grown.known() && !grown.source.creation {
 			return grown
 		}
-		return cmp.Or(t.disturbed(name, decision.Traffic, at), grown)
+		return nil
 	})
+	for _, client := range clients {
+		found = found.suspectingFields(client, "replicas")
+	}
+	return found
 }
 
 // exhausted says why a pod has had no free connection in its pool: its calls were slow, or it has made too many.

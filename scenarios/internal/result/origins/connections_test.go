@@ -53,7 +53,7 @@ func TestOriginsInOtherApplications(t *testing.T) {
 				applications: fmt.Sprintf(callsDB, "pool: {max: 50}", "200ms, maxConnections: 10"),
 				steps:        steps(load), rest: finally(noneLost),
 			},
-			want: "limit limit users", says: `maxConnections`,
+			want: "limit limit", says: `maxConnections`,
 		},
 	})
 }

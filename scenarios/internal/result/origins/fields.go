@@ -105,27 +105,26 @@ func (t *Tracer) fieldChange(v *version, r reader, o api.Object) *trail {
 	name := decision.Of(o)
 	field := shortPath(strings.TrimSuffix(r.in.Field+"."+r.in.Key, "."))
 	s := source{kind: reports.OriginField, object: name, field: strings.TrimSuffix(field, ".key"), creation: true}
-	advice := fmt.Sprintf("check %s of %s", s.field, name)
 	step := t.stepOf(v)
 	switch {
 	case r.in.Value != "" && len(r.leaves(t.treeOf(o))) == 0:
 		return nil
 	case v == nil, v.at < t.Began:
 		text := "has " + t.values(r, o, s.field)
-		return &trail{links: []link{{at: t.Began, about: name, text: text, minor: true}}, source: s, advice: advice}
+		return &trail{links: []link{{at: t.Began, about: name, text: text, minor: true}}, source: s}
 	case step == nil:
 		return t.byComponent(v, r)
 	}
 	s.step, s.at, s.creation = step, v.at, v.old == nil
 	s.absent = len(r.leaves(t.treeOf(v.object))) == 0
 	if !s.creation {
-		return t.byStep(step, v, t.edit(v, r), s.field).advising(advice)
+		return t.byStep(step, v, t.edit(v, r), s.field)
 	}
 	text := fmt.Sprintf("%s created %s with %s", step.Title, name, t.values(r, v.object, s.field))
 	if s.absent {
 		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.field)
 	}
-	return &trail{links: []link{{at: v.at, text: text, step: step}}, source: s, advice: advice}
+	return &trail{links: []link{{at: v.at, text: text, step: step}}, source: s}
 }
 
 // byComponent says why a component has set a field. That of a new claim is the one of its StatefulSet's template.

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
@@ -45,12 +48,9 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 		if w < weightState && d.Effect != decision.Acts && !slices.ContainsFunc(d.Inputs, isUntracedRequest(w)) {
 			best = t.withOccasion(best, d, occasion)
 		}
-		found := withDecision(best, d).advising(d.Advice)
+		found := withDecision(best, d).advising(t.adviceFor(d, w))
 		found.lasts = d.Effect != decision.Delays
 		found.source.disturbs = found.source.disturbs || d.Reason == "Preempted" // The replacement then meets what the winner has left.
-		if d.Advice == "" && w <= weightOriginal && !advisesOnField(d, found) {
-			found.advice = t.adviceForKey(d)
-		}
 		// A pod that waits for a claim has the claim's root.
 		if d.Class != "" && (d.Class != decision.Scheduling || inner.Witness.Kind != api.PersistentVolumeClaims.Kind) {
 			found.root = t.rootOf(d)
@@ -59,10 +59,28 @@ func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
 	})
 }
 
-// advisesOnField reports whether it helps to check the field at the origin of a decision. Reports know better what to do about an object
-// that has never existed, and about a pod that asks for nothing and finds no node.
-func advisesOnField(d *decision.Recorded, tr *trail) bool {
-	return d.Class != decision.Missing && (d.Class != decision.Scheduling || !tr.source.absent && !tr.limit.absent)
+// adviceFor returns what helps against a decision, without what is already done. w is the weight of the input that is to blame.
+func (t *Tracer) adviceFor(d *decision.Recorded, w weight) string {
+	switch {
+	case d.Reason == "ScaleDown" && t.hasBudget(d.About, d.At):
+		return "keep the autoscaler from removing the pods' node"
+	case d.Reason == "ScaleDownStabilized":
+		return "lower behavior.scaleDown.stabilizationWindowSeconds of " + d.By.String()
+	case d.Advice == "" && w <= weightOriginal:
+		return t.adviceForKey(d)
+	}
+	return d.Advice
+}
+
+func (t *Tracer) hasBudget(name decision.Object, at sim.Time) bool {
+	pod := t.lastKnown(name, at)
+	if pod == nil {
+		return false
+	}
+	budgets := api.Items[*policyv1.PodDisruptionBudget](t.list(api.PodDisruptionBudgets, pod.GetNamespace(), nil, at))
+	return slices.ContainsFunc(budgets, func(b *policyv1.PodDisruptionBudget) bool {
+		return api.Selector(b.Spec.Selector).Matches(labels.Set(pod.GetLabels()))
+	})
 }
 
 // adviceForKey says what to do if an object exists and lacks a key that a pod reads. Otherwise it returns "".
@@ -102,6 +120,10 @@ func (t *Tracer) withOccasion(tr *trail, d *decision.Recorded, occasion func() *
 		tr = tr.clone()
 		tr.links = nil // Nor does a default.
 	}
+	if d.Effect != decision.Delays {
+		found = found.clone()
+		found.advice = "" // What helps against the occasion does not remove the obstacle.
+	}
 	return tr.after(found)
 }
 
@@ -140,7 +162,7 @@ func (t *Tracer) asNeighbour(tr *trail, d *decision.Recorded) *trail {
 
 func (t *Tracer) weightOf(tr *trail, in decision.Input, d *decision.Recorded) weight {
 	switch {
-	case tr == nil:
+	case tr == nil, isUsualWork(tr, in, d):
 		return weightNone
 	case in.IsDecisive && (tr.known() || tr.lasts):
 		return weightDecisive
@@ -152,6 +174,11 @@ func (t *Tracer) weightOf(tr *trail, in decision.Input, d *decision.Recorded) we
 		return max(w, weightState)
 	}
 	return w
+}
+
+// isUsualWork reports whether an input is an image that a workload has always had, and that only takes its usual time.
+func isUsualWork(tr *trail, in decision.Input, d *decision.Recorded) bool {
+	return in.Field == "image" && tr.source.creation && slices.Contains([]string{"Slow", "Overloaded", "Running", "Starting"}, d.Reason)
 }
 
 // weightOfSource compares a change with the life of the workload that a decision is about.

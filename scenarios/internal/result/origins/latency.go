@@ -2,6 +2,7 @@ package origins
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -86,7 +87,7 @@ func (t *Tracer) waited(w *decision.Wait) *trail {
 	slows := func(text string, inputs ...decision.Input) *trail {
 		d := own(pod, w.At, decision.Refuses, "Slow", text+took, inputs...)
 		d.Class = ""
-		return t.explain(d, func() *trail { return t.demand(pod, t.onset(w)) })
+		return t.unevenly(t.explain(d, func() *trail { return t.demand(pod, t.onset(w)) }), pod, w.At)
 	}
 	switch w.For {
 	case decision.ForWorker:
@@ -118,7 +119,11 @@ func (t *Tracer) waited(w *decision.Wait) *trail {
 	work := own(pod, w.At, decision.Acts, "Slow", "worked on a request"+took+", as the scenario describes",
 		decision.ContainerField(pod, "", "image"))
 	work.Class = ""
-	return t.explain(work, nil)
+	found := t.explain(work, nil)
+	if found != nil && !found.known() {
+		found.root = t.stateOf(pod, "Slow", w.At)
+	}
+	return found
 }
 
 // onset returns when the waits began of which one is a part.
@@ -147,15 +152,16 @@ func (t *Tracer) overload(pod decision.Object, at sim.Time) *trail {
 			began = t.onset(queue)
 		}
 		full := link{at: began, about: pod, text: "had no free worker", minor: true}
-		busy := t.heaviest(began.Add(-window/2), began.Add(window), 0, func(w *decision.Wait) bool {
-			return w.For != decision.ForWorker && isOwn(w)
+		busy := t.heaviest(began.Add(-window/2), t.Now, 0, func(w *decision.Wait) bool { // A wait is recorded when it ends.
+			return w.At.Add(-w.Longest) <= began.Add(window) && w.For != decision.ForWorker && isOwn(w)
 		})
 		if slow := t.busyWith(busy, workload, began.Add(window)); slow.known() {
 			return slow.then(full)
 		}
 		d := own(pod, began, decision.Refuses, "Overloaded", "had more requests than workers", decision.ContainerField(pod, "", "image"))
 		d.Obstacle, d.Advice = decision.Obstacle{Class: decision.Limit, By: workload}, "run more replicas, or describe more workers"
-		return t.explain(d, func() *trail { return t.demand(pod, began) })
+		found := t.explain(d, func() *trail { return t.demand(pod, began) })
+		return t.unevenly(found, pod, began).suspectingFields(pod, "replicas")
 	})
 }
 
@@ -163,7 +169,7 @@ func (t *Tracer) overload(pod decision.Object, at sim.Time) *trail {
 func (t *Tracer) busyWith(w *decision.Wait, workload decision.Object, to sim.Time) *trail {
 	if w != nil && w.For == decision.ForCall {
 		called := t.reach(w.Pod)
-		w = t.heaviest(w.At.Add(-election), to, 0, func(o *decision.Wait) bool {
+		w = t.heaviest(min(w.At, to).Add(-election), max(w.At, to), 0, func(o *decision.Wait) bool {
 			isCall := o.For == decision.ForNetwork || o.For == decision.ForRetry || o.For == decision.ForLookup
 			return called[o.Pod] && o.For != decision.ForCall && (isCall || t.workloadOf(o.Pod) != workload)
 		})
@@ -177,7 +183,7 @@ func (t *Tracer) busyWith(w *decision.Wait, workload decision.Object, to sim.Tim
 	return nil
 }
 
-// demand says why a pod has got more work: other replicas were lost, an autoscaler has held back, or requests have begun.
+// demand says why a pod has got more work: other replicas were lost, or an autoscaler has held back. It is nil otherwise.
 func (t *Tracer) demand(pod decision.Object, at sim.Time) *trail {
 	o := t.lastKnown(pod, at)
 	if o == nil {
@@ -200,8 +206,59 @@ func (t *Tracer) demand(pod decision.Object, at sim.Time) *trail {
 	if short := t.unready(decision.Of(top), at); short.known() && short.lasts && !short.source.creation {
 		return short
 	}
-	return cmp.Or(capped, fewer, traffic)
+	return cmp.Or(capped, fewer)
 }
 
 // blind is the reason of an autoscaler that has no metric.
 const blind = "FailedComputeMetricsReplicas"
+
+// unevenly puts before the trail of a busy pod that its Service prefers some pods, and that others got no request.
+// It returns the same trail if that is not so, or if that begins with a change.
+func (t *Tracer) unevenly(busy *trail, name decision.Object, at sim.Time) *trail {
+	pod, known := t.lastKnown(name, at).(*corev1.Pod)
+	if busy == nil || !known || busy.known() && !busy.source.creation {
+		return busy
+	}
+	idle, serving := t.idleReplicas(pod, at)
+	if idle == 0 {
+		return busy
+	}
+	var routing *trail
+	for _, s := range t.servicesOf(pod, at) {
+		for _, field := range routingFields(s) {
+			routing = newest(routing, t.field(decision.Field(decision.Of(s), "spec."+field), &decision.Recorded{At: at}))
+		}
+	}
+	uneven := link{at: at, about: t.workloadOf(name.Key), text: fmt.Sprintf("got no request at %d of its %d ready pods", idle, serving)}
+	if !routing.known() {
+		return busy
+	}
+	return routing.then(uneven).then(busy.links[len(busy.links)-1]).suspecting(busy.suspects...)
+}
+
+// idleReplicas returns how many replicas beside a pod have served around a time without getting a request, and how many have served.
+func (t *Tracer) idleReplicas(pod *corev1.Pod, at sim.Time) (idle, serving int) {
+	const window = 10 * time.Second
+	const enough = 20 // If a pod gets so many, another with an equal chance gets none once in a million times.
+	from, to := at.Add(-window), min(at.Add(window), t.Now)
+	handled := map[string]int64{}
+	for _, w := range t.Decisions.Waits() {
+		if w.At >= from && w.At.Add(-w.Longest) <= to {
+			handled[cmp.Or(w.Peer, w.Pod)] += w.Count
+		}
+	}
+	_, pods := t.family(t.top(pod, at), at)
+	for _, p := range pods {
+		if !t.serves(p, from) || !t.serves(p, to) {
+			continue
+		}
+		serving++
+		if handled[api.KeyOf(p)] == 0 && handled[api.KeyOf(pod)] >= enough*waitsPerRequest {
+			idle++
+		}
+	}
+	return idle, serving
+}
+
+// waitsPerRequest is how many waits a request has at a busy pod: for the network, for a worker, for the CPU, and for its work.
+const waitsPerRequest = 4

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Lead is an object of the user, or a field of it, that is on a trail or was an input of one of its decisions.
@@ -70,18 +71,28 @@ func (t *Tracer) inFrontOf(name decision.Object) (all []suspect) {
 	if !isPod {
 		return nil
 	}
-	for _, s := range api.Items[*corev1.Service](t.list(api.Services, pod.Namespace, nil, t.Now)) {
-		if len(s.Spec.Selector) == 0 || !labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels)) {
-			continue
-		}
+	for _, s := range t.servicesOf(pod, t.Now) {
 		for _, field := range append(routingFields(s), "") {
 			all = append(all, suspect{object: decision.Of(s), field: field})
+		}
+		if s.Annotations[corev1.AnnotationTopologyMode] != "" {
+			all = append(all, suspect{object: decision.Of(s), field: "annotations." + corev1.AnnotationTopologyMode})
 		}
 		all = append(all, t.ingressesOf(s)...)
 	}
 	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](t.list(api.HorizontalPodAutoscalers, pod.Namespace, nil, t.Now)) {
 		if t.targetOf(h) == t.workloadOf(name.Key) {
 			all = append(all, suspect{object: decision.Of(h)})
+		}
+	}
+	return all
+}
+
+// servicesOf returns the Services that select a pod.
+func (t *Tracer) servicesOf(pod *corev1.Pod, at sim.Time) (all []*corev1.Service) {
+	for _, s := range api.Items[*corev1.Service](t.list(api.Services, pod.Namespace, nil, at)) {
+		if len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels)) {
+			all = append(all, s)
 		}
 	}
 	return all
@@ -99,7 +110,6 @@ func routingFields(s *corev1.Service) (all []string) {
 	add("internalTrafficPolicy", api.Deref(s.Spec.InternalTrafficPolicy, "") == corev1.ServiceInternalTrafficPolicyLocal)
 	add("externalTrafficPolicy", s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal)
 	add("publishNotReadyAddresses", s.Spec.PublishNotReadyAddresses)
-	add("annotations."+corev1.AnnotationTopologyMode, s.Annotations[corev1.AnnotationTopologyMode] != "")
 	return all
 }
 

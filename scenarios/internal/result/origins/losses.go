@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -100,7 +99,9 @@ func (t *Tracer) failed(err error, at sim.Time) *trail {
 		return nil
 	}
 	switch name := decision.Of(pod); f.Moment {
-	case runtime.Terminating, runtime.Interrupted:
+	case runtime.Interrupted:
+		return cmp.Or(t.outOfGrace(pod, at), t.stillListed(pod, at, at))
+	case runtime.Terminating:
 		return t.stillListed(pod, at, at)
 	case runtime.Crashed:
 		return cmp.Or(t.lastEnd(pod, at), t.pod(pod, at))
@@ -114,8 +115,28 @@ func (t *Tracer) failed(err error, at sim.Time) *trail {
 		return t.notListening(pod, at)
 	case runtime.Serving:
 		return t.slowest(t.reach(f.Pod), at.Add(-election), at, 0)
+	case runtime.Connecting:
+		return t.wrongPort(pod, f.What, at)
 	}
-	return t.wrongPort(pod, f.What, at)
+	return t.unready(decision.Of(pod), at)
+}
+
+// outOfGrace says why a pod was killed with requests in progress. It is nil unless its grace period has ended at that time.
+func (t *Tracer) outOfGrace(pod *corev1.Pod, at sim.Time) *trail {
+	const slack = 3 * time.Second // The kubelet counts whole seconds, and allows 2 s after a preStop hook.
+	name := decision.Of(pod)
+	deletion := t.lastWhere(name, at, (*version).deletes)
+	grace := deletion.gracePeriod()
+	if grace == 0 || t.isLost(pod.Spec.NodeName, at) {
+		return nil
+	}
+	if late := at.Sub(deletion.at) - grace; late < 0 || late > slack {
+		return nil
+	}
+	text := "was killed, since its grace period of " + duration(grace) + " ended before its requests did"
+	d := own(name, at, decision.Refuses, "GracePeriodEnded", text, decision.Field(name, "spec.terminationGracePeriodSeconds"))
+	d.Advice = "raise terminationGracePeriodSeconds above the time of the preStop hook and the longest request together"
+	return t.explain(d, func() *trail { return t.deleted(pod, at) })
 }
 
 // byInputs follows the inputs of an error. pod is the one at which the request has failed, or nil.
@@ -157,11 +178,8 @@ func (t *Tracer) notListening(pod *corev1.Pod, at sim.Time) *trail {
 func (t *Tracer) wrongPort(pod *corev1.Pod, what string, at sim.Time) *trail {
 	name := decision.Of(pod)
 	var inputs []decision.Input
-	for _, s := range api.Items[*corev1.Service](t.list(api.Services, pod.Namespace, nil, at)) {
-		if len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels)) {
-			inputs = append(inputs, decision.Field(decision.Of(s), "spec.ports.targetPort"),
-				decision.Field(decision.Of(s), "spec.selector"))
-		}
+	for _, s := range t.servicesOf(pod, at) {
+		inputs = append(inputs, decision.Field(decision.Of(s), "spec.ports.targetPort"), decision.Field(decision.Of(s), "spec.selector"))
 	}
 	inputs = append(inputs, decision.ContainerField(name, "", "ports"), decision.ContainerField(name, "", "image"))
 	return t.explain(own(name, at, decision.Acts, "WrongPort", what, inputs...), nil)

@@ -70,7 +70,6 @@ func (t *Tracer) silence(node decision.Object, at sim.Time) *trail {
 			return t.explain(t.decided(lease, decision.Write, at.Add(-gracePeriod), at, anyEffect), nil)
 		},
 		func() *trail { return t.stalled(apiServer, at.Add(-gracePeriod), at) },
-		func() *trail { return t.disturbed(node, decision.Latency|decision.CPU|decision.Clock, at) },
 	)
 }
 

@@ -118,7 +118,7 @@ func (t *Tracer) isRefused(pod *corev1.Pod, at sim.Time) bool {
 }
 
 // warned returns what is known about an object for which no component has recorded a decision: the finding about it, if that has a
-// reason. Its source is the last change of the spec.
+// reason.
 func (t *Tracer) warned(o api.Object, at sim.Time) *trail {
 	name := decision.Of(o)
 	f := t.findings[refOf(name)]
@@ -128,11 +128,9 @@ func (t *Tracer) warned(o api.Object, at sim.Time) *trail {
 	var found *trail
 	if pod, isPod := o.(*corev1.Pod); isPod {
 		found = t.occasion(pod, at)
-	} else {
-		found = t.change(t.lastSpec(o, at))
 	}
 	text, _, _ := strings.Cut(cmp.Or(f.Warning, f.Message), ". ") //wording:allow It only shortens the message.
-	found = found.then(link{at: at, text: name.String() + ": " + text})
+	found = found.then(link{at: at, text: name.String() + ": " + text}).suspecting(suspect{object: name})
 	found.root, found.lasts = t.stateOf(name, f.Reason, at), true
 	return found
 }

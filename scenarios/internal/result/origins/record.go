@@ -3,6 +3,7 @@ package origins
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -100,6 +101,14 @@ func (v *version) latest() api.Object { return cmp.Or(v.object, v.old) }
 // deletes reports whether the change removes the object or marks it for deletion, and is the first to do so.
 func (v *version) deletes() bool {
 	return v.old != nil && v.old.GetDeletionTimestamp() == nil && (v.object == nil || v.object.GetDeletionTimestamp() != nil)
+}
+
+// gracePeriod returns the time that a deletion gives a pod to stop. The version may be nil.
+func (v *version) gracePeriod() time.Duration {
+	if v == nil || v.object == nil {
+		return 0
+	}
+	return time.Duration(api.Deref(v.object.GetDeletionGracePeriodSeconds(), 0)) * time.Second
 }
 
 // upTo returns the versions that are not later than a time.

@@ -2,6 +2,7 @@ package origins
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -59,11 +60,20 @@ func (t *Tracer) behind(namespace string, selector labels.Selector, at sim.Time)
 	}
 	for _, o := range all {
 		size := t.field(decision.Field(decision.Of(o), "spec.replicas"), &decision.Recorded{At: at})
-		if size.known() && !size.source.creation {
+		if size.known() && !size.source.creation && t.hasShrunk(o, at) {
 			found = newest(found, size)
 		}
 	}
 	return found
+}
+
+// hasShrunk reports whether a workload has wanted more replicas before.
+func (t *Tracer) hasShrunk(o api.Object, at sim.Time) bool {
+	present, _ := api.ReplicasOf(o)
+	return slices.ContainsFunc(t.history(decision.Of(o), at), func(v *version) bool {
+		earlier, _ := api.ReplicasOf(cmp.Or(v.old, v.object))
+		return earlier.Desired > present.Desired
+	})
 }
 
 // noEndpoints says why a Service has no endpoints, or fewer than it could have. It is nil if nothing is wrong.
@@ -82,12 +92,38 @@ func (t *Tracer) noEndpoints(s *corev1.Service, at sim.Time) *trail {
 		return t.unlisted(s, pods, at).continued(none)
 	case len(t.producers(s.Namespace, selector, at)) > 0:
 		return first(
+			func() *trail { return t.deselected(s, at) },
 			func() *trail { return t.behind(s.Namespace, selector, at) },
 			func() *trail { return t.size(t.producers(s.Namespace, selector, at)[0], decision.More, at) },
 		).continued(none)
 	}
 	unselected := own(name, at, decision.Refuses, "NoPods", "selects no pod", decision.Field(name, "spec.selector"))
 	return newest(t.explain(unselected, nil), t.lastSelected(s.Namespace, selector, at).continued(none))
+}
+
+// deselected follows the change of a selector after which a Service has had no pod that serves, while those that it had still do.
+// It is nil if there was none.
+func (t *Tracer) deselected(s *corev1.Service, at sim.Time) *trail {
+	name := decision.Of(s)
+	v := t.lastWhere(name, at, changesSelector)
+	if v == nil {
+		return nil
+	}
+	selected := func(s *corev1.Service) []*corev1.Pod {
+		return api.Items[*corev1.Pod](t.list(api.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector), at))
+	}
+	hasServed := func(pod *corev1.Pod) bool { return len(t.turns(pod, at)) > 0 }
+	if t.countServing(selected(v.old.(*corev1.Service)), at) == 0 || slices.ContainsFunc(selected(s), hasServed) {
+		return nil
+	}
+	const text = "no longer selected the pods that were ready"
+	return t.explain(own(name, at, decision.Refuses, "NoPods", text, decision.Field(name, "spec.selector")), nil).onlySeen()
+}
+
+func changesSelector(v *version) bool {
+	old, existed := v.old.(*corev1.Service)
+	s, exists := v.object.(*corev1.Service)
+	return existed && exists && len(old.Spec.Selector) > 0 && !maps.Equal(old.Spec.Selector, s.Spec.Selector)
 }
 
 // hasEndpoint reports whether an EndpointSlice of a Service has a port and a ready endpoint.
@@ -107,12 +143,16 @@ func (t *Tracer) unlisted(s *corev1.Service, pods []*corev1.Pod, at sim.Time) *t
 	i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return t.serves(p, at) })
 	began, _ := t.service(pods[i], at)
 	if at.Sub(began) < patience {
-		return t.behind(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1)
+		return cmp.Or(t.deselected(s, began-1), t.behind(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1))
+	}
+	namesPort := slices.ContainsFunc(s.Spec.Ports, func(p corev1.ServicePort) bool { return p.TargetPort.StrVal != "" })
+	if stalled := t.stalled(controllerManager, began, at); stalled != nil || !namesPort {
+		return stalled
 	}
 	name := decision.Of(s)
 	ports := own(name, at, decision.Refuses, "NoPort", "names a port that its pods do not have",
 		decision.Field(name, "spec.ports"), decision.ContainerField(decision.Of(pods[i]), "", "ports"))
-	return cmp.Or(t.stalled(controllerManager, began, at), t.explain(ports, nil))
+	return t.explain(ports, nil)
 }
 
 // lastSelected says why the last pod that a selector has matched is gone, or has other labels. It is nil if there was none.
@@ -169,9 +209,10 @@ func (t *Tracer) stillListed(pod *corev1.Pod, seen, at sim.Time) *trail {
 		return found.then(stale).advising("keep a replica serving: run more of them, and replace one at a time")
 	}
 	stale.text = "stopped while it still got requests"
-	if !slices.ContainsFunc(pod.Spec.Containers, hasPreStop) {
-		stale.text += ", since it has no preStop hook"
+	if slices.ContainsFunc(pod.Spec.Containers, hasPreStop) || t.lastWhere(name, at, (*version).deletes).gracePeriod() == 0 {
+		return found.then(stale)
 	}
+	stale.text += ", since it has no preStop hook"
 	return found.then(stale).advising("add a preStop sleep, within the grace period, that lasts until the pods are no endpoints any more")
 }
 

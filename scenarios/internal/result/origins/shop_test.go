@@ -123,7 +123,7 @@ func (s *shop) run(t testing.TB, seed uint64) *reports.Report {
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, s)
 	}
-	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed, NoExperiments: true})
+	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed, NoExperiments: true, Trail: true})
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, s)
 	}

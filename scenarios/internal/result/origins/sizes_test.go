@@ -40,7 +40,7 @@ func TestOriginsOfSizes(t *testing.T) {
 				pool: ", autoscaling: {min: 3, max: 3}", cluster: ", autoscaler: cluster-autoscaler",
 				steps: steps(kubectl("x", "set resources deploy/web --requests=cpu=64"), rolledOut),
 			},
-			want: "scheduling step x", says: ` => check resources.requests`,
+			want: "scheduling step x", says: `^step x set resources.requests.cpu .* => $`,
 		},
 		"pods keep their nodes": {
 			shop: shop{

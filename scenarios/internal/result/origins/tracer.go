@@ -43,6 +43,9 @@ type Step struct {
 	// Title is how sentences name it, such as "step deploy".
 	Title string
 	Fault bool
+	// Writes says that it is of a kind that may write any object. Touched are those that it is known to have acted on or waited for.
+	Writes  bool
+	Touched []reports.Ref
 	// Ended is Never while the step runs.
 	Began, Ended sim.Time
 }
@@ -228,11 +231,23 @@ func (t *Tracer) createdAt(o decision.Object, at sim.Time) sim.Time {
 	return 0
 }
 
-// longestText is the width to which the text of a link is shortened. Its end stays, since errors have their reason there.
-const longestText = 200
+// longestText is the length to which the text of a link is shortened. Only errors are long, and all their parts may say what to change:
+// a refusal by the policy restricted of PodSecurity has about 800 bytes.
+const longestText = 1000
 
-func (t *Tracer) short(text string) string {
-	return layout.Shorten(layout.OneLine(t.Redact(text)), longestText)
+func (t *Tracer) short(text string) string { return shorten(layout.OneLine(t.Redact(text))) }
+
+// shorten leaves out whole words in the middle of a long text. Its end stays, since errors have their reason there.
+func shorten(text string) string {
+	if len(text) <= longestText {
+		return text
+	}
+	words := strings.Fields(text)
+	head := fitting(words, longestText*3/4)
+	tail := slices.Clone(words[head:])
+	slices.Reverse(tail)
+	kept := fitting(tail, longestText/4)
+	return strings.Join(slices.Concat(words[:head], []string{"…"}, words[len(words)-kept:]), " ")
 }
 
 // duration returns a time in words.
