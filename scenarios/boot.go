@@ -43,6 +43,7 @@ func (r *run) begin() {
 	r.silence.Begin(r.origin)
 	r.ledger.Begin(verdict.MetricsRead(r.plan.scenario.Spec.Measure))
 	r.armLimits()
+	r.options.experiment.begin(r)
 	r.judge.Begin()
 	if r.store != nil {
 		r.store.begin()

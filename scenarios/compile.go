@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
@@ -30,6 +31,8 @@ import (
 // plan is a fully parsed scenario.
 type plan struct {
 	scenario *Scenario
+	// variation changes the manifests for an experiment.
+	variation variation.Variation
 	// imported is nil unless the cluster begins with a dump.
 	imported *imported
 	cluster  cluster.Topology
@@ -98,15 +101,17 @@ func Check(s *Scenario) error {
 	return err
 }
 
-func compile(s *Scenario) (*plan, error) { return compileFor(s, foreign.RegisteredControlPlane()) }
+func compile(s *Scenario) (*plan, error) {
+	return compileFor(s, foreign.RegisteredControlPlane(), variation.Variation{})
+}
 
 // compileFor compiles a scenario for a control plane with some real programs.
-func compileFor(s *Scenario, programs foreign.ControlPlane) (*plan, error) {
+func compileFor(s *Scenario, programs foreign.ControlPlane, v variation.Variation) (*plan, error) {
 	s, from, err := withCluster(s.Complete())
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{scenario: s, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
+	p := &plan{scenario: s, variation: v, byID: map[string]*plannedStep{}, judged: map[string]bool{}, resources: api.NewTable()}
 	p.builder = topology.NewBuilder(s, p.read, p.resources)
 	p.programs, p.builder.Programs = programs, programs
 	chosen := p.beginWith(from)
@@ -134,7 +139,7 @@ func compileFor(s *Scenario, programs foreign.ControlPlane) (*plan, error) {
 	}
 	problems = append(problems, p.acceptInactive())
 	if s := p.withKarpenter(); s != nil {
-		return compileFor(s, programs)
+		return compileFor(s, programs, v)
 	}
 	problems = append(problems, p.installAddOns(), p.describeWebhooks(), p.requireWorkload())
 	problems = append(problems, p.checkBugsAndRareEvents(&s.Spec)...)

@@ -36,6 +36,15 @@ type Execution struct {
 	finalSteps uint64
 	// observer is the observer of the first context. It is a pointer, because the released Execution is comparable.
 	observer *runObserver
+	given    *arguments
+	// steered says that the caller has acted on the cluster, so that the scenario alone does not repeat the run.
+	steered bool
+}
+
+// arguments are those of Start.
+type arguments struct {
+	scenario *Scenario
+	options  Options
 }
 
 // runObserver is told how far a run has come.
@@ -46,12 +55,13 @@ type runObserver struct {
 // Start builds a scenario's cluster. Nothing has happened in it when Start returns: the cluster boots as soon as the run
 // advances. The error says what is wrong with the scenario or the options.
 func Start(s *Scenario, o Options) (*Execution, error) {
+	given := &arguments{s, o}
 	if o.SkipUnknownKinds && !s.SkipUnknownKinds {
 		skipping := *s
 		skipping.SkipUnknownKinds = true
 		s = &skipping
 	}
-	p, err := compileFor(s, o.controlPlane())
+	p, err := compileFor(s, o.controlPlane(), o.experiment.changes())
 	if err != nil {
 		return nil, err
 	}
@@ -64,30 +74,26 @@ func Start(s *Scenario, o Options) (*Execution, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Execution{run: r}
+	e := &Execution{run: r, given: given}
 	e.followSecrets()
 	e.useHandlers(o.Webhooks)
 	r.boot()
 	return e, nil
 }
 
-// Run runs a scenario from its beginning to its end: Start and Finish in one call. It then calls TraceCauses, unless the options
-// have handlers, or functions other than Progress.
+// Run runs a scenario from its beginning to its end: Start and Finish in one call. It then calls Execution.TraceCauses, unless the
+// options have handlers, or functions other than Progress.
 func Run(ctx context.Context, s *Scenario, o Options) (*reports.Report, error) {
-	report, err := runOnce(ctx, s, o)
-	if err == nil && !o.callsBack() {
-		TraceCauses(ctx, s, o, report)
-	}
-	return report, err
-}
-
-func runOnce(ctx context.Context, s *Scenario, o Options) (*reports.Report, error) {
 	e, err := Start(s, o)
 	if err != nil {
 		return nil, err
 	}
 	defer e.Close()
-	return e.Finish(ctx)
+	report, err := e.Finish(ctx)
+	if err == nil && !o.callsBack() {
+		e.TraceCauses(ctx, report)
+	}
+	return report, err
 }
 
 // Simulation is the simulation that the cluster runs in.
@@ -226,6 +232,7 @@ func (e *Execution) Kubectl(ctx context.Context, line string) (output string, er
 			return "", err
 		}
 	}
+	e.steered = true
 	done := false
 	e.operator().Go("kubectl", func(t *sim.Task) {
 		output, err = e.runCommand(t, c, new(kubectl.Progress))

@@ -71,6 +71,13 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 	used := false
 	for _, line := range k.Commands {
 		c, err := kubectl.Parse(line, files)
+		if err == nil {
+			used = used || c.ReadsStdin()
+			c, err = p.variation.Command(c)
+		}
+		if err == nil && c == nil { // An experiment leaves out all of its objects.
+			continue
+		}
 		if err == nil && !c.IsDryRun() {
 			err = c.Count(&p.totals)
 		}
@@ -83,7 +90,6 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			p.addOns.add(step, c)
 		}
 		p.managedFields = p.managedFields || c.UsesManagedFields()
-		used = used || c.ReadsStdin()
 	}
 	isDefined := func(e *api.ErrNotServed) bool { return kubectl.IsDefined(e, p.resources) }
 	if i := slices.IndexFunc(p.skippedKinds, isDefined); i >= 0 {

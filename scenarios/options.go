@@ -73,6 +73,8 @@ type Options struct {
 	anyInputs bool
 	// writesNothing is set for the repetition of a run that has written its files.
 	writesNothing bool
+	// experiment is nil unless the run repeats a failed one with a change.
+	experiment *experiment
 	// Progress is called every few thousand steps of the simulation.
 	Progress func(Progress)
 

@@ -24,6 +24,7 @@ func (e *Execution) Perform(text string, done func(output string, err error)) er
 	if e.plan.readsHeartbeats {
 		e.simulation.DisturbUntil() // For the rest of the run.
 	}
+	e.steered = true
 	s := &step{plannedStep: planned, added: true}
 	e.steps, e.byID[s.ID] = append(e.steps, s), s
 	e.operator().Go("step "+s.ID, func(t *sim.Task) {

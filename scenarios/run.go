@@ -188,7 +188,7 @@ func (r *run) addSteps() {
 		if planned.Setup {
 			continue
 		}
-		s := &step{plannedStep: planned}
+		s := &step{plannedStep: r.options.experiment.vary(planned)}
 		r.steps = append(r.steps, s)
 		r.byID[planned.ID] = s
 		if planned.EndsGroup != "" {

@@ -125,6 +125,10 @@ func (r *run) awaitTurn(t *sim.Task, s *step) {
 	for _, id := range s.Needs {
 		t.Wait(sim.Forever, &r.byID[id].done)
 	}
+	if delay := r.options.experiment.delayOf(s.ID, r.now()); delay > 0 {
+		r.announceStep(delay)
+		t.For(turnWait).Sleep(delay)
+	}
 }
 
 func (r *run) stepBegins(s *step) {

@@ -5,19 +5,25 @@ import (
 	"context"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
 )
 
 // longestTraced is the number of the kernel's steps, which take about a minute, from which a run is not repeated for its causes.
 const longestTraced = 50_000_000
 
+// codeNotTraced is the code of the note about a bug of Fauxkube that the search for causes has met.
+const codeNotTraced reports.Code = "not-traced"
+
 // TraceCauses follows the findings of a failed run back to their origins, and adds these to its report. s and o must be those of the run.
-// Runs keep no log, because that takes time, so TraceCauses repeats the run with one.
+// It repeats the run with Options.Trail, and then makes the experiments that Execution.TraceCauses describes.
 //
 // It leaves the report as it is if the run has not failed, was stopped or was very long, or if it does not repeat. A run with real
 // controllers in pods needs its recording.
 func TraceCauses(ctx context.Context, s *Scenario, o Options, report *reports.Report) {
-	if report.Verdict() != reports.Failed || report.Partial != "" || report.Steps > longestTraced || s.Spec.Store != nil {
+	if !isTraceable(s, report) {
 		return
 	}
 	if report.Repeating != nil {
@@ -25,13 +31,79 @@ func TraceCauses(ctx context.Context, s *Scenario, o Options, report *reports.Re
 			return
 		}
 	}
+	o = o.silent()
+	o.Trail = true
+	e, err := Start(s, o)
+	if err != nil {
+		return
+	}
+	defer e.Close()
+	if traced, err := e.Finish(ctx); err == nil && traced.Digest == report.Digest {
+		explain.Adopt(report, traced)
+		e.TraceCauses(ctx, report)
+	}
+}
+
+func isTraceable(s *Scenario, report *reports.Report) bool {
+	return report.Verdict() == reports.Failed && report.Partial == "" && report.Steps <= longestTraced && s.Spec.Store == nil
+}
+
+// TraceCauses decides the causes in the report that Finish has returned. It repeats the run with one thing changed at a time, to confirm
+// origins and to try fixes. These experiments use all processors, and write no file. A run without Options.Trail is first repeated with it.
+//
+// There are no experiments with Options.NoExperiments, with real controllers, with handlers or functions in the options other than
+// Progress, or after a call of Kubectl or Perform.
+func (e *Execution) TraceCauses(ctx context.Context, report *reports.Report) {
+	s, o := e.given.scenario, e.given.options
+	if !o.Trail {
+		TraceCauses(ctx, s, o, report)
+		return
+	}
+	repeats := !o.callsBack() && !e.steered && report.Repeating == nil
+	if o.NoExperiments || !repeats || !isTraceable(s, report) || len(experiments.Open(report)) == 0 {
+		return
+	}
+	if err := investigate(ctx, e, report); err != nil {
+		report.AddNote(reports.Note{Kind: reports.Skipped, Code: codeNotTraced, Message: "an experiment could not be made: " + err.Error()})
+	}
+	reportPlaces(e.run, report)
+}
+
+func investigate(ctx context.Context, e *Execution, report *reports.Report) error {
+	scene, err := sceneOf(e.run, e.given.scenario, report)
+	if err != nil {
+		return err
+	}
+	asked, unchanged := questions{run: e.run, tracer: e.tracer(report.Findings())}, experimentAfter(report)
+	o := e.given.options.silent()
+	o.Trail, o.Splits, o.Explain = false, false, nil
+	return experiments.Investigate(ctx, &experiments.Case{
+		Scene:    scene,
+		Describe: func(f *reports.Finding) suspects.Failure { return describeFailure(asked, f) },
+		Run: func(ctx context.Context, v variation.Variation, events uint64) (*reports.Report, error) {
+			x := unchanged
+			x.Variation = v
+			return x.run(ctx, e.given.scenario, o, events)
+		},
+	})
+}
+
+// SharedCauses makes the experiments for the seeds of one scenario, once for each distinct finding. The zero value is ready for use.
+type SharedCauses struct{ known experiments.Known }
+
+// Decide takes a report whose causes were traced with Options.NoExperiments. If earlier reports had the same findings with the same
+// trails, it gets their causes. Otherwise Decide calls TraceCauses.
+func (c *SharedCauses) Decide(ctx context.Context, s *Scenario, o Options, report *reports.Report) {
+	if isTraceable(s, report) && report.Repeating == nil && !o.callsBack() {
+		c.known.Decide(report, func() { TraceCauses(ctx, s, o, report) })
+	}
+}
+
+// silent returns the options for a repetition, which writes nothing and tells nobody.
+func (o Options) silent() Options {
 	o.Trace, o.Progress, o.SecondRun, o.RecordFailuresIn = nil, nil, false, ""
 	o.writesNothing = true
-	o.Trail = true
-	traced, err := runOnce(ctx, s, o)
-	if err == nil && traced.Digest == report.Digest {
-		explain.Adopt(report, traced)
-	}
+	return o
 }
 
 // callsBack reports whether a run calls functions of its caller, which may not expect to be called for a second one.

@@ -23,12 +23,6 @@ type remedy struct {
 	alone bool
 }
 
-// Seconds of a preStop sleep: enough for kube-proxy, and for a load balancer's health checks.
-const (
-	sleepForProxies   = 5
-	sleepForBalancers = 15
-)
-
 // remediesFor returns a remedy for each workload of a cause that a patch could help.
 func remediesFor(c *Cause, d *drill) (all []*remedy) {
 	seen := map[*Workload]bool{}
@@ -82,9 +76,9 @@ func propose(found *weakness, d *drill) ([]patches.Patch, []TrialKind) {
 			return nil, nil
 		}
 		if slices.ContainsFunc(d.observed, func(other weakness) bool { return other.workload == w && other.kind == CauseSlowBalancer }) {
-			return patches.Sleep(w.object, sleepForBalancers), append(drains, RollOut)
+			return patches.Sleep(w.object, patches.SleepForBalancers), append(drains, RollOut)
 		}
-		return patches.Sleep(w.object, sleepForProxies), append(drains, RollOut)
+		return patches.Sleep(w.object, patches.SleepForProxies), append(drains, RollOut)
 	}
 	return nil, nil
 }

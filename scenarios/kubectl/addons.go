@@ -27,5 +27,12 @@ func (f *Files) assume(e *api.ErrNotServed) bool {
 // Manifests returns the objects that the command has read from files.
 func (c *Command) Manifests() []Manifest { return c.objects }
 
+// WithManifests returns a copy of the command that has read other objects.
+func (c *Command) WithManifests(objects []Manifest) *Command {
+	other := *c
+	other.objects = objects
+	return &other
+}
+
 // IsDryRun reports whether the command only has the API server check its objects.
 func (c *Command) IsDryRun() bool { return c.options.dryRun != "" }

@@ -20,6 +20,8 @@ type job struct {
 	options scenarios.Options
 	// carryOut takes the run from its start to its report.
 	carryOut func(context.Context, *scenarios.Execution) (*reports.Report, error)
+	// traces says that the causes of a failure are wanted, and sharesExperiments that their experiments are made after the batch.
+	traces, sharesExperiments bool
 }
 
 // newJob prepares a run and the command that repeats it. flags are further flags of that command.
@@ -36,7 +38,9 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 	default:
 		o.GetFlags = append([]string{"--in"}, words...)
 	}
-	return job{s, o, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }}
+	o.NoExperiments = true // See withExperiments.
+	finish := func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }
+	return job{source: s, options: o, carryOut: finish}
 }
 
 // label describes the job for the report of a bug.
@@ -66,10 +70,16 @@ func (a *app) executeAll(ctx context.Context, o batch.Options, jobs []job, done 
 		o.Head = batch.NewHead(a.command.Name(), "", inputsOf(jobs))
 	}
 	a.planRepeating(jobs)
-	return batch.Run(ctx, o, jobs, a.simulateInBatch, func(i int, r *reports.Report, err error) error {
+	ended := make([]*reports.Report, len(jobs))
+	notes, err := batch.Run(ctx, o, jobs, a.simulateInBatch, func(i int, r *reports.Report, err error) error {
 		r, err = jobs[i].withReport(r, err)
+		if jobs[i].sharesExperiments {
+			ended[i] = r
+		}
 		return done(i, r, err)
 	})
+	shareExperiments(ctx, jobs, ended)
+	return notes, err
 }
 
 func (a *app) simulate(ctx context.Context, j job) (*reports.Report, error) {
@@ -92,24 +102,12 @@ func (a *app) simulate(ctx context.Context, j job) (*reports.Report, error) {
 			report.SetHost(time.Since(began))
 			meter.report(run, &report.Host)
 		}
+		if err == nil && j.traces {
+			traceSafely(j, report, func() { run.TraceCauses(ctx, report) })
+		}
 		return report, err
 	})
 }
-
-// traceCauses adds the origins of a failed run to its report. A bug in that must not cost the report, so it becomes a note.
-func traceCauses(ctx context.Context, j job, report *reports.Report) {
-	_, err := batch.Guard(j.label(), func(func(*sim.Simulation)) (*reports.Report, error) {
-		scenarios.TraceCauses(ctx, j.scenario, j.options, report)
-		return report, nil
-	})
-	if err != nil {
-		report.AddNote(reports.Note{
-			Kind: reports.Skipped, Code: codeNotTraced, Message: "the origins of the findings are missing: " + err.Error(),
-		})
-	}
-}
-
-const codeNotTraced reports.Code = "not-traced"
 
 // withReport gives a run that ended with an error a report that says so. A run that was abandoned after an interrupt is no error.
 func (j *job) withReport(report *reports.Report, err error) (*reports.Report, error) {

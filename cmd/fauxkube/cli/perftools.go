@@ -191,13 +191,15 @@ func toolJobs(a *app, f *perfFlags, tool perfTool, configs []string) (jobs []job
 				folder = filepath.Join(folder, "seed-"+uintText(seed))
 			}
 			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
-			jobs = append(jobs, job{s, scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.simulated.ChangeTopology}, func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+			options := scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.simulated.ChangeTopology}
+			carryOut := func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
 					f.unwritten = errors.Join(f.unwritten, writeToolFiles(a, folder, run.BenchmarkFiles(report)))
 				}
 				return report, err
-			}})
+			}
+			jobs = append(jobs, job{source: s, options: options, carryOut: carryOut})
 		}
 	}
 	return jobs, nil

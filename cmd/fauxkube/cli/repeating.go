@@ -72,10 +72,8 @@ func (a *app) simulateInBatch(ctx context.Context, j job) (*reports.Report, erro
 	if refusal != nil {
 		j.options.RecordFailuresIn = ""
 	}
+	j.traces = true
 	report, err := a.simulate(ctx, j)
-	if err == nil {
-		traceCauses(ctx, j, report)
-	}
 	switch {
 	case err != nil || report.Repeating == nil:
 	case report.Repeating.Recording != "":

@@ -44,6 +44,8 @@ type runFlags struct {
 	stubs   string
 	from    fromFlag
 	splits  bool
+
+	noExperiments bool
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -113,6 +115,7 @@ func (f *runFlags) add(c *cobra.Command) {
 	flags := c.Flags()
 	flags.Var(&f.seeds, "seeds", "`SEEDS` to run instead of the scenario's, such as 1-20 or 1-3,7")
 	f.batch.add(flags)
+	addNoExperiments(flags, &f.noExperiments)
 	flags.Lookup("jobs").Usage = "`NUMBER` of parallel runs (default: 1; with --vary, one for each processor)"
 	flags.StringVar(&f.trace, "trace", "", "write every event of the simulator to `FILE`; see trace")
 	flags.StringVar(&f.metrics, "openmetrics", "", "write all metrics to `FILE` every 15 simulated seconds, for import into Prometheus; see help reports")
@@ -192,6 +195,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 		runs := nothingRan(append(args, f.inputs()...), err)
 		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
+	withExperiments(jobs, !f.noExperiments)
 	if a.split.Sharding() {
 		return a.executeShard(ctx, f.batch.options(), jobs)
 	}

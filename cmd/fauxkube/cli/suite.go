@@ -59,6 +59,7 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 			s.groups, s.size = append(s.groups, g), s.size+len(g.jobs)
 		}
 	}
+	withExperiments(s.jobs, !f.noExperiments)
 	return s
 }
 

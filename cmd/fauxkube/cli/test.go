@@ -30,6 +30,8 @@ type testFlags struct {
 	// baseline is a file with the reports of earlier runs.
 	baseline  string
 	threshold share
+
+	noExperiments bool
 }
 
 func (a *app) testCommand() *cobra.Command {
@@ -76,6 +78,7 @@ Fauxkube; 130 interrupted.`,
 	f.addSettings(flags)
 	f.addAccepted(flags)
 	a.addSecondRuns(flags)
+	addNoExperiments(flags, &f.noExperiments)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 	return c
 }

@@ -14,6 +14,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
+// Seconds of a preStop sleep: enough for kube-proxy, and for a load balancer's health checks.
+const (
+	SleepForProxies   = 5
+	SleepForBalancers = 15
+)
+
 // Sleep delays the signal to stop for the containers with ports, or else for the first one. It lengthens a hook that only sleeps, and
 // leaves other hooks alone. If a program would lose more than a third of its time to stop, the grace period grows so that it loses none.
 func Sleep(workload api.Object, seconds int64) []Patch { return sleepIn(newest, workload, seconds) }

@@ -1,0 +1,174 @@
+package experiments
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
+	"github.com/fauxkube/fauxkube/sim/sorting"
+)
+
+// search finds the cause of one finding.
+type search struct {
+	*trial
+	// steps are the suspects that leave a step out, and standing those that change manifests or settings.
+	steps, standing group
+	// cures have each removed the failure. Some of them are only advice.
+	cures []group
+}
+
+// conclusion is the result of a search.
+type conclusion struct {
+	// causes are what the failure needs, the origin first.
+	causes []group
+	fixes  []group
+	// cleared are the suspects without which the failure has remained.
+	cleared group
+}
+
+func (s *search) conclude() conclusion {
+	s.trySteps()
+	s.tryStanding()
+	if len(s.cures) == 0 && !s.finding.Cause.IsEstablished() {
+		s.control()
+	}
+	causes := s.causes()
+	return conclusion{causes: causes, fixes: s.fixes(causes), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
+}
+
+func (s *search) trySteps() {
+	s.steps = suspects.OfSteps(s.inquiry)
+	found := s.withoutPreparations(s.neededByRank(s.steps))
+	if len(found) == 0 {
+		found = s.together(slices.Concat(s.with(better, s.steps), s.with(remains, s.steps)))
+	}
+	for _, g := range found {
+		s.cures = append(s.cures, s.narrowed(g)...)
+	}
+}
+
+// tryStanding looks for what the steps have run into. It goes as far down the ranks as the answer so far leaves room for.
+func (s *search) tryStanding() {
+	var steps []*suspects.Step
+	for _, suspect := range slices.Concat(s.cures...) {
+		steps = append(steps, suspect.Step)
+	}
+	s.standing = slices.Concat(suspects.OfObjects(s.inquiry, steps), suspects.Remedies(s.inquiry, steps), suspects.OfSettings(s.inquiry))
+	s.tryEach(s.standing.ranked(suspects.Blamed))
+	s.tryEach(s.standing.ranked(suspects.Likely))
+	isRecorded := s.finding.Cause.Basis == reports.ByRefusal
+	if isRecorded && (s.hasCause(suspects.Change, suspects.Condition) || s.finding.Cause.Kind == reports.CauseMissing) {
+		return
+	}
+	s.tryEach(s.standing.ranked(suspects.Unusual))
+	if !s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting) {
+		lacks := slices.DeleteFunc(slices.Clone(s.standing), func(x *suspects.Suspect) bool { return x.Role != suspects.Lack || x.Fact == "" })
+		s.cures = append(s.cures, s.withoutBreakers(s.together(slices.Concat(s.with(better, lacks), s.with(remains, lacks))))...)
+	}
+	if !isRecorded && !s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting, suspects.Fault) {
+		s.tryEach(s.standing.ranked(suspects.Ordinary))
+	}
+}
+
+// reserve is the number of experiments that are kept for confirming a suspect and for advice.
+const reserve = 3
+
+// tryEach tries suspects one by one. Together, one change could bring a failure back that another has removed.
+func (s *search) tryEach(all group) {
+	for len(all) > 0 {
+		n := min(len(all), mostSingly, max(s.lab.affordable()-reserve, 1))
+		if len(s.cures) > 0 && s.lab.affordable() < reserve {
+			s.lab.exhausted = true
+			return
+		}
+		s.cures = append(s.cures, s.withoutBreakers(s.needed(all[:n]))...)
+		all = all[n:]
+	}
+}
+
+// hasCause reports whether a suspect with one of some roles is confirmed.
+func (s *search) hasCause(roles ...suspects.Role) bool {
+	return slices.ContainsFunc(s.cures, func(g group) bool {
+		return g[0].Fact != "" && !g[0].IsLastResort && slices.Contains(roles, g[0].Role)
+	})
+}
+
+// with returns the suspects that were tried alone and had an effect.
+func (s *search) with(e effect, all group) group {
+	return slices.DeleteFunc(slices.Clone(all), func(x *suspects.Suspect) bool { return s.effectIn(s.resultOf(group{x})) != e })
+}
+
+// causes returns the cures that name a cause, the origin first.
+func (s *search) causes() (all []group) {
+	hasOther := s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting, suspects.Fault)
+	for _, g := range sorting.Sorted(slices.Values(s.cures), compareCauses) {
+		repeats := slices.ContainsFunc(all, func(known group) bool { return isAboutTheSame(known[0], g[0]) })
+		if g[0].Fact != "" && !repeats && !(g[0].IsLastResort && hasOther) {
+			all = append(all, g)
+		}
+	}
+	return all
+}
+
+// compareCauses orders by role. A field says more than its whole object, and an unusual field more than an amount of resources.
+func compareCauses(a, b group) int {
+	return cmp.Or(
+		cmp.Compare(a[0].Role, b[0].Role), cmp.Compare(a[0].Vagueness(), b[0].Vagueness()), cmp.Compare(a[0].Rank, b[0].Rank),
+		cmp.Compare(a.began(), b.began()), cmp.Compare(a[0].ID, b[0].ID),
+	)
+}
+
+func (g group) began() float64 {
+	if g[0].Step == nil {
+		return 0
+	}
+	return g[0].Step.Began
+}
+
+// isAboutTheSame reports whether a later suspect only names the field or the object of an earlier one again.
+func isAboutTheSame(earlier, later *suspects.Suspect) bool {
+	isWhole := later.Field == "" && later.Role == suspects.Condition
+	return later.IsStanding() && earlier.Object == later.Object && (earlier.Field == later.Field && later.Field != "" || isWhole)
+}
+
+// mostFixes is how many fixes are shown.
+const mostFixes = 2
+
+// fixes returns the changes that can be advised. Those that only lessen the failure count if none removes it.
+func (s *search) fixes(causes []group) (all []group) {
+	for _, g := range slices.Concat(causes, s.cures) {
+		repeats := slices.ContainsFunc(all, func(known group) bool { return known[0].Object == g[0].Object && known[0].Field == g[0].Field })
+		if repeats || len(all) == mostFixes {
+			continue
+		}
+		if fix := s.mildest(g); fix != nil {
+			all = append(all, fix)
+		}
+	}
+	for _, suspect := range s.with(better, s.standing) {
+		if g := (group{suspect}); len(all) == 0 && s.canAdvise(g) && s.confirms(g, better) {
+			all = append(all, g)
+		}
+	}
+	return all
+}
+
+// mildest returns the smallest form of a cure that can be advised, or nil.
+func (s *search) mildest(cure group) group {
+	for _, milder := range cure[0].Milder {
+		milder.Rank, milder.Field = suspects.Blamed, cure[0].Field // The cure is the second witness.
+		if g := (group{milder}); len(cure) == 1 && s.confirms(g, gone) && s.canAdvise(g) {
+			return g
+		}
+	}
+	if s.canAdvise(cure) {
+		return cure
+	}
+	return nil
+}
+
+// canAdvise reports whether a user can make a change that was tried, and whether nothing else has failed because of it.
+func (s *search) canAdvise(g group) bool {
+	return !slices.ContainsFunc(g, func(x *suspects.Suspect) bool { return x.Advice == "" }) && len(s.newFindings(s.resultOf(g))) == 0
+}

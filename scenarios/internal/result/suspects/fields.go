@@ -1,0 +1,160 @@
+package suspects
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// OfObjects returns the suspects in the manifests: objects that restrict others, fields, and changes of fields. It leaves out what some
+// steps have brought, since that is among their parts.
+func OfObjects(q *Inquiry, except []*Step) (all []*Suspect) {
+	for _, d := range q.latest() {
+		first := d
+		for ; first.earlier != nil; first = first.earlier {
+			if !slices.Contains(except, first.step) {
+				all = append(all, ofEdits(q, first)...)
+			}
+		}
+		if slices.Contains(except, first.step) {
+			continue
+		}
+		if isPremise(q, first.step) && !q.subjects[d.ref] && !isSupport(d.ref) && d.Resource() != api.Ingresses {
+			all = append(all, ofObject(q, first, Condition))
+		}
+		all = append(all, ofFields(q, first, d)...)
+	}
+	return all
+}
+
+// ofObject returns the suspect that an object exists at all.
+func ofObject(q *Inquiry, d *document, role Role) *Suspect {
+	title := refs.Title(d.ref)
+	s := &Suspect{
+		Variation: variation.Without(d.ref), Role: role, Rank: q.rankOf(d.ref, "", Unusual), Step: d.step, Object: d.ref,
+		Fact: d.step.Title + " created " + title, Without: "without " + title, ID: "object " + d.ref.String(),
+	}
+	if isWorkload(d.ref) && role == Condition {
+		s.Rank = Ordinary
+	}
+	if role == Change {
+		s.Parts = ofFields(q, d, d)
+		s.Parts = slices.DeleteFunc(s.Parts, func(part *Suspect) bool { return part.Rank == Ordinary })
+	}
+	for _, part := range s.Parts {
+		part.Role, part.Fact = Change, s.Fact+" with "+part.shown.String()
+	}
+	return s
+}
+
+// ofFields returns a suspect for each optional field that has had one value from the first manifest of an object to the last.
+func ofFields(q *Inquiry, first, last *document) (all []*Suspect) {
+	if isOpaque(first) {
+		return nil
+	}
+	now := last.root().Value
+	for _, f := range optionalFields(first, first.root()) {
+		if reflect.DeepEqual(variation.Get(now, f.Path), f.Value) {
+			all = append(all, ofField(q, first, f)...)
+		}
+	}
+	return all
+}
+
+// isOpaque reports whether no field of an object can be taken back to a default.
+func isOpaque(d *document) bool {
+	return slices.Contains([]string{
+		"ConfigMap", "Secret", "CustomResourceDefinition", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding", "NetworkPolicy",
+	}, d.ref.Kind)
+}
+
+// optionalFields returns the settings below a field.
+func optionalFields(d *document, parent variation.Field) (all []variation.Field) {
+	for _, f := range parent.Children() {
+		switch key := f.Path.Last(); {
+		case key.IsItem, slices.Contains(groups, key.Name), key.Name == "labels" && d.Resource() == api.Namespaces:
+			all = append(all, optionalFields(d, f)...)
+		case !slices.Contains(identities, key.Name):
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+var (
+	// groups are the fields whose entries are settings of their own. Without its readinessProbe, a broken pod would only seem to be well.
+	groups = []string{
+		"spec", "metadata", "annotations", "template", "jobTemplate", "containers", "initContainers", "resources", "limits", "requests",
+		"readinessProbe", "ports", "webhooks", "volumeClaimTemplates", "volumes", "emptyDir", "hard", "lifecycle", "disruption",
+	}
+	// identities are the fields that say what an object is, what it runs or what it refers to. They have no meaningful default.
+	identities = []string{
+		"apiVersion", "kind", "status", "name", "generateName", "namespace", "labels", "selector", "replicas", "image", "command", "args",
+		"env", "envFrom", "volumeMounts", "configMap", "secret", "projected", "persistentVolumeClaim", "hostPath", "rules", "serviceName",
+		"completions", "scaleTargetRef", "triggers", "ingressClassName", "targetPort", "defaultBackend", "clientConfig",
+	}
+	// ordinary are the fields that most manifests have, or that protect a workload.
+	ordinary = []string{
+		"resources.requests", "readinessProbe", "lifecycle.preStop", "type", "tolerations", "serviceAccountName", "securityContext",
+		"clusterIP", "metrics", "minReplicas", "restartPolicy", "namespaceSelector", "objectSelector", "startupProbe",
+	}
+	// safeguards are the fields that no user should remove to make a run pass.
+	safeguards = []string{
+		"livenessProbe", "startupProbe", "securityContext", "labels", "hard", "resources.requests", "resources.limits.memory", "finalizers",
+		"minAvailable", "maxUnavailable", "limits", "type", "metrics",
+	}
+)
+
+// isAmong reports whether a path is one of some fields, or below one.
+func isAmong(fields []string, path string) bool {
+	return slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(path+".", field+".") })
+}
+
+// ofField returns the suspect that a field does not have its default. If the field is required, other amounts take the default's place.
+func ofField(q *Inquiry, d *document, f variation.Field) []*Suspect {
+	s, shown, title := editing(d, f.Set(nil)), d.show(f), refs.Title(d.ref)
+	s.Without, s.Milder = fmt.Sprintf("without %s of %s", shown.name, title), milder(d, f)
+	if !isAmong(safeguards, s.Field) {
+		s.Advice = fmt.Sprintf("remove %s from %s", shown.name, title)
+	}
+	if !makesDifference(d, f.Set(nil)) || d.Resource() == api.PodDisruptionBudgets && len(s.Milder) > 0 {
+		if len(s.Milder) == 0 {
+			return nil
+		}
+		last := len(s.Milder) - 1
+		s.Milder[last].Milder = s.Milder[:last]
+		s = s.Milder[last]
+	}
+	s.Role, s.Field, s.shown, s.Fact = Condition, shortKeys(f.Path), shown, fmt.Sprintf("%s has %s", title, shown)
+	s.Rank = Unusual
+	if isAmong(ordinary, s.Field) {
+		s.Rank = Ordinary
+	}
+	s.Rank = q.rankOf(d.ref, s.Field, s.Rank)
+	return []*Suspect{s}
+}
+
+// editing returns a suspect without its words.
+func editing(d *document, e variation.Edit) *Suspect {
+	return &Suspect{
+		Variation: variation.Editing(d.ref, e), Step: d.step, Object: d.ref, Field: shortKeys(e.Path), ID: fmt.Sprint(d.ref, e),
+	}
+}
+
+// makesDifference reports whether an edit gives another object, which is as valid as before.
+func makesDifference(d *document, e variation.Edit) bool {
+	edited, err := d.Edited(e.Apply)
+	if err != nil || d.Resource().Custom {
+		return err == nil
+	}
+	before, after, entry := d.stored(), withDefaults(edited), registry.For(d.Resource())
+	return !equality.Semantic.DeepEqual(before, after) && len(entry.Problems(after)) <= len(entry.Problems(before))
+}

@@ -1,0 +1,164 @@
+package suspects
+
+import (
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// Remedies returns the changes that suit the symptoms of a failure. steps are those that the failure needs.
+func Remedies(q *Inquiry, steps []*Step) (all []*Suspect) {
+	for _, d := range q.latest() {
+		if !q.isInvolved(d.ref) || !d.Resource().HasPodTemplate() {
+			continue
+		}
+		w := workload{document: d, inquiry: q, steps: steps}
+		all = slices.Concat(all, w.forStopping(), w.forStarting(), w.forRollOuts(), w.forDrains(), w.forLostNodes(), w.moreReplicas())
+	}
+	if q.Cause.Kind == reports.CauseScheduling && q.Cause.Field == decision.RequestsField || q.Cause.Kind == reports.CauseLimit {
+		all = append(all, largerPools(q)...)
+	}
+	return all
+}
+
+// workload proposes the remedies for one workload.
+type workload struct {
+	*document
+	inquiry *Inquiry
+	steps   []*Step
+}
+
+// lacking says that some changes supply what the workload lacks. fact continues its name, and is empty for mere advice.
+func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
+	for _, s := range changes {
+		s.Role, s.Rank, s.Field = Lack, Likely, field
+		if fact != "" {
+			s.Fact = refs.Title(w.ref) + " " + fact
+		}
+	}
+	return changes
+}
+
+// lostAt reports whether requests that the failure is about were lost at one of some moments.
+func (w workload) lostAt(moments ...runtime.Moment) bool {
+	isThen := func(l reports.Loss) bool { return slices.Contains(moments, runtime.Moment(l.Moment)) }
+	return slices.ContainsFunc(w.inquiry.Report.Traffic, func(t reports.Traffic) bool {
+		return slices.Contains(w.inquiry.Traffic, t.Step) && slices.ContainsFunc(t.Losses, isThen)
+	})
+}
+
+// anyDeed reports whether one of the needed steps has a deed that satisfies a condition.
+func (w workload) anyDeed(is func(origins.Deed) bool) bool {
+	return slices.ContainsFunc(w.steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, is) })
+}
+
+func (w workload) forStopping() (all []*Suspect) {
+	pod := api.PodSpecOf(w.stored())
+	if w.lostAt(runtime.Terminating, runtime.Gone, runtime.Interrupted) {
+		fact := "has no preStop hook"
+		if slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil }) {
+			fact = "has too short a preStop sleep"
+		}
+		all = w.lacking("lifecycle.preStop", fact, w.sleep()...)
+	}
+	if w.lostAt(runtime.Interrupted) {
+		const field = "terminationGracePeriodSeconds"
+		seconds := api.Deref(pod.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+		longer := setting(w.document, w.root().At("spec", "template", "spec", field), float64(max(4*seconds, 60)))
+		all = append(w.lacking(field, fmt.Sprintf("has %s: %d", field, seconds), longer), all...)
+	}
+	return all
+}
+
+// sleep returns the longer of the catalogue's sleeps, with the shorter one as a milder change.
+func (w workload) sleep() []*Suspect {
+	if w.lostAt(runtime.Interrupted) && !w.lostAt(runtime.Terminating, runtime.Gone) {
+		return ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForProxies))
+	}
+	long := ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForBalancers))
+	for _, s := range long {
+		s.Milder = ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForProxies))
+	}
+	return long
+}
+
+func (w workload) forStarting() []*Suspect {
+	if !w.lostAt(runtime.Starting) {
+		return nil
+	}
+	ports := map[string]int32{}
+	for _, c := range api.PodSpecOf(w.Object()).Containers {
+		if len(c.Ports) > 0 {
+			ports[c.Name] = c.Ports[0].ContainerPort
+		}
+	}
+	return w.lacking("readinessProbe", "has no readinessProbe", ofPatches(w.document, patches.Probe(w.stored(), ports))...)
+}
+
+func (w workload) forRollOuts() []*Suspect {
+	rollsOut := func(d origins.Deed) bool { return d.Object == w.ref && d.Field != "" && d.Field != "replicas" }
+	if !slices.ContainsFunc(w.inquiry.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, rollsOut) }) {
+		return nil
+	}
+	if kind := w.inquiry.Cause.Kind; kind == reports.CauseScheduling || kind == reports.CauseQuota {
+		return w.lacking("strategy", "", firstOf(ofPatches(w.document, patches.MakeWay(w.stored())))...)
+	}
+	return w.lacking("strategy", "stops all pods at once in a roll-out", firstOf(ofPatches(w.document, patches.OneByOne(w.stored())))...)
+}
+
+func firstOf(all []*Suspect) []*Suspect { return all[:min(len(all), 1)] }
+
+func (w workload) forDrains() []*Suspect {
+	drains := func(c *kubectl.Command) bool {
+		return slices.Contains([]string{"drain", "evict"}, kubectl.Scan(c.Line).Verb)
+	}
+	evicts := func(s *Step) bool {
+		return slices.ContainsFunc(s.Commands, drains) || s.Kind == Disturbs && s.did(origins.Routine)
+	}
+	protects := func(d *document) bool {
+		b, isBudget := d.Object().(*policyv1.PodDisruptionBudget)
+		return isBudget && b.Namespace == w.ref.Namespace && api.Selector(b.Spec.Selector).Matches(labels.Set(w.podLabels()))
+	}
+	if !slices.ContainsFunc(w.steps, evicts) || slices.ContainsFunc(w.inquiry.written, protects) {
+		return nil
+	}
+	return w.lacking("", "has no PodDisruptionBudget", ofPatches(w.document, patches.AddBudget(w.stored()))...)
+}
+
+func (w workload) forLostNodes() []*Suspect {
+	replicas, _ := api.ReplicasOf(w.stored())
+	if replicas.Desired < 2 || !w.anyDeed(func(d origins.Deed) bool { return d.Object.Kind == api.Nodes.Kind }) {
+		return nil
+	}
+	spread := patches.Spread(w.stored(), corev1.LabelHostname, corev1.LabelTopologyZone)
+	return w.lacking("topologySpreadConstraints", "does not require its pods to be spread", ofPatches(w.document, spread)...)
+}
+
+// moreReplicas is a cause for a workload with one replica or too much work. For other failures it would only hide the harm.
+func (w workload) moreReplicas() []*Suspect {
+	replicas, has := api.ReplicasOf(w.stored())
+	reading := api.Deref(w.inquiry.Report.ReadingOf(&w.inquiry.Finding), reports.Reading{})
+	isOverloaded := w.lostAt(runtime.Overloaded, runtime.Serving) || reading.Topic == reports.TopicSlow
+	isDisturbed := slices.ContainsFunc(w.steps, func(s *Step) bool { return s.Kind != Sends })
+	if !has || w.Resource() == api.DaemonSets || !isOverloaded && (replicas.Desired != 1 || !isDisturbed) {
+		return nil
+	}
+	field := w.root().At("spec", "replicas")
+	more := setting(w.document, field, float64(3*replicas.Desired))
+	more.Milder = []*Suspect{setting(w.document, field, float64(2*replicas.Desired))}
+	all := w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), more)
+	more.IsLastResort = replicas.Desired != 1 || isOverloaded
+	return all
+}

@@ -1,0 +1,132 @@
+package suspects
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+)
+
+var (
+	// settingGroups are the fields of a scenario whose entries are settings of their own.
+	settingGroups = []string{
+		"cluster", "rare", "bugs", "controlPlane", "apiServer", "controllerManager", "scheduler", "etcd", "local", "dns", "extraArgs",
+		"clusterAutoscaler", "karpenter", "clients", "nodePools", "importedPools", "capacity", "autoscaling", "kubeletConfiguration",
+		"kubeProxyConfiguration", "images", "usage", "costs", "network", "ingress", "applications", "calls", "webhooks", "featureGates",
+		"externalHosts",
+	}
+	// premises are the fields that say what is simulated at all.
+	premises = []string{
+		"kubernetes", "from", "placeAfresh", "name", "names", "count", "zones", "region", "labels", "devices", "kubelet", "csiDrivers",
+		"instanceTypes", "image", "namespace", "container", "url", "exec", "http", "writes", "when", "convert", "peers", "max", "port",
+	}
+	// defects are the fields that describe an image, an application or a webhook as broken.
+	defects = []string{"failProbes", "pullError", "exitCode", "ignoreSigterm", "leak", "errorRate", "onSigterm", "deny", "delay"}
+	// descriptions are the fields that describe the user's programs.
+	descriptions = []string{"cluster.images", "cluster.applications", "cluster.webhooks", "cluster.network.externalHosts"}
+	// hardware are the fields that describe machines, and that a user cannot set on a real cluster.
+	hardware = []string{
+		"cluster.costs", "cluster.costTable", "cluster.costScale", "cluster.nodePools.capacity", "cluster.network.sameZone",
+		"cluster.network.crossZone", "cluster.network.crossRegion", "cluster.nodePools.autoscaling.provisioningTime", "rare", "bugs",
+	}
+)
+
+// OfSettings returns a suspect for each field of the scenario that has a default.
+func OfSettings(q *Inquiry) (all []*Suspect) {
+	for _, f := range settingsBelow(variation.Field{Value: q.Settings}) {
+		all = append(all, ofSetting(q, f))
+	}
+	return all
+}
+
+func settingsBelow(parent variation.Field) (all []variation.Field) {
+	within := parent.Path.Keys()
+	for _, f := range parent.Children() {
+		key := f.Path.Last()
+		isArgument := strings.HasSuffix(within, ".extraArgs")
+		isGroup := key.IsItem && !isArgument || slices.Contains(settingGroups, key.Name) || within == "cluster.images"
+		_, isMapping := f.Value.(variation.Tree)
+		switch {
+		case isGroup && (isMapping || f.IsList()):
+			all = append(all, settingsBelow(f)...)
+		case !slices.Contains(premises, key.Name) && f.Path.Keys() != "cluster.applications.pods":
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+func ofSetting(q *Inquiry, f variation.Field) *Suspect {
+	s, shown := changingSetting(q, f.Set(nil)), showSetting(q, f)
+	s.Fact, s.Without = "the scenario has "+shown.String(), "without "+shown.name
+	s.Role, s.Rank = Setting, Unusual
+	switch key := f.Path.Last().Name; {
+	case isAmong(descriptions, f.Path.Keys()):
+		s.Role = Description
+		if isOfOneVersion := strings.Contains(shown.name, ":"); !isOfOneVersion && !slices.Contains(defects, key) {
+			s.Rank = Ordinary
+		}
+	case isAmong([]string{"cluster.nodePools.capacity"}, f.Path.Keys()):
+		s.Rank = Ordinary
+	case !isAmong(hardware, f.Path.Keys()):
+		s.Advice = "remove " + shown.name + " from the scenario"
+	}
+	if overlap(q.Cause.Subject, f.Path.Last().Name) { // It is the setting of the longest wait.
+		s.Rank = Blamed
+	}
+	return s
+}
+
+// changingSetting returns a suspect without its words.
+func changingSetting(q *Inquiry, e variation.Edit) *Suspect {
+	return &Suspect{Variation: variation.Variation{Settings: []variation.Edit{e}}, Field: showSetting(q, e.Field).name, ID: fmt.Sprint(e)}
+}
+
+// showSetting puts a field of the scenario into words. It names an application by its image or its pods.
+func showSetting(q *Inquiry, f variation.Field) shownField {
+	name := ""
+	for i, segment := range f.Path {
+		item := variation.Field{Value: variation.Get(q.Settings, f.Path[:i+1])}
+		switch {
+		case segment.Name != "":
+			name += "." + segment.Name
+		case item.At("image").Value != nil:
+			name += "[" + scalar(item.At("image").Value) + "]"
+		case item.At("pods").Value != nil:
+			name += "[" + scalar(item.At("pods").Value) + "]"
+		default:
+			name += fmt.Sprintf("[%d]", segment.Index)
+		}
+	}
+	if f.Path.Last().IsItem { // An argument has a value, and a rare event has none.
+		f = f.At("value")
+	}
+	isHidden := func(leaf variation.Field) bool {
+		return overlap("patch", leaf.Path.Keys()) || leaf.Path.Last().Name == "url"
+	}
+	return shownField{name: strings.TrimPrefix(name[1:], "cluster."), value: inline(f, isHidden)}
+}
+
+// largerPools returns the changes that double the number of nodes of a pool, or the most that an autoscaler may have.
+func largerPools(q *Inquiry) (all []*Suspect) {
+	for _, pool := range (variation.Field{Value: q.Settings}).At("cluster", "nodePools").Children() {
+		size := pool.At("autoscaling", "max")
+		isLimit := size.Value != nil
+		if !isLimit {
+			size = pool.At("count")
+		}
+		nodes, _ := size.Value.(int)
+		if nodes == 0 {
+			continue
+		}
+		s := changingSetting(q, size.Set(2*nodes))
+		s.Role, s.Rank, s.Advice = Setting, Likely, fmt.Sprintf("give the pool %s %d nodes", pool.Path.Last().Name, 2*nodes)
+		if isLimit {
+			s.Rank, s.Fact, s.Without = Blamed, "the scenario has "+showSetting(q, size).String(), fmt.Sprintf("with max: %d", 2*nodes)
+			s.Advice = fmt.Sprintf("set %s to %d", s.Field, 2*nodes)
+		}
+		all = append(all, s)
+	}
+	return all
+}

@@ -1,0 +1,85 @@
+// Package suspects proposes what may have caused a failure, and what may fix it. It decides nothing: package experiments tries each
+// suspect in a run of its own.
+//
+//	scene.go     what the failed run has consisted of
+//	failure.go   what a finding is about, and where its trail points
+//	steps.go     steps, their commands, and the fields that they have changed
+//	fields.go    objects, and fields that an object has always had
+//	settings.go  the scenario's description of the cluster and of the applications
+//	remedies.go  what an object lacks, mostly from the drill's catalogue of patches
+//	amounts.go   larger or smaller values, which are better advice than to remove a field
+//	words.go     fields and values in sentences
+package suspects
+
+import (
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+)
+
+// Suspect is one thing that may have caused a failure, with the change that takes it away.
+type Suspect struct {
+	variation.Variation
+	Role Role
+	Rank Rank
+	// Step is the step that did it, or that created Object. It is nil for a setting.
+	Step   *Step
+	Object reports.Ref
+	Field  string
+	// Fact is a sentence that names the suspect. It is empty if the change is only advice.
+	Fact string
+	// Without continues "the failure is gone".
+	Without string
+	// Advice is the change as an imperative clause, or empty if a user should not make it. Caveat is a condition for it.
+	Advice, Caveat string
+	// Parts are the smaller changes of which this one consists.
+	Parts []*Suspect
+	// Milder are changes that are better advice than this one, the smallest first.
+	Milder []*Suspect
+	// ID is equal for equal changes.
+	ID string
+	// IsLastResort says that the change can hide many failures. It is a cause only if nothing else is.
+	IsLastResort bool
+
+	shown shownField
+}
+
+// Role says in which way a suspect takes part in a failure.
+type Role int
+
+// Values of Role. If several suspects are confirmed, the first role is the origin.
+const (
+	Change      Role = iota // a step has changed, added or deleted something
+	Condition               // an object or a field was always so
+	Lack                    // an object lacks a protection
+	Setting                 // the scenario configures the cluster so
+	Description             // the scenario says that an image or an application behaves so
+	Fault                   // a step has injected a fault
+	Occasion                // a step has done something ordinary, such as a restart or a drain
+)
+
+// Rank says how early a suspect is tried.
+type Rank int
+
+// Values of Rank.
+const (
+	Blamed   Rank = iota // the record points to it
+	Likely               // a decision on the trail has read it, or it suits the symptom
+	Unusual              // most scenarios do not have it
+	Ordinary             // most scenarios have it
+)
+
+// IsStanding reports whether the suspect is a state, and not something that a step has done.
+func (s *Suspect) IsStanding() bool { return s.Role != Change && s.Role != Fault && s.Role != Occasion }
+
+// Vagueness orders suspects of one role by how little they say. Nearly every failure under load depends on some amount of resources.
+func (s *Suspect) Vagueness() int {
+	switch {
+	case s.Role != Condition:
+		return 0
+	case s.Field == "":
+		return 1
+	case isAmong([]string{"resources"}, s.Field), isAmong(ordinary, s.Field):
+		return 2
+	}
+	return 0
+}
