@@ -77,7 +77,7 @@ func (t *Tracer) byController(v *version) *trail {
 	case v.deletes():
 		return nil
 	case v.old == nil && v.of.Resource == api.Pods:
-		return t.wanted(owner, v)
+		return t.wanted(owner, v).onlySeen()
 	case changesSpec(v) && isWorkload(owner):
 		return t.rollOut(owner, v)
 	}
@@ -105,6 +105,7 @@ func (t *Tracer) rollOut(owner api.Object, v *version) *trail {
 		how = "maxUnavailable: " + u.MaxUnavailable.String()
 	}
 	text := "began a roll-out (" + how + ")"
+	found = found.suspectingFields(decision.Of(d), "strategy")
 	return found.continued(link{at: spec.at, about: decision.Of(d), text: text, minor: d.Spec.Strategy.RollingUpdate != nil})
 }
 
@@ -131,14 +132,31 @@ func (t *Tracer) stepOf(v *version) *Step {
 			return t.Steps[i]
 		}
 	}
-	// A step that has waited for an object goes on because of that object's change.
-	var running *Step
+	return t.onlyWriter(v)
+}
+
+// onlyWriter returns the step that alone can have written a version, or nil. The log does not lead to a step that has waited for an
+// object, since that goes on because of the object's change.
+func (t *Tracer) onlyWriter(v *version) *Step {
+	var writing, touching []*Step
 	for _, s := range t.Steps {
-		if s.Began <= v.at && v.at <= s.Ended && (running == nil || s.Began > running.Began) {
-			running = s
+		if v.at < s.Began || s.Ended < v.at {
+			continue
+		}
+		if s.Writes {
+			writing = append(writing, s)
+		}
+		if (s.Writes || s.Fault) && slices.Contains(s.Touched, refOf(v.of)) {
+			touching = append(touching, s)
 		}
 	}
-	return running
+	switch {
+	case len(touching) == 1:
+		return touching[0]
+	case len(writing) == 1:
+		return writing[0]
+	}
+	return nil
 }
 
 // isComponent reports whether a user is a part of Kubernetes or a service account.
@@ -188,5 +206,5 @@ func (t *Tracer) byStep(step *Step, v *version, what, field string) *trail {
 	if step.Fault {
 		s.kind = reports.OriginFault
 	}
-	return &trail{links: []link{{at: v.at, text: step.Title + " " + what}}, source: s}
+	return &trail{links: []link{{at: v.at, text: step.Title + " " + what, step: step}}, source: s}
 }

@@ -105,27 +105,26 @@ func (t *Tracer) fieldChange(v *version, r reader, o api.Object) *trail {
 	name := decision.Of(o)
 	field := shortPath(strings.TrimSuffix(r.in.Field+"."+r.in.Key, "."))
 	s := source{kind: reports.OriginField, object: name, field: strings.TrimSuffix(field, ".key"), creation: true}
-	advice := fmt.Sprintf("check %s of %s", s.field, name)
 	step := t.stepOf(v)
 	switch {
 	case r.in.Value != "" && len(r.leaves(t.treeOf(o))) == 0:
 		return nil
 	case v == nil, v.at < t.Began:
 		text := "has " + t.values(r, o, s.field)
-		return &trail{links: []link{{at: t.Began, about: name, text: text, minor: true}}, source: s, advice: advice}
+		return &trail{links: []link{{at: t.Began, about: name, text: text, minor: true}}, source: s}
 	case step == nil:
 		return t.byComponent(v, r)
 	}
 	s.step, s.at, s.creation = step, v.at, v.old == nil
 	s.absent = len(r.leaves(t.treeOf(v.object))) == 0
 	if !s.creation {
-		return t.byStep(step, v, t.edit(v, r), s.field).advising(advice)
+		return t.byStep(step, v, t.edit(v, r), s.field)
 	}
 	text := fmt.Sprintf("%s created %s with %s", step.Title, name, t.values(r, v.object, s.field))
 	if s.absent {
 		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.field)
 	}
-	return &trail{links: []link{{at: v.at, text: text}}, source: s, advice: advice}
+	return &trail{links: []link{{at: v.at, text: text, step: step}}, source: s}
 }
 
 // byComponent says why a component has set a field. That of a new claim is the one of its StatefulSet's template.
@@ -176,6 +175,11 @@ var verbs = map[string]string{
 // edit describes what a version has changed in a field, in a way that continues the name of its author.
 func (t *Tracer) edit(v *version, r reader) string {
 	added, removed := difference(r.leaves(t.treeOf(v.old)), r.leaves(t.treeOf(v.object)))
+	return describeEdit(v, added, removed, r.leaves(t.shownTree(v.object)))
+}
+
+// describeEdit is edit for some of the leaves that have changed. shown are those whose values are no free text.
+func describeEdit(v *version, added, removed, shown []leaf) string {
 	switch {
 	case len(added) == 0 && len(removed) == 0:
 		return "changed " + v.of.String()
@@ -185,7 +189,7 @@ func (t *Tracer) edit(v *version, r reader) string {
 		return verbs[shortPath(added[0].path)] + " " + v.of.String()
 	case len(added) == 1 && added[0].path == "spec.taints.key":
 		return "tainted " + v.of.String() + " with " + added[0].value
-	case len(added) == 1 && isShown(added[0], r.leaves(t.shownTree(v.object))):
+	case len(added) == 1 && isShown(added[0], shown):
 		return fmt.Sprintf("set %s of %s to %s", shortPath(added[0].path), v.of, added[0].value)
 	}
 	return fmt.Sprintf("changed %s of %s", shortPath(commonPath(added)), v.of)

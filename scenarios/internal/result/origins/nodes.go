@@ -70,7 +70,6 @@ func (t *Tracer) silence(node decision.Object, at sim.Time) *trail {
 			return t.explain(t.decided(lease, decision.Write, at.Add(-gracePeriod), at, anyEffect), nil)
 		},
 		func() *trail { return t.stalled(apiServer, at.Add(-gracePeriod), at) },
-		func() *trail { return t.disturbed(node, decision.Latency|decision.CPU|decision.Clock, at) },
 	)
 }
 
@@ -108,6 +107,7 @@ func (t *Tracer) onLostNode(pod *corev1.Pod, at sim.Time) *trail {
 	}
 	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: fate})
 	found.root.Witness, found.lasts = refs.Of(pod), t.isLost(node, at)
+	found = found.suspectingFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
 	return found.advising(t.adviceForLostNode(pod, lostAt, isNoticed))
 }
 
