@@ -24,7 +24,7 @@ type diagnosis struct {
 func newDiagnosis(report *reports.Report, f *Finding, triggers []story.Event, needed []string) *diagnosis {
 	d := &diagnosis{report: report, finding: *cmp.Or(findingIn(report, f), f.reported())}
 	for _, e := range triggers {
-		if slices.Contains(needed, e.Step) || slices.ContainsFunc(d.evidence().Confirmed, leavesOut(e.Step)) {
+		if slices.Contains(needed, e.Step) || d.isConfirmed(e) {
 			d.needed = append(d.needed, e)
 		} else {
 			d.unproven = append(d.unproven, e)
@@ -44,9 +44,9 @@ func findingIn(report *reports.Report, f *Finding) *reports.Finding {
 	return &alike[max(same, 0)]
 }
 
-// leavesOut returns a function that reports whether a confirmation has left out a step, and has changed nothing else.
-func leavesOut(step string) func(reports.Confirmation) bool {
-	return func(c reports.Confirmation) bool { return c.Field == "" && slices.Equal(c.Steps, []string{step}) }
+// isConfirmed reports whether an experiment of the report has removed the failure by undoing the step of an event, and no other step.
+func (d *diagnosis) isConfirmed(e story.Event) bool {
+	return slices.ContainsFunc(d.evidence().Confirmed, func(c reports.Confirmation) bool { return slices.Equal(c.Steps, []string{e.Step}) })
 }
 
 func (d *diagnosis) evidence() reports.Evidence {
@@ -69,8 +69,8 @@ func (d *diagnosis) cause() *reports.RootCause {
 	}
 	if !c.IsEstablished() {
 		c = d.blameNeeded(&c)
-	} else if len(others) > 0 {
-		c.Text += "; it also needs " + listEvents(others)
+	} else if unnamed := slices.DeleteFunc(others, d.isConfirmed); len(unnamed) > 0 {
+		c.Text += "; it also needs " + listEvents(unnamed)
 	}
 	c.Evidence.Confirmed = d.confirmations()
 	return &c
@@ -94,7 +94,7 @@ func (d *diagnosis) blameNeeded(seen *reports.RootCause) reports.RootCause {
 func (d *diagnosis) confirmations() []reports.Confirmation {
 	all := slices.Clone(d.evidence().Confirmed)
 	for _, e := range d.needed {
-		if !slices.ContainsFunc(all, leavesOut(e.Step)) {
+		if !d.isConfirmed(e) {
 			all = append(all, reports.Confirmation{Steps: []string{e.Step}, Text: d.report.NameSteps("without step " + e.Step)})
 		}
 	}

@@ -118,6 +118,9 @@ func (q *inquiry) follow(ctx context.Context) error {
 	return err
 }
 
+// codeNotTraced is the code of a report's note about an experiment that could not be made.
+const codeNotTraced reports.Code = "not-traced"
+
 // wholeReport returns the report that the command run gives for the trial. It returns nil if the run with the log says as much.
 func (q *inquiry) wholeReport(ctx context.Context) *reports.Report {
 	if !q.isAboutManifests() || q.floods || !q.experiments && q.finding.Class != Outage {
@@ -129,6 +132,11 @@ func (q *inquiry) wholeReport(ctx context.Context) *reports.Report {
 	if err != nil { // That must not cost the finding.
 		q.story.Notes = append(q.story.Notes, "No experiments were made: "+secretsOf(q.trial.Scenario).Redact(err.Error()))
 		return nil
+	}
+	for _, n := range report.AllNotes() {
+		if n.Code == codeNotTraced {
+			q.story.Notes = append(q.story.Notes, n.Message)
+		}
 	}
 	if findingIn(report, q.finding) == nil {
 		return nil

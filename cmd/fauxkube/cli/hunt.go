@@ -37,9 +37,8 @@ type huntFlags struct {
 	fresh   bool
 	stories uint
 
-	failFast      bool
-	inevitable    bool
-	noExperiments bool
+	failFast   bool
+	inevitable bool
 }
 
 // defaultHuntSeeds is how many seeds are tried unless flags say otherwise.
@@ -99,7 +98,7 @@ Exit status: 0 nothing broke within the fault limit; 1 something did, or the sce
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "`NAME` of an expectation, a step, an operation such as drain, or a known bug of Kubernetes that may fail; can be repeated")
 	flags.UintVar(&f.stories, "stories", 10, "`NUMBER` of findings to shrink and explain; the others are written without shrinking")
 	flags.BoolVar(&f.inevitable, "inevitable", false, "add to each story when its failure became inevitable; takes up to 240 runs for each")
-	flags.BoolVar(&f.noExperiments, "no-experiments", false, "do not repeat failed runs with changes to confirm causes and try fixes")
+	addNoExperiments(flags, &f.noExperiments)
 	flags.BoolVar(&f.fresh, "fresh", false, "forget what an earlier hunt in --out has tried")
 	flags.BoolVar(&f.failFast, "fail-fast", false, "stop at the first finding that fails the hunt")
 	c.MarkFlagsMutuallyExclusive("seeds", "for")
