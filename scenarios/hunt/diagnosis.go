@@ -67,7 +67,7 @@ func (d *diagnosis) cause() *reports.RootCause {
 	if c.Origin != nil && len(others) < len(d.needed) && c.Basis != reports.ByRace {
 		c.Basis = reports.ByExperiment
 	}
-	if !c.IsEstablished() {
+	if !c.IsEstablished() || c.Basis == reports.ByRace {
 		c = d.blameNeeded(&c)
 	} else if unnamed := slices.DeleteFunc(others, d.isConfirmed); len(unnamed) > 0 {
 		c.Text += "; it also needs " + listEvents(unnamed)
@@ -76,7 +76,7 @@ func (d *diagnosis) cause() *reports.RootCause {
 	return &c
 }
 
-// blameNeeded replaces a cause that is not established by the steps that the failure needs.
+// blameNeeded replaces a cause without a confirmed origin by the steps that the failure needs. A race stays in the evidence.
 func (d *diagnosis) blameNeeded(seen *reports.RootCause) reports.RootCause {
 	first, text := d.needed[0], "it broke after "+listEvents(d.needed)
 	c := reports.RootCause{
@@ -84,6 +84,10 @@ func (d *diagnosis) blameNeeded(seen *reports.RootCause) reports.RootCause {
 		Origin: &reports.Origin{Kind: reports.OriginStep, Links: []string{text}}, Basis: reports.ByExperiment, Evidence: seen.Evidence,
 	}
 	c.Evidence.Summary, c.Evidence.Chain = text, nil
+	if len(d.needed) > 1 {
+		c.Evidence.Summary = fmt.Sprintf("it broke because %d faults or operations came together", len(d.needed))
+		c.Evidence.Chain = describeEvents(d.needed)
+	}
 	if first.Fault {
 		c.Kind, c.Origin.Kind = reports.CauseFault, reports.OriginFault
 	}
@@ -157,9 +161,10 @@ func (d *diagnosis) sheet() sheet.Finding {
 	return out
 }
 
-// belowTitle turns the sentence of a cause into a fact, so that the title of the finding stays the headline. The story has the chain.
+// belowTitle turns the sentence and the chain of a cause into facts, so that the title of the finding stays the headline.
 func belowTitle(cause sheet.Finding) sheet.Finding {
-	return sheet.Finding{Facts: slices.Insert(cause.Facts, 0, sheet.Fact{Label: "cause", Text: cause.Text})}
+	facts := []sheet.Fact{{Label: "cause", Text: cause.Text}, {Label: "events", Text: strings.Join(cause.Chain, "; ")}}
+	return sheet.Finding{Facts: slices.Concat(facts, cause.Facts)}
 }
 
 func withoutEventsOf(events []story.Event, step string) []story.Event {
@@ -169,10 +174,11 @@ func withoutEventsOf(events []story.Event, step string) []story.Event {
 // longestEvent is the width at which a cause shortens the description of a fault.
 const longestEvent = 160
 
-func listEvents(events []story.Event) string {
-	var texts []string
+func listEvents(events []story.Event) string { return strings.Join(describeEvents(events), " and ") }
+
+func describeEvents(events []story.Event) (texts []string) {
 	for _, e := range events {
 		texts = append(texts, fmt.Sprintf("“%s” at %s", layout.Cut(layout.OneLine(e.Text), longestEvent), layout.Moment(e.At.Seconds())))
 	}
-	return strings.Join(texts, " and ")
+	return texts
 }

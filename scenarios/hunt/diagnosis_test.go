@@ -52,7 +52,8 @@ func TestACauseNamesEveryNeededFault(t *testing.T) {
 		needed = append(needed, fmt.Sprintf("container-kill-%02d", i))
 		triggers = append(triggers, story.Event{Step: needed[i], Text: needed[i], Fault: true})
 	}
-	d := newDiagnosis(&reports.Report{}, &Finding{Class: Expectation}, triggers, needed)
+	race := &reports.RootCause{Basis: reports.ByRace, Evidence: &reports.Evidence{Race: &reports.Race{}}}
+	d := newDiagnosis(&reports.Report{}, &Finding{Class: Expectation, Reported: &reports.Finding{Cause: race}}, triggers, needed)
 	c := d.cause()
 	if c.Basis != reports.ByExperiment || len(c.Evidence.Confirmed) != len(needed) || !strings.Contains(d.sentence(), "a pause") {
 		t.Errorf("the cause is %+v, in words: %s", c, d.sentence())

@@ -55,7 +55,7 @@ var pages = []struct {
 		name:     "hunt",
 		commands: []command{{1, "hunt fragile.yaml --seeds 6 --jobs 1 --stories 1 --out hunt"}},
 		written:  "hunt/fragile.html",
-		first:    []string{`were wanted`, `step .* injected`},
+		first:    []string{`were wanted`, `the failure is gone without step`},
 	},
 	{name: "story", commands: []command{{1, "hunt fragile.yaml --seeds 2 --jobs 1 --stories 1 --plant replicaset/creates-twice --out story"}}, written: "story/fragile-1-*.html", first: []string{
 		`a ReplicaSet never creates`, `this bug was planted`,
