@@ -61,6 +61,7 @@ func (t *trial) together(all group) []group {
 	if !t.confirms(all, gone) {
 		return nil
 	}
+	sorting.Stable(all, func(a, b *suspects.Suspect) int { return compareCauses(group{a}, group{b}) })
 	return []group{all}
 }
 

@@ -34,7 +34,7 @@ func (s *search) conclude() conclusion {
 		s.control()
 	}
 	causes := s.causes()
-	return conclusion{causes: causes, fixes: s.fixes(causes), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
+	return conclusion{causes: causes, fixes: s.fixes(), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
 }
 
 func (s *search) trySteps() {
@@ -58,17 +58,23 @@ func (s *search) tryStanding() {
 	s.tryEach(s.standing.ranked(suspects.Blamed))
 	s.tryEach(s.standing.ranked(suspects.Likely))
 	isRecorded := s.finding.Cause.Basis == reports.ByRefusal
-	if isRecorded && (s.hasCause(suspects.Change, suspects.Condition) || s.finding.Cause.Kind == reports.CauseMissing) {
+	if isRecorded && (s.hasCause(suspects.Ceiling) || s.finding.Cause.Kind == reports.CauseMissing) {
 		return
 	}
 	s.tryEach(s.standing.ranked(suspects.Unusual))
-	if !s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting) {
-		lacks := slices.DeleteFunc(slices.Clone(s.standing), func(x *suspects.Suspect) bool { return x.Role != suspects.Lack || x.Fact == "" })
-		s.cures = append(s.cures, s.withoutBreakers(s.together(slices.Concat(s.with(better, lacks), s.with(remains, lacks))))...)
+	if !s.hasCause(suspects.Ceiling) {
+		s.tryLacksTogether()
 	}
-	if !isRecorded && !s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting, suspects.Fault) {
+	if !isRecorded && !s.hasCause(suspects.Demand) {
 		s.tryEach(s.standing.ranked(suspects.Ordinary))
 	}
+}
+
+// tryLacksTogether is for a workload that lacks several protections, such as a probe and a hook.
+func (s *search) tryLacksTogether() {
+	lacks := slices.DeleteFunc(slices.Clone(s.standing), func(x *suspects.Suspect) bool { return x.Role != suspects.Lack || x.Fact == "" })
+	found := s.together(slices.Concat(s.with(better, lacks), s.with(remains, lacks)))
+	s.cures = append(s.cures, s.withoutBreakers(found)...)
 }
 
 // reserve is the number of experiments that are kept for confirming a suspect and for advice.
@@ -87,11 +93,9 @@ func (s *search) tryEach(all group) {
 	}
 }
 
-// hasCause reports whether a suspect with one of some roles is confirmed.
-func (s *search) hasCause(roles ...suspects.Role) bool {
-	return slices.ContainsFunc(s.cures, func(g group) bool {
-		return g[0].Fact != "" && !g[0].IsLastResort && slices.Contains(roles, g[0].Role)
-	})
+// hasCause reports whether a suspect with a role, or with an earlier one, is confirmed.
+func (s *search) hasCause(role suspects.Role) bool {
+	return slices.ContainsFunc(s.cures, func(g group) bool { return g[0].Fact != "" && g[0].Role <= role })
 }
 
 // with returns the suspects that were tried alone and had an effect.
@@ -99,24 +103,21 @@ func (s *search) with(e effect, all group) group {
 	return slices.DeleteFunc(slices.Clone(all), func(x *suspects.Suspect) bool { return s.effectIn(s.resultOf(group{x})) != e })
 }
 
-// causes returns the cures that name a cause, the origin first.
+// causes returns the cures that name a cause, the origin first. A circumstance is only advice if there is a better explanation.
 func (s *search) causes() (all []group) {
-	hasOther := s.hasCause(suspects.Change, suspects.Condition, suspects.Lack, suspects.Setting, suspects.Fault)
-	for _, g := range sorting.Sorted(slices.Values(s.cures), compareCauses) {
+	sorting.Stable(s.cures, compareCauses)
+	for _, g := range s.cures {
 		repeats := slices.ContainsFunc(all, func(known group) bool { return isAboutTheSame(known[0], g[0]) })
-		if g[0].Fact != "" && !repeats && !(g[0].IsLastResort && hasOther) {
+		addsLittle := g[0].Role == suspects.Circumstance && g[0].Rank != suspects.Blamed && s.hasCause(suspects.Defect)
+		if g[0].Fact != "" && !repeats && !addsLittle {
 			all = append(all, g)
 		}
 	}
 	return all
 }
 
-// compareCauses orders by role. A field says more than its whole object, and an unusual field more than an amount of resources.
 func compareCauses(a, b group) int {
-	return cmp.Or(
-		cmp.Compare(a[0].Role, b[0].Role), cmp.Compare(a[0].Vagueness(), b[0].Vagueness()), cmp.Compare(a[0].Rank, b[0].Rank),
-		cmp.Compare(a.began(), b.began()), cmp.Compare(a[0].ID, b[0].ID),
-	)
+	return cmp.Or(cmp.Compare(a[0].Role, b[0].Role), cmp.Compare(a[0].Rank, b[0].Rank), cmp.Compare(a.began(), b.began()))
 }
 
 func (g group) began() float64 {
@@ -128,7 +129,7 @@ func (g group) began() float64 {
 
 // isAboutTheSame reports whether a later suspect only names the field or the object of an earlier one again.
 func isAboutTheSame(earlier, later *suspects.Suspect) bool {
-	isWhole := later.Field == "" && later.Role == suspects.Condition
+	isWhole := later.Field == "" && later.Role != suspects.Lack
 	return later.IsStanding() && earlier.Object == later.Object && (earlier.Field == later.Field && later.Field != "" || isWhole)
 }
 
@@ -136,8 +137,8 @@ func isAboutTheSame(earlier, later *suspects.Suspect) bool {
 const mostFixes = 2
 
 // fixes returns the changes that can be advised. Those that only lessen the failure count if none removes it.
-func (s *search) fixes(causes []group) (all []group) {
-	for _, g := range slices.Concat(causes, s.cures) {
+func (s *search) fixes() (all []group) {
+	for _, g := range s.cures {
 		repeats := slices.ContainsFunc(all, func(known group) bool { return known[0].Object == g[0].Object && known[0].Field == g[0].Field })
 		if repeats || len(all) == mostFixes {
 			continue

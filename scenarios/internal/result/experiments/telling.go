@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
 )
 
@@ -53,7 +54,7 @@ func (t telling) confirmedCause(e *reports.Evidence) reports.RootCause {
 	if cause.Kind == reports.CauseSetting {
 		cause.Subject = first.Field
 	}
-	if recorded.Origin != nil && recorded.Basis == reports.ByRefusal {
+	if recorded.Origin != nil && recorded.Basis == reports.ByRefusal && t.followsTrail() {
 		origin.Advice = recorded.Origin.Advice
 	}
 	if cause.Kind != reports.CauseWait { // Its text is the split of the time.
@@ -112,32 +113,41 @@ func (t telling) refutesAdvice() bool {
 	return slices.ContainsFunc(t.cleared, isSuggested) || len(t.causes) > 0 && !t.followsTrail()
 }
 
-// sentences returns the origin with the step that has revealed it, and then the other causes and the recorded links.
+// longestSummary is the length up to which a summary also names a second cause in full.
+const longestSummary = 160
+
+// sentences returns the origin with what else the failure needs, and then the other causes and the recorded links.
 func (t telling) sentences() (summary string, chain []string) {
-	origin, others := t.causes[0], t.causes[1:]
-	summary = origin.facts()
-	var revealing []string
-	for _, g := range others {
-		chain = append(chain, g.facts())
-		for _, s := range g {
-			if !s.IsStanding() && (origin[0].IsStanding() || s.Step != origin[0].Step) && !slices.Contains(revealing, s.Step.Title) {
-				revealing = append(revealing, s.Step.Title)
-			}
+	redact, origin := t.trial.inquiry.Redact, t.causes[0]
+	for _, g := range t.causes[1:] {
+		chain = append(chain, redact(g.facts()))
+	}
+	summary = redact(origin.facts())
+	switch steps, areLater := t.otherSteps(); {
+	case len(steps) > 0 && areLater && origin[0].Role != suspects.Occasion:
+		summary += "; " + strings.Join(steps, " and ") + " revealed it"
+	case len(steps) > 0:
+		summary += ", together with " + strings.Join(steps, " and ")
+	case len(chain) > 0 && len(summary+chain[0]) <= longestSummary:
+		summary, chain = summary+", and "+chain[0], chain[1:]
+	}
+	return summary, append(chain, t.consequences()...)
+}
+
+// otherSteps returns the titles of the steps that the failure needs beside its origin, and whether all came after that.
+func (t telling) otherSteps() (titles []string, areLater bool) {
+	origin, areLater := t.causes[0], true
+	for _, s := range slices.Concat(t.causes[1:]...) {
+		if !s.IsStanding() && s.Step != origin[0].Step && !slices.Contains(titles, s.Step.Title) {
+			titles = append(titles, s.Step.Title)
+			areLater = areLater && s.Step.Began >= origin.began()
 		}
 	}
-	isLater := func(g group) bool { return g[0].IsStanding() || g.began() >= origin.began() }
-	switch {
-	case len(revealing) == 0:
-	case origin[0].Role != suspects.Occasion && !slices.ContainsFunc(others, func(g group) bool { return !isLater(g) }):
-		summary += "; " + strings.Join(revealing, " and ") + " revealed it"
-	default:
-		summary += ", together with " + strings.Join(revealing, " and ")
+	const most = 3
+	if len(titles) > most {
+		titles = []string{titles[0], layout.Count(len(titles)-1, "other step")}
 	}
-	redact := t.trial.inquiry.Redact
-	for i := range chain {
-		chain[i] = redact(chain[i])
-	}
-	return redact(summary), append(chain, t.consequences()...)
+	return titles, areLater
 }
 
 // facts names the members of a group, and their step only once.

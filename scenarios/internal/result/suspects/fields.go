@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 )
 
 // OfObjects returns the suspects in the manifests: objects that restrict others, fields, and changes of fields. It leaves out what some
@@ -28,7 +29,7 @@ func OfObjects(q *Inquiry, except []*Step) (all []*Suspect) {
 			continue
 		}
 		if isPremise(q, first.step) && !q.subjects[d.ref] && !isSupport(d.ref) && d.Resource() != api.Ingresses {
-			all = append(all, ofObject(q, first, Condition))
+			all = append(all, ofObject(q, first, Presence))
 		}
 		all = append(all, ofFields(q, first, d)...)
 	}
@@ -42,8 +43,8 @@ func ofObject(q *Inquiry, d *document, role Role) *Suspect {
 		Variation: variation.Without(d.ref), Role: role, Rank: q.rankOf(d.ref, "", Unusual), Step: d.step, Object: d.ref,
 		Fact: d.step.Title + " created " + title, Without: "without " + title, ID: "object " + d.ref.String(),
 	}
-	if isWorkload(d.ref) && role == Condition {
-		s.Rank = Ordinary
+	if isWorkload(d.ref) && role == Presence {
+		s.Role, s.Rank = Circumstance, Ordinary
 	}
 	if role == Change {
 		s.Parts = ofFields(q, d, d)
@@ -62,11 +63,17 @@ func ofFields(q *Inquiry, first, last *document) (all []*Suspect) {
 	}
 	now := last.root().Value
 	for _, f := range optionalFields(first, first.root()) {
-		if reflect.DeepEqual(variation.Get(now, f.Path), f.Value) {
+		if reflect.DeepEqual(variation.Get(now, f.Path), f.Value) && !wasChanged(q, first, shortKeys(f.Path)) {
 			all = append(all, ofField(q, first, f)...)
 		}
 	}
 	return all
+}
+
+// wasChanged reports whether a step has changed a field before the failure, so that its first value is no longer the one that counts.
+func wasChanged(q *Inquiry, d *document, field string) bool {
+	changes := func(deed origins.Deed) bool { return deed.Object == d.ref && overlap(deed.Field, field) }
+	return slices.ContainsFunc(q.Steps, func(s *Step) bool { return q.isBefore(s) && slices.ContainsFunc(s.Deeds, changes) })
 }
 
 // isOpaque reports whether no field of an object can be taken back to a default.
@@ -118,28 +125,50 @@ func isAmong(fields []string, path string) bool {
 	return slices.ContainsFunc(fields, func(field string) bool { return strings.HasPrefix(path+".", field+".") })
 }
 
-// ofField returns the suspect that a field does not have its default. If the field is required, other amounts take the default's place.
+// ofField returns the suspect that a field does not have its default, if there is a way to take the field back.
 func ofField(q *Inquiry, d *document, f variation.Field) []*Suspect {
-	s, shown, title := editing(d, f.Set(nil)), d.show(f), refs.Title(d.ref)
-	s.Without, s.Milder = fmt.Sprintf("without %s of %s", shown.name, title), milder(d, f)
-	if !isAmong(safeguards, s.Field) {
-		s.Advice = fmt.Sprintf("remove %s from %s", shown.name, title)
+	s := takingBack(d, f)
+	if s == nil {
+		return nil
 	}
-	if !makesDifference(d, f.Set(nil)) || d.Resource() == api.PodDisruptionBudgets && len(s.Milder) > 0 {
-		if len(s.Milder) == 0 {
-			return nil
-		}
-		last := len(s.Milder) - 1
-		s.Milder[last].Milder = s.Milder[:last]
-		s = s.Milder[last]
+	s.Field, s.shown = shortKeys(f.Path), d.show(f)
+	s.Fact = fmt.Sprintf("%s has %s", refs.Title(d.ref), s.shown)
+	if d.step != q.Steps[0] && !setsUp(q, d.step) {
+		s.Fact = fmt.Sprintf("%s created %s with %s", d.step.Title, refs.Title(d.ref), s.shown)
 	}
-	s.Role, s.Field, s.shown, s.Fact = Condition, shortKeys(f.Path), shown, fmt.Sprintf("%s has %s", title, shown)
-	s.Rank = Unusual
-	if isAmong(ordinary, s.Field) {
-		s.Rank = Ordinary
+	switch {
+	case isAmong(ordinary, s.Field):
+		s.Role, s.Rank = Circumstance, q.rankOf(d.ref, s.Field, Ordinary)
+	case isAmong([]string{"resources.limits"}, s.Field):
+		s.Role, s.Rank = Ceiling, q.rankOf(d.ref, s.Field, Unusual)
+	default:
+		s.Role, s.Rank = Condition, q.rankOf(d.ref, s.Field, Unusual)
 	}
-	s.Rank = q.rankOf(d.ref, s.Field, s.Rank)
 	return []*Suspect{s}
+}
+
+// takingBack returns the change that removes a field. If the field is required, another amount takes the place of a default.
+func takingBack(d *document, f variation.Field) *Suspect {
+	others := milder(d, f)
+	without := validWithout(d, f)
+	if last := len(others) - 1; last >= 0 && (without == nil || d.Resource() == api.PodDisruptionBudgets) {
+		others[last].Milder = others[:last]
+		return others[last]
+	}
+	if without == nil {
+		return nil
+	}
+	s, name, title := editing(d, f.Set(nil)), d.nameOf(f.Path), refs.Title(d.ref)
+	s.Milder, s.Without, s.Advice = others, fmt.Sprintf("without %s of %s", name, title), fmt.Sprintf("remove %s from %s", name, title)
+	switch usual := variation.Get(treeOf(without), f.Path).(type) {
+	case string, float64:
+		s.Without = fmt.Sprintf("with the default %s: %s", name, scalar(usual))
+		s.Advice = fmt.Sprintf("set %s of %s to its default, %s", name, title, scalar(usual))
+	}
+	if isAmong(safeguards, s.Field) {
+		s.Advice = ""
+	}
+	return s
 }
 
 // editing returns a suspect without its words.
@@ -149,12 +178,18 @@ func editing(d *document, e variation.Edit) *Suspect {
 	}
 }
 
-// makesDifference reports whether an edit gives another object, which is as valid as before.
-func makesDifference(d *document, e variation.Edit) bool {
-	edited, err := d.Edited(e.Apply)
-	if err != nil || d.Resource().Custom {
-		return err == nil
+// validWithout returns an object without a field, and with its defaults. It is nil if that is invalid or makes no difference.
+func validWithout(d *document, f variation.Field) api.Object {
+	edited, err := d.Edited(f.Set(nil).Apply)
+	if err != nil {
+		return nil
+	}
+	if d.Resource().Custom {
+		return edited.Object()
 	}
 	before, after, entry := d.stored(), withDefaults(edited), registry.For(d.Resource())
-	return !equality.Semantic.DeepEqual(before, after) && len(entry.Problems(after)) <= len(entry.Problems(before))
+	if equality.Semantic.DeepEqual(before, after) || len(entry.Problems(after)) > len(entry.Problems(before)) {
+		return nil
+	}
+	return after
 }

@@ -151,14 +151,17 @@ func (w workload) moreReplicas() []*Suspect {
 	replicas, has := api.ReplicasOf(w.stored())
 	reading := api.Deref(w.inquiry.Report.ReadingOf(&w.inquiry.Finding), reports.Reading{})
 	isOverloaded := w.lostAt(runtime.Overloaded, runtime.Serving) || reading.Topic == reports.TopicSlow
-	isDisturbed := slices.ContainsFunc(w.steps, func(s *Step) bool { return s.Kind != Sends })
-	if !has || w.Resource() == api.DaemonSets || !isOverloaded && (replicas.Desired != 1 || !isDisturbed) {
+	isOutage := len(w.inquiry.Traffic) > 0 || w.inquiry.Code == reports.CodeExpectationViolated
+	lostItsOnlyPod := replicas.Desired == 1 && isOutage && slices.ContainsFunc(w.steps, func(s *Step) bool { return s.Kind != Sends })
+	if !has || w.Resource() == api.DaemonSets || wasChanged(w.inquiry, w.document, "replicas") || !isOverloaded && !lostItsOnlyPod {
 		return nil
 	}
 	field := w.root().At("spec", "replicas")
 	more := setting(w.document, field, float64(3*replicas.Desired))
 	more.Milder = []*Suspect{setting(w.document, field, float64(2*replicas.Desired))}
 	all := w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), more)
-	more.IsLastResort = replicas.Desired != 1 || isOverloaded
+	if isOverloaded {
+		more.Role = Circumstance
+	}
 	return all
 }

@@ -63,12 +63,12 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 	s.Role, s.Rank = Setting, Unusual
 	switch key := f.Path.Last().Name; {
 	case isAmong(descriptions, f.Path.Keys()):
-		s.Role = Description
+		s.Role = Defect
 		if isOfOneVersion := strings.Contains(shown.name, ":"); !isOfOneVersion && !slices.Contains(defects, key) {
-			s.Rank = Ordinary
+			s.Role, s.Rank = Circumstance, Ordinary
 		}
 	case isAmong([]string{"cluster.nodePools.capacity"}, f.Path.Keys()):
-		s.Rank = Ordinary
+		s.Role, s.Rank = Circumstance, Ordinary
 	case !isAmong(hardware, f.Path.Keys()):
 		s.Advice = "remove " + shown.name + " from the scenario"
 	}

@@ -15,7 +15,11 @@ import (
 // OfSteps returns a suspect for each step that can be left out, the latest first.
 func OfSteps(q *Inquiry) (all []*Suspect) {
 	for _, s := range slices.Backward(q.Steps) {
-		if s.Kind != Looks && q.isBefore(s) && !isPremise(q, s) {
+		switch {
+		case s.Kind == Looks || !q.isBefore(s):
+		case isPremise(q, s):
+			all = append(all, ofPremise(q, s)...)
+		default:
 			all = append(all, ofStep(q, s))
 		}
 	}
@@ -54,7 +58,7 @@ func isMeasured(q *Inquiry, s *Step) bool {
 	if slices.ContainsFunc(q.Report.Measures, func(m reports.Measure) bool { return m.ID == q.Subject && m.Step == s.ID }) {
 		return true
 	}
-	addsPods := s.Kind == Arrives || roleOf(s) == Occasion || slices.ContainsFunc(q.createdBy(s), isWorkload)
+	addsPods := roleOf(s) >= Demand || slices.ContainsFunc(q.createdBy(s), isWorkload)
 	return q.Cause.Kind == reports.CauseWait && addsPods
 }
 
@@ -62,10 +66,49 @@ func roleOf(s *Step) Role {
 	switch {
 	case s.Kind == Disturbs:
 		return Fault
-	case s.Kind == Writes && (s.did(origins.Changed) || s.did(origins.Deleted) || s.did(origins.Created)):
-		return Change
+	case s.Kind != Writes:
+		return Demand
 	}
-	return Occasion
+	role := Occasion
+	for _, d := range s.Deeds {
+		role = min(role, roleOfDeed(d))
+	}
+	return role
+}
+
+// roleOfDeed counts a change as an occasion if only the application reads it.
+func roleOfDeed(d origins.Deed) Role {
+	switch {
+	case d.Field == "replicas":
+		return Demand
+	case d.Kind == origins.Routine, isWorkload(d.Object) && isAmong([]string{"env", "annotations"}, d.Field):
+		return Occasion
+	}
+	return Change
+}
+
+// roleOfEdit returns the role of a step's change to one field.
+func roleOfEdit(s *Step, object reports.Ref, field string) Role {
+	if i := slices.IndexFunc(s.Deeds, func(d origins.Deed) bool { return d.Object == object && overlap(d.Field, field) }); i >= 0 {
+		return roleOfDeed(s.Deeds[i])
+	}
+	return Change
+}
+
+// ofPremise returns the commands of a step that cannot be left out as a whole, as far as they only change objects. Of the failed step,
+// it returns none unless that has failed while it waited.
+func ofPremise(q *Inquiry, s *Step) (all []*Suspect) {
+	hasWaited := q.Reason == reports.ReasonTimedOut || q.Reason == "ProgressDeadlineExceeded"
+	if len(s.Commands) < 2 || q.Source == reports.SourceMeasure || q.Subject == s.ID && !hasWaited {
+		return nil
+	}
+	for i, c := range s.Commands {
+		verb, _, _ := strings.Cut(kubectl.Scan(c.Line).Verb, " ")
+		if slices.Contains([]string{"set", "patch", "label", "annotate", "taint", "cordon", "autoscale"}, verb) {
+			all = append(all, ofCommand(q, s, i))
+		}
+	}
+	return all
 }
 
 func ofStep(q *Inquiry, s *Step) *Suspect {
@@ -95,9 +138,9 @@ func mainDeeds(s *Step) []origins.Deed {
 // deedsInWords says what a step has done.
 func deedsInWords(q *Inquiry, s *Step) string {
 	switch deeds := mainDeeds(s); {
-	case len(deeds) == 1, len(deeds) > 0 && s.Kind == Disturbs && deeds[0].Kind == origins.Disturbed:
+	case len(deeds) == 1 && deeds[0].Field != "taints", len(deeds) > 0 && s.Kind == Disturbs && deeds[0].Kind == origins.Disturbed:
 		return deeds[0].Text
-	case len(deeds) == 2 && roleOf(s) == Change:
+	case len(deeds) == 2 && roleOf(s) == Change && slices.ContainsFunc(s.Commands, writesManifests):
 		return deeds[0].Text + ", and" + strings.TrimPrefix(deeds[1].Text, s.Title) //wording:allow It only avoids saying the same twice.
 	}
 	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
@@ -118,9 +161,13 @@ func partsOf(q *Inquiry, s *Step) (all []*Suspect) {
 }
 
 func ofCommand(q *Inquiry, s *Step, index int) *Suspect {
+	role := Change
+	if slices.Contains([]string{"rollout restart", "drain", "evict", "set env"}, kubectl.Scan(s.Commands[index].Line).Verb) {
+		role = Occasion
+	}
 	return &Suspect{
 		Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID, Command: index + 1}}},
-		Role:      Change, Rank: Unusual, Step: s,
+		Role:      role, Rank: Unusual, Step: s,
 		Fact:    fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.Commands[index].Line)),
 		Without: fmt.Sprintf("without command %d of %s", index+1, s.Title),
 		ID:      fmt.Sprint("command ", index, " of ", s.ID),
@@ -144,9 +191,9 @@ func ofManifests(q *Inquiry, c *kubectl.Command) (all []*Suspect) {
 func ofEdits(q *Inquiry, d *document) (all []*Suspect) {
 	for _, undo := range variation.Undo(d.root(), d.earlier.root().Value) {
 		s := editing(d, undo)
-		s.Role, s.Rank = Change, q.rankOf(d.ref, s.Field, Unusual)
+		s.Role, s.Rank = roleOfEdit(d.step, d.ref, s.Field), q.rankOf(d.ref, s.Field, Unusual)
 		describeUndo(s, d, undo)
-		if slices.Contains([]string{"image", "replicas"}, undo.Path.Last().Name) { // They are what the step is for.
+		if s.Role != Change || s.Field == "image" { // They are what the step is for.
 			s.Advice = ""
 		}
 		all = append(all, s)
@@ -171,5 +218,5 @@ func describeUndo(s *Suspect, d *document, undo variation.Edit) {
 		s.Fact = fmt.Sprintf("%s changed %s of %s from %s to %s", step, now.name, object, earlier.value, now.value)
 	}
 	s.Without = "with the earlier " + earlier.name
-	s.Advice = fmt.Sprintf("in %s, keep the earlier %s of %s", step, earlier.name, object)
+	s.Advice = fmt.Sprintf("keep the earlier %s of %s", earlier.name, object)
 }

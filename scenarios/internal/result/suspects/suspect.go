@@ -12,6 +12,8 @@
 package suspects
 
 import (
+	"slices"
+
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 )
@@ -37,8 +39,6 @@ type Suspect struct {
 	Milder []*Suspect
 	// ID is equal for equal changes.
 	ID string
-	// IsLastResort says that the change can hide many failures. It is a cause only if nothing else is.
-	IsLastResort bool
 
 	shown shownField
 }
@@ -46,15 +46,19 @@ type Suspect struct {
 // Role says in which way a suspect takes part in a failure.
 type Role int
 
-// Values of Role. If several suspects are confirmed, the first role is the origin.
+// Values of Role. If several suspects are confirmed, the one with the first role is the origin.
 const (
-	Change      Role = iota // a step has changed, added or deleted something
-	Condition               // an object or a field was always so
-	Lack                    // an object lacks a protection
-	Setting                 // the scenario configures the cluster so
-	Description             // the scenario says that an image or an application behaves so
-	Fault                   // a step has injected a fault
-	Occasion                // a step has done something ordinary, such as a restart or a drain
+	Change       Role = iota // a step has changed, added or deleted something
+	Condition                // a field has always had its value
+	Lack                     // an object lacks a protection
+	Setting                  // the scenario configures the cluster so
+	Ceiling                  // a container has a limit of resources
+	Fault                    // a step has injected a fault
+	Presence                 // an object such as a policy has always existed
+	Defect                   // the scenario describes an image or an application as broken, or one version as different
+	Demand                   // a step has changed the load or the number of replicas
+	Circumstance             // nearly every scenario has such a value, as it has requests of resources
+	Occasion                 // a step has done something ordinary, such as a restart or a drain
 )
 
 // Rank says how early a suspect is tried.
@@ -69,17 +73,6 @@ const (
 )
 
 // IsStanding reports whether the suspect is a state, and not something that a step has done.
-func (s *Suspect) IsStanding() bool { return s.Role != Change && s.Role != Fault && s.Role != Occasion }
-
-// Vagueness orders suspects of one role by how little they say. Nearly every failure under load depends on some amount of resources.
-func (s *Suspect) Vagueness() int {
-	switch {
-	case s.Role != Condition:
-		return 0
-	case s.Field == "":
-		return 1
-	case isAmong([]string{"resources"}, s.Field), isAmong(ordinary, s.Field):
-		return 2
-	}
-	return 0
+func (s *Suspect) IsStanding() bool {
+	return !slices.Contains([]Role{Change, Fault, Demand, Occasion}, s.Role)
 }

@@ -1,7 +1,9 @@
 package suspects
 
 import (
+	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,17 +29,29 @@ type shownField struct{ name, value string }
 
 func (f shownField) String() string {
 	if f.value == "" {
-		return "the field " + f.name
+		return f.name
 	}
 	return f.name + ": " + f.value
 }
 
 // show puts a field of a manifest into words.
 func (d *document) show(f variation.Field) shownField {
+	plain, masked := treeOf(d.Object()), treeOf(freetext.Masked(d.Object()))
 	isHidden := func(leaf variation.Field) bool {
-		return d.Resource() == api.Secrets || freetext.IsFree(d.ref.Group, d.ref.Kind, withBrackets(leaf.Path), scalar(leaf.Value))
+		return d.Resource() == api.Secrets || !reflect.DeepEqual(variation.Get(plain, leaf.Path), variation.Get(masked, leaf.Path))
 	}
-	return shownField{name: d.nameOf(f.Path), value: inline(f, isHidden)}
+	shown := shownField{name: d.nameOf(f.Path), value: inline(f, isHidden)}
+	if only := f.Children(); shown.value == "" && len(only) == 1 && f.Path.Last().Name == "affinity" {
+		shown.name = d.nameOf(only[0].Path)
+	}
+	return shown
+}
+
+// treeOf returns an object as JSON has it.
+func treeOf(object variation.Value) (tree variation.Tree) {
+	data, _ := json.Marshal(object) // It was decoded from JSON.
+	_ = json.Unmarshal(data, &tree)
+	return tree
 }
 
 // nameOf returns the short name of a field. It names a container if there are several.
@@ -60,19 +74,6 @@ func shortKeys(p variation.Path) string {
 		keys = strings.TrimPrefix(keys, prefix)
 	}
 	return keys
-}
-
-// withBrackets returns a path in the form spec.containers[].image.
-func withBrackets(p variation.Path) string {
-	var text strings.Builder
-	for _, s := range p {
-		if s.IsItem {
-			text.WriteString("[]")
-		} else {
-			text.WriteString("." + s.Name)
-		}
-	}
-	return strings.TrimPrefix(text.String(), ".")
 }
 
 // inline returns a value in YAML's flow style, or "" if it is long or has a hidden part.
