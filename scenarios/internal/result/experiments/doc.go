@@ -8,15 +8,17 @@
 //  3. For what was confirmed, the smallest change that helps becomes the advice.
 //
 // Any change moves the random draws that follow it, so a failure can go away by chance. Before anything is confirmed, the unchanged
-// scenario is therefore repeated with small delays. If that removes the failure, it is a race, and a suspect has to remove the failure
-// in more runs.
+// scenario is therefore repeated with small delays and other seeds. The more often that removes the failure, the more often a suspect
+// has to remove it. A failure that a small delay removes is a race.
 //
 // The budget counts simulated events, and the runs of a batch do not depend on the number of processors. So the result repeats.
 //
 //	investigate.go  which findings are looked into
+//	known.go        causes that several seeds share
 //	search.go       the three stages
 //	narrow.go       which of several suspects are needed
 //	chance.go       races, and repeated confirmation
+//	trial.go        the experiments of one finding
 //	effect.go       what an experiment has done to a finding
 //	lab.go          the runs and their budget
 //	telling.go      the result as a cause

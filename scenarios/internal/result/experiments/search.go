@@ -31,7 +31,7 @@ func (s *search) conclude() conclusion {
 	s.trySteps()
 	s.tryStanding()
 	if len(s.cures) == 0 && !s.finding.Cause.IsEstablished() {
-		s.control()
+		s.control(controlsIfNot + 1)
 	}
 	causes := s.causes()
 	return conclusion{causes: causes, fixes: s.fixes(), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
@@ -78,7 +78,7 @@ func (s *search) tryLacksTogether() {
 }
 
 // reserve is the number of experiments that are kept for confirming a suspect and for advice.
-const reserve = 3
+const reserve = 4
 
 // tryEach tries suspects one by one. Together, one change could bring a failure back that another has removed.
 func (s *search) tryEach(all group) {

@@ -21,16 +21,17 @@ type telling struct {
 func (t telling) cause() reports.RootCause {
 	cause := *t.trial.finding.Cause
 	evidence := api.Deref(cause.Evidence, reports.Evidence{})
+	race := t.trial.controls.race()
 	switch {
 	case len(t.causes) > 0:
 		evidence = reports.Evidence{Confirmed: t.confirmations()}
 		evidence.Summary, evidence.Chain = t.sentences()
 		cause = t.confirmedCause(&evidence)
-	case t.trial.race != nil && !cause.IsEstablished():
-		evidence = reports.Evidence{Summary: "this is a race: " + t.trial.race.String(), Chain: t.recordedLinks()}
+	case race != nil && !cause.IsEstablished():
+		evidence = reports.Evidence{Summary: "this is a race: " + race.String(), Chain: t.recordedLinks()}
 		cause.Basis, cause.Text = reports.ByRace, strings.Join(append([]string{evidence.Summary}, evidence.Chain...), "; ")
 	}
-	evidence.Fixes, evidence.Race, evidence.AdviceFailed = t.triedFixes(), t.trial.race, t.refutesAdvice()
+	evidence.Fixes, evidence.Race, evidence.AdviceFailed = t.triedFixes(), race, t.refutesAdvice()
 	evidence.Experiments, evidence.Seed, evidence.OutOfBudget = len(t.trial.seen), t.trial.failed.Seed, t.trial.lab.exhausted
 	cause.Evidence = &evidence
 	if cause.Origin != nil && (evidence.AdviceFailed || len(evidence.Fixes) > 0) {

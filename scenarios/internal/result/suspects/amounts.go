@@ -23,6 +23,8 @@ func milder(d *document, f variation.Field) []*Suspect {
 		return scaled(d, f, 200, 400)
 	case field == "resources.requests.cpu", field == "resources.requests.memory":
 		return scaled(d, f, 50)
+	case field == "metrics.resource.target.averageUtilization":
+		return scaled(d, f, 50, 25)
 	case isBudget && (field == "minAvailable" || field == "maxUnavailable"):
 		return ofPatches(d, patches.AllowEviction(budget))
 	case field == "livenessProbe":
@@ -41,9 +43,10 @@ func scaled(d *document, f variation.Field, percents ...int64) (all []*Suspect) 
 		return nil
 	}
 	_, isText := f.Value.(string)
+	isQuantity := isText || overlap("resources", f.Path.Keys())
 	for _, percent := range percents {
 		other := resource.NewMilliQuantity(amount.MilliValue()*percent/100, amount.Format)
-		if isText || other.MilliValue()%1000 != 0 {
+		if isQuantity {
 			all = append(all, setting(d, f, other.String()))
 		} else {
 			all = append(all, setting(d, f, float64(other.Value())))

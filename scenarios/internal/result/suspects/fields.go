@@ -101,6 +101,7 @@ var (
 	groups = []string{
 		"spec", "metadata", "annotations", "template", "jobTemplate", "containers", "initContainers", "resources", "limits", "requests",
 		"readinessProbe", "ports", "webhooks", "volumeClaimTemplates", "volumes", "emptyDir", "hard", "lifecycle", "disruption",
+		"metrics", "resource", "target",
 	}
 	// identities are the fields that say what an object is, what it runs or what it refers to. They have no meaningful default.
 	identities = []string{

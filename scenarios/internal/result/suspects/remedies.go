@@ -44,6 +44,9 @@ type workload struct {
 func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
 	for _, s := range changes {
 		s.Role, s.Rank, s.Field = Lack, Likely, field
+		if field != "" && w.inquiry.rankOf(w.ref, field, Ordinary) <= Likely { // Both the symptom and the trail point to it.
+			s.Rank = Blamed
+		}
 		if fact != "" {
 			s.Fact = refs.Title(w.ref) + " " + fact
 		}
@@ -161,7 +164,7 @@ func (w workload) moreReplicas() []*Suspect {
 	more.Milder = []*Suspect{setting(w.document, field, float64(2*replicas.Desired))}
 	all := w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), more)
 	if isOverloaded {
-		more.Role = Circumstance
+		more.Role, more.Rank = Circumstance, Likely
 	}
 	return all
 }

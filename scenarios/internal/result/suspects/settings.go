@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 )
 
@@ -72,10 +73,24 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 	case !isAmong(hardware, f.Path.Keys()):
 		s.Advice = "remove " + shown.name + " from the scenario"
 	}
+	if isBehindObstacle(q.Cause, f.Path.Keys()) {
+		s.Role, s.Rank = min(s.Role, Defect), Likely
+	}
 	if overlap(q.Cause.Subject, f.Path.Last().Name) { // It is the setting of the longest wait.
 		s.Rank = Blamed
 	}
 	return s
+}
+
+// isBehindObstacle reports whether a setting can lead to a recorded obstacle. Trails name only the fields of objects.
+func isBehindObstacle(c *reports.RootCause, field string) bool {
+	switch {
+	case c.Kind == reports.CauseScheduling:
+		return field == "cluster.nodePools.taints"
+	case c.Origin != nil && c.Origin.Field == "resources.limits.memory":
+		return overlap("usage.memory", field) || field == "cluster.applications.leak"
+	}
+	return false
 }
 
 // changingSetting returns a suspect without its words.
