@@ -1,10 +1,7 @@
 package origins
 
 import (
-	"maps"
 	"reflect"
-	"slices"
-	"strings"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -14,32 +11,45 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// change says why a version was written.
-func (t *Tracer) change(v *version) *trail {
-	if v == nil || v.at < t.Began {
+// changeQuestions asks why a version was written.
+type changeQuestions struct {
+	*inquiry
+	inputs    *inputQuestions
+	nodes     *nodeQuestions
+	objects   *objectQuestions
+	pods      *podQuestions
+	workloads *workloadQuestions
+}
+
+// why says why a version was written.
+func (q *changeQuestions) why(v *past.Version) *trails.Trail {
+	if v == nil || v.At < q.Began {
 		return nil
 	}
-	return t.ask(question{"change", v.of, v.at}, func() *trail {
-		if step := t.stepOf(v); step != nil {
-			return t.deed(step, v)
+	return q.ask(question{"change", v.Of, v.At}, func() *trails.Trail {
+		if step := q.StepOf(v); step != nil {
+			return q.deed(step, v)
 		}
-		switch o := v.latest().(type) {
+		switch o := v.Latest().(type) {
 		case *corev1.Node:
-			return t.nodeChange(v)
+			return q.nodes.nodeChange(v)
 		case *corev1.Event:
-			return t.event(o, v)
+			return q.event(o, v)
 		case *corev1.Pod:
-			if v.old != nil && !v.deletes() {
-				return t.podChange(v)
+			if v.Old != nil && !v.Deletes() {
+				return q.pods.podChange(v)
 			}
 		}
-		return first(
-			func() *trail { return t.explain(t.actBehind(v), nil) },
-			func() *trail { return t.byController(v) },
-			func() *trail { return t.change(t.previous(v)) },
+		return trails.First(
+			func() *trails.Trail { return q.inputs.explain(q.actBehind(v), nil) },
+			func() *trails.Trail { return q.byController(v) },
+			func() *trails.Trail { return q.why(q.Previous(v)) },
 		)
 	})
 }
@@ -48,56 +58,52 @@ func (t *Tracer) change(v *version) *trail {
 const actTime = 15 * time.Second
 
 // actBehind returns the decision that a deletion or a change of size has carried out, or nil.
-func (t *Tracer) actBehind(v *version) *decision.Recorded {
-	from := v.at.Add(-actTime)
+func (q *changeQuestions) actBehind(v *past.Version) *decision.Recorded {
+	from := v.At.Add(-actTime)
 	switch {
-	case v.deletes():
+	case v.Deletes():
 		// What has ended a container deletes nothing.
 		deletes := func(d *decision.Recorded) bool { return acts(d) && d.Class != decision.State }
-		return t.decided(v.of, decision.Progress, from, v.at, deletes)
-	case changesSpec(v):
-		return t.decided(v.of, decision.Size, from, v.at, acts)
+		return q.Decided(v.Of, decision.Progress, from, v.At, deletes)
+	case past.ChangesSpec(v):
+		return q.Decided(v.Of, decision.Size, from, v.At, acts)
 	}
-	return t.decided(v.of, decision.Progress, from, v.at, acts)
-}
-
-func changesSpec(v *version) bool {
-	return v.old == nil || v.object != nil && v.old.GetGeneration() != v.object.GetGeneration()
+	return q.Decided(v.Of, decision.Progress, from, v.At, acts)
 }
 
 // byController says why a controller has created or resized what it controls, or has deleted it when it failed. It is nil for other
 // changes.
-func (t *Tracer) byController(v *version) *trail {
-	owner := t.controller(v.latest(), v.at)
+func (q *changeQuestions) byController(v *past.Version) *trails.Trail {
+	owner := q.Controller(v.Latest(), v.At)
 	switch {
 	case owner == nil:
 		return nil
-	case v.deletes() && api.ResourceOf(owner) == api.Jobs:
-		return t.explain(t.decided(decision.Of(owner), decision.Progress, 0, v.at, acts), nil)
-	case v.deletes():
+	case v.Deletes() && api.ResourceOf(owner) == api.Jobs:
+		return q.inputs.explain(q.Decided(decision.Of(owner), decision.Progress, 0, v.At, acts), nil)
+	case v.Deletes():
 		return nil
-	case v.old == nil && v.of.Resource == api.Pods:
-		return t.wanted(owner, v).onlySeen()
-	case changesSpec(v) && isWorkload(owner):
-		return t.rollOut(owner, v)
+	case v.Old == nil && v.Of.Resource == api.Pods:
+		return q.workloads.wanted(owner, v).OnlySeen()
+	case past.ChangesSpec(v) && past.IsWorkload(owner):
+		return q.rollOut(owner, v)
 	}
 	return nil
 }
 
 // lastSpec returns the last version that has changed the spec of an object, or nil. A new generation alone may be a new annotation.
-func (t *Tracer) lastSpec(o api.Object, at sim.Time) *version {
-	return t.lastWhere(decision.Of(o), at, func(v *version) bool {
-		return v.old == nil || changesSpec(v) && !reflect.DeepEqual(t.treeOf(v.old)["spec"], t.treeOf(v.object)["spec"])
+func (q *changeQuestions) lastSpec(o api.Object, at sim.Time) *past.Version {
+	return q.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
+		return v.Old == nil || past.ChangesSpec(v) && !reflect.DeepEqual(q.trees.Of(v.Old)["spec"], q.trees.Of(v.Object)["spec"])
 	})
 }
 
 // rollOut says why a workload has resized one that it controls. A strategy that takes replicas away is a link of its own.
-func (t *Tracer) rollOut(owner api.Object, v *version) *trail {
-	spec := t.lastSpec(owner, v.at)
-	found := t.change(spec)
+func (q *changeQuestions) rollOut(owner api.Object, v *past.Version) *trails.Trail {
+	spec := q.lastSpec(owner, v.At)
+	found := q.why(spec)
 	d, isDeployment := owner.(*appsv1.Deployment)
-	if !isDeployment || spec == nil || spec.old == nil ||
-		equality.Semantic.DeepEqual(api.PodTemplate(spec.old), api.PodTemplate(spec.object)) {
+	if !isDeployment || spec == nil || spec.Old == nil ||
+		equality.Semantic.DeepEqual(api.PodTemplate(spec.Old), api.PodTemplate(spec.Object)) {
 		return found
 	}
 	how := "strategy: Recreate"
@@ -105,95 +111,34 @@ func (t *Tracer) rollOut(owner api.Object, v *version) *trail {
 		how = "maxUnavailable: " + u.MaxUnavailable.String()
 	}
 	text := "began a roll-out (" + how + ")"
-	found = found.suspectingFields(decision.Of(d), "strategy")
-	return found.continued(link{at: spec.at, about: decision.Of(d), text: text, minor: d.Spec.Strategy.RollingUpdate != nil})
+	found = found.SuspectingFields(decision.Of(d), "strategy")
+	return found.Continued(trails.Link{At: spec.At, About: decision.Of(d), Text: text, Minor: d.Spec.Strategy.RollingUpdate != nil})
 }
-
-// previous returns the version whose commit has led to the request that wrote another, or nil.
-func (t *Tracer) previous(v *version) *version {
-	if v.author == nil || v.author.Cause == 0 {
-		return nil
-	}
-	for c := t.log.Entry(v.author.Cause).Cause; c != 0; c = t.log.Entry(c).Cause {
-		if found := t.byRevision[t.log.Entry(c).Revision]; found != nil {
-			return found
-		}
-	}
-	return nil
-}
-
-// stepOf returns the step that has written a version, or nil if a component has. The version may be nil.
-func (t *Tracer) stepOf(v *version) *Step {
-	if v == nil || v.author == nil || v.author.Cause == 0 || v.at < t.Began || isComponent(v.author.User) {
-		return nil
-	}
-	for c := t.log.Entry(v.author.Cause).Cause; c != 0 && t.log.Entry(c).Revision == 0; c = t.log.Entry(c).Cause {
-		if i := slices.IndexFunc(t.Steps, func(s *Step) bool { return s.ID == t.steps[c] }); i >= 0 {
-			return t.Steps[i]
-		}
-	}
-	return t.onlyWriter(v)
-}
-
-// onlyWriter returns the step that alone can have written a version, or nil. The log does not lead to a step that has waited for an
-// object, since that goes on because of the object's change.
-func (t *Tracer) onlyWriter(v *version) *Step {
-	var writing, touching []*Step
-	for _, s := range t.Steps {
-		if v.at < s.Began || s.Ended < v.at {
-			continue
-		}
-		if s.Writes {
-			writing = append(writing, s)
-		}
-		if (s.Writes || s.Fault) && slices.Contains(s.Touched, refOf(v.of)) {
-			touching = append(touching, s)
-		}
-	}
-	switch {
-	case len(touching) == 1:
-		return touching[0]
-	case len(writing) == 1:
-		return writing[0]
-	}
-	return nil
-}
-
-// isComponent reports whether a user is a part of Kubernetes or a service account.
-func isComponent(u *api.User) bool { return u != nil && strings.HasPrefix(u.Name, "system:") }
 
 // deed returns the trail that begins with the write of a step.
-func (t *Tracer) deed(step *Step, v *version) *trail {
+func (q *changeQuestions) deed(step *past.Step, v *past.Version) *trails.Trail {
 	switch {
-	case v.old == nil:
-		found := t.byStep(step, v, "created "+v.of.String(), "")
-		found.source.creation = true
+	case v.Old == nil:
+		found := q.byStep(step, v, "created "+v.Of.String(), "")
+		found.Source.Creation = true
 		return found
 	case isEviction(v):
-		return t.byStep(step, v, "evicted "+v.of.String(), "")
-	case v.object == nil || v.deletes():
-		return t.byStep(step, v, "deleted "+v.of.String(), "")
+		return q.byStep(step, v, "evicted "+v.Of.String(), "")
+	case v.Object == nil || v.Deletes():
+		return q.byStep(step, v, "deleted "+v.Of.String(), "")
 	}
-	for _, path := range t.contentOf(v) {
-		r := reader{in: decision.Field(v.of, path)}
-		if added, removed := difference(r.leaves(t.treeOf(v.old)), r.leaves(t.treeOf(v.object))); len(added)+len(removed) > 0 {
-			return t.byStep(step, v, t.edit(v, r), shortPath(commonPath(append(added, removed...))))
+	for _, path := range q.trees.ContentOf(v) {
+		r := values.Reader{In: decision.Field(v.Of, path)}
+		if added, removed := values.Difference(r.Leaves(q.trees.Of(v.Old)), r.Leaves(q.trees.Of(v.Object))); len(added)+len(removed) > 0 {
+			return q.byStep(step, v, q.trees.Edit(v, r), values.ShortPath(values.CommonPath(append(added, removed...))))
 		}
 	}
-	return t.byStep(step, v, "changed "+v.of.String(), "")
+	return q.byStep(step, v, "changed "+v.Of.String(), "")
 }
 
-// contentOf returns the paths at which a version may have changed what an object says, the most relevant first.
-func (t *Tracer) contentOf(v *version) []string {
-	all := slices.Concat(slices.Sorted(maps.Keys(t.treeOf(v.old))), slices.Sorted(maps.Keys(t.treeOf(v.object))))
-	all = slices.DeleteFunc(all, func(key string) bool { return key == "metadata" || key == "status" })
-	slices.Sort(all)
-	return append(slices.Compact(all), "metadata.labels")
-}
-
-func isEviction(v *version) bool {
-	pod, isPod := v.latest().(*corev1.Pod)
-	if !isPod || pod.DeletionTimestamp == nil && v.object != nil {
+func isEviction(v *past.Version) bool {
+	pod, isPod := v.Latest().(*corev1.Pod)
+	if !isPod || pod.DeletionTimestamp == nil && v.Object != nil {
 		return false
 	}
 	c := api.PodCondition(pod, corev1.DisruptionTarget)
@@ -201,10 +146,25 @@ func isEviction(v *version) bool {
 }
 
 // byStep returns a trail of one link that says what a step has done.
-func (t *Tracer) byStep(step *Step, v *version, what, field string) *trail {
-	s := source{kind: reports.OriginStep, step: step, at: v.at, object: v.of, field: field}
+func (q *changeQuestions) byStep(step *past.Step, v *past.Version, what, field string) *trails.Trail {
+	s := trails.Source{Kind: reports.OriginStep, Step: step, At: v.At, Object: v.Of, Field: field}
 	if step.Fault {
-		s.kind = reports.OriginFault
+		s.Kind = reports.OriginFault
 	}
-	return &trail{links: []link{{at: v.at, text: step.Title + " " + what, step: step}}, source: s}
+	return &trails.Trail{Links: []trails.Link{{At: v.At, Text: step.Title + " " + what, Step: step}}, Source: s}
+}
+
+// existence says why an object exists, or why it does not.
+func (q *changeQuestions) existence(o decision.Object, at sim.Time) *trails.Trail {
+	if deletion := q.LastWhere(o, at, (*past.Version).Deletes); deletion != nil {
+		return q.why(deletion)
+	}
+	if all := q.History(o, at); len(all) > 0 && all[0].Old == nil {
+		return q.why(all[0])
+	}
+	if q.Get(o, at) != nil || !q.HasLog() {
+		return nil
+	}
+	missing := trails.Link{At: at, About: o, Text: "does not exist", Minor: true}
+	return &trails.Trail{Links: []trails.Link{missing}, Source: trails.Source{Kind: reports.OriginField, Object: o, Creation: true}}
 }

@@ -14,9 +14,26 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 )
+
+// conditionQuestions asks which change has made an expression false, or what it waits for.
+type conditionQuestions struct {
+	*inquiry
+	changes   *changeQuestions
+	fields    *fieldQuestions
+	inputs    *inputQuestions
+	measures  *measureQuestions
+	objects   *objectQuestions
+	pods      *podQuestions
+	requests  *requestQuestions
+	sizes     *sizeQuestions
+	stalls    *stallQuestions
+	workloads *workloadQuestions
+}
 
 // Condition is an expression that does not have the value that it must have.
 type Condition struct {
@@ -42,51 +59,51 @@ type unmet struct {
 	reading reports.Reading
 }
 
-// Condition says why an expression does not have its value. Of several conditions that would do, the one that failed last counts.
-func (t *Tracer) Condition(c *Condition) *Result {
-	var found *trail
-	parts := c.Program.UnmetParts(t.viewAt(c, t.Now), c.Want, c.Kinds)
+// condition says why an expression does not have its value. Of several conditions that would do, the one that failed last counts.
+func (q *conditionQuestions) condition(c *Condition) *trails.Trail {
+	var found *trails.Trail
+	parts := c.Program.UnmetParts(q.viewAt(c, q.Now), c.Want, c.Kinds)
 	for _, part := range parts[:min(len(parts), mostPods)] {
-		now := t.viewAt(c, t.Now)
+		now := q.viewAt(c, q.Now)
 		part.Met(now)
 		u := &unmet{Condition: c, part: part, reads: now.reads}
-		u.reading = api.Deref(part.Read(t.viewAt(c, t.Now), part.Want), reports.Reading{})
-		if next := t.unmet(u); !found.known() || next.known() && next.lasts && !found.lasts {
+		u.reading = api.Deref(part.Read(q.viewAt(c, q.Now), part.Want), reports.Reading{})
+		if next := q.unmet(u); !found.Known() || next.Known() && next.Lasts && !found.Lasts {
 			found = cmp.Or(next, found)
 		}
 	}
 	if len(parts) == 0 { // Only the cache of an API server does not show it.
-		found = t.stalled(apiServer, t.Now.Add(-2*patience), t.Now)
+		found = q.stalls.stalled(apiServer, q.Now.Add(-2*patience), q.Now)
 	}
-	return t.result(found)
+	return found
 }
 
-func (t *Tracer) viewAt(c *Condition, at sim.Time) *view {
-	return &view{View: c.View, tracer: t, inCluster: c.InCluster, at: at}
+func (q *conditionQuestions) viewAt(c *Condition, at sim.Time) *view {
+	return &view{View: c.View, run: q.Run, inCluster: c.InCluster, at: at}
 }
 
-func (t *Tracer) unmet(u *unmet) *trail {
+func (q *conditionQuestions) unmet(u *unmet) *trails.Trail {
 	switch {
 	case len(u.part.Requests) > 0:
-		return t.ofRequests(u)
+		return q.requests.ofRequests(u)
 	case len(u.part.Metrics) == 1 && u.part.Metrics[0].Name == measures.Unavailability:
-		return t.shortfall(u.part.Metrics[0].Values["namespace"], u.part.Metrics[0].Values["workload"], 0)
+		return q.measures.shortfall(u.part.Metrics[0].Values["namespace"], u.part.Metrics[0].Values["workload"], 0)
 	case len(u.reads.objects)+len(u.reads.lists) == 0:
 		return nil
 	}
-	turn := lastTurn(t.changes(&u.reads), func(at sim.Time) bool { return u.part.Met(t.viewAt(u.Condition, at)) })
+	turn := lastTurn(q.versionsRead(&u.reads), func(at sim.Time) bool { return u.part.Met(q.viewAt(u.Condition, at)) })
 	if u.reads.others {
 		turn = nil
 	}
-	if turn != nil && turn.of.Resource == api.Events {
-		return t.change(turn).suspecting(t.admitters(turn)...)
+	if turn != nil && turn.Of.Resource == api.Events {
+		return q.changes.why(turn).Suspecting(q.fields.admitters(turn)...)
 	}
-	return first(
-		func() *trail { return t.ofSize(u, turn) },
-		func() *trail { return t.justBroken(u, turn) },
-		func() *trail { return t.pending(u, turn) },
-		func() *trail { return t.afterTurn(u, turn) },
-		func() *trail { return t.neverMet(u) },
+	return trails.First(
+		func() *trails.Trail { return q.ofSize(u, turn) },
+		func() *trails.Trail { return q.justBroken(u, turn) },
+		func() *trails.Trail { return q.pending(u, turn) },
+		func() *trails.Trail { return q.afterTurn(u, turn) },
+		func() *trails.Trail { return q.neverMet(u) },
 	)
 }
 
@@ -102,12 +119,12 @@ func (u *unmet) toward() decision.Direction {
 }
 
 // ofSize follows the size of a workload, if the condition compares a number of its replicas with a bound that this size cannot meet.
-func (t *Tracer) ofSize(u *unmet, turn *version) *trail {
-	all := t.subjects(u)
+func (q *conditionQuestions) ofSize(u *unmet, turn *past.Version) *trails.Trail {
+	all := q.subjects(u)
 	if h, isAutoscaler := firstOf(all).(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
-		all = []api.Object{t.get(t.targetOf(h), t.Now)}
+		all = []api.Object{q.Get(q.TargetOf(h), q.Now)}
 	}
-	if len(all) != 1 || all[0] == nil || !u.countsReplicas() && !t.countsAllPods(u) {
+	if len(all) != 1 || all[0] == nil || !u.countsReplicas() && !q.countsAllPods(u) {
 		return nil
 	}
 	replicas, has := api.ReplicasOf(all[0])
@@ -120,10 +137,10 @@ func (t *Tracer) ofSize(u *unmet, turn *version) *trail {
 		return nil
 	}
 	if u.JustBroke && api.ResourceOf(all[0]) != api.DaemonSets {
-		return t.field(decision.Field(decision.Of(all[0]), "spec.replicas"), &decision.Recorded{At: t.Now})
+		return q.fields.origin(decision.Field(decision.Of(all[0]), "spec.replicas"), &decision.Recorded{At: q.Now})
 	}
-	found := t.size(all[0], toward, t.Now)
-	if api.ResourceOf(all[0]) == api.DaemonSets && (turn != nil || u.JustBroke) && found.known() && found.source.creation {
+	found := q.sizes.kept(all[0], toward, q.Now)
+	if api.ResourceOf(all[0]) == api.DaemonSets && (turn != nil || u.JustBroke) && found.Known() && found.Source.Creation {
 		return nil // That node had no pod either while the condition was true.
 	}
 	return found
@@ -143,18 +160,18 @@ func (u *unmet) countsReplicas() bool {
 }
 
 // countsAllPods reports whether the condition compares the length of a whole list of pods, none of which is being deleted.
-func (t *Tracer) countsAllPods(u *unmet) bool {
+func (q *conditionQuestions) countsAllPods(u *unmet) bool {
 	isOfPods := len(u.reads.lists) > 0 && u.reads.lists[0].kind == api.Pods
-	return isOfPods && syntax.Parse(u.part.Text).ReadsOnlyLengths() && len(t.leaving(u)) == 0
+	return isOfPods && syntax.Parse(u.part.Text).ReadsOnlyLengths() && len(q.leaving(u)) == 0
 }
 
 // subjects returns the objects that a condition is about. The workloads behind a list of pods stand for it.
-func (t *Tracer) subjects(u *unmet) (all []api.Object) {
+func (q *conditionQuestions) subjects(u *unmet) (all []api.Object) {
 	if len(u.reads.serving) > 0 {
 		return slices.Compact(slices.Clone(u.reads.serving))
 	}
 	for _, name := range u.reads.objects {
-		if o := t.get(name, t.Now); o != nil {
+		if o := q.Get(name, q.Now); o != nil {
 			all = append(all, o)
 		}
 	}
@@ -162,64 +179,65 @@ func (t *Tracer) subjects(u *unmet) (all []api.Object) {
 		switch l.kind {
 		case api.Events:
 		case api.Pods:
-			all = append(all, t.producers(l.namespace, l.selector, t.Now)...)
+			all = append(all, q.Producers(l.namespace, l.selector, q.Now)...)
 		case api.Jobs:
-			all = append(append(all, t.list(api.CronJobs, l.namespace, nil, t.Now)...), t.list(l.kind, l.namespace, l.selector, t.Now)...)
+			all = append(append(all, q.List(api.CronJobs, l.namespace, nil, q.Now)...), q.List(l.kind, l.namespace, l.selector, q.Now)...)
 		default:
-			all = append(all, t.list(l.kind, l.namespace, l.selector, t.Now)...)
+			all = append(all, q.List(l.kind, l.namespace, l.selector, q.Now)...)
 		}
 	}
 	return all
 }
 
 // justBroken follows the change that has broken a condition now.
-func (t *Tracer) justBroken(u *unmet, turn *version) *trail {
+func (q *conditionQuestions) justBroken(u *unmet, turn *past.Version) *trails.Trail {
 	if !u.JustBroke {
 		return nil
 	}
 	if len(u.reads.serving) > 0 {
-		var found *trail
+		var found *trails.Trail
 		for _, o := range u.reads.serving {
-			found = newest(found, t.dropped(o, t.Now))
+			found = trails.Newest(found, q.workloads.dropped(o, q.Now))
 		}
 		return found
 	}
-	if turn == nil || t.Now.Sub(turn.at) > patience {
+	if turn == nil || q.Now.Sub(turn.At) > patience {
 		return nil
 	}
-	if turn.object != nil && isWorkload(turn.object) && !changesSpec(turn) && !turn.deletes() && u.toward() != decision.Fewer {
-		return cmp.Or(t.explain(t.actBehind(turn), nil), t.dropped(turn.object, t.Now), t.change(turn).unlessOnlyCreation())
+	if turn.Object != nil && past.IsWorkload(turn.Object) && !past.ChangesSpec(turn) && !turn.Deletes() && u.toward() != decision.Fewer {
+		decided := q.inputs.explain(q.changes.actBehind(turn), nil)
+		return cmp.Or(decided, q.workloads.dropped(turn.Object, q.Now), q.changes.why(turn).UnlessOnlyCreation())
 	}
-	return t.change(turn).suspecting(t.admitters(turn)...)
+	return q.changes.why(turn).Suspecting(q.fields.admitters(turn)...)
 }
 
 // pending says what holds back the objects of a condition that is about their state. That of the last turn comes first.
-func (t *Tracer) pending(u *unmet, turn *version) *trail {
+func (q *conditionQuestions) pending(u *unmet, turn *past.Version) *trails.Trail {
 	if len(u.reads.serving)+len(u.reads.lists) == 0 && !syntax.Parse(u.part.Text).ReadsState() {
 		return nil
 	}
-	if turn != nil && turn.of.Resource == api.Pods && turn.object != nil && t.isRestart(turn) {
+	if turn != nil && turn.Of.Resource == api.Pods && turn.Object != nil && q.isRestart(turn) {
 		return nil
 	}
-	if found := t.ofNodeCount(u); found != nil {
+	if found := q.ofNodeCount(u); found != nil {
 		return found
 	}
-	if leaving := t.leaving(u); len(leaving) > 0 && (u.toward() == decision.Fewer || !u.part.Want) {
-		return t.worstOf(leaving, t.Now)
+	if leaving := q.leaving(u); len(leaving) > 0 && (u.toward() == decision.Fewer || !u.part.Want) {
+		return q.objects.worstOf(leaving, q.Now)
 	}
 	if u.toward() == decision.Fewer && u.countsReplicas() {
 		return nil // A pod that is not ready is none too many.
 	}
-	if turn != nil && turn.object != nil {
-		if found := t.unready(decision.Of(t.top(turn.object, t.Now)), t.Now); found != nil {
+	if turn != nil && turn.Object != nil {
+		if found := q.objects.unready(decision.Of(q.Top(turn.Object, q.Now)), q.Now); found != nil {
 			return found
 		}
 	}
-	return t.worstOf(t.subjects(u), t.Now)
+	return q.objects.worstOf(q.subjects(u), q.Now)
 }
 
 // ofNodeCount says why an autoscaler has not added or removed nodes, if a condition counts them.
-func (t *Tracer) ofNodeCount(u *unmet) (found *trail) {
+func (q *conditionQuestions) ofNodeCount(u *unmet) (found *trails.Trail) {
 	if !slices.ContainsFunc(u.reads.lists, func(l listRead) bool { return l.kind == api.Nodes }) || u.toward() == 0 {
 		return nil
 	}
@@ -227,82 +245,82 @@ func (t *Tracer) ofNodeCount(u *unmet) (found *trail) {
 	if u.toward() == decision.Fewer {
 		kind, topic = api.Nodes, decision.Size
 	}
-	for _, o := range t.list(kind, "", nil, t.Now) {
-		d := t.decided(decision.Of(o), topic, 0, t.Now, anyEffect)
-		if d == nil || found != nil && found.lasts {
+	for _, o := range q.List(kind, "", nil, q.Now) {
+		d := q.Decided(decision.Of(o), topic, 0, q.Now, anyEffect)
+		if d == nil || found != nil && found.Lasts {
 			continue
 		}
 		if kind == api.Nodes {
-			found = t.explain(d, nil)
+			found = q.inputs.explain(d, nil)
 		} else if pod := o.(*corev1.Pod); pod.Spec.NodeName == "" {
-			found = t.pod(pod, t.Now)
+			found = q.pods.notServing(pod, q.Now)
 		}
 	}
 	return found
 }
 
-func (t *Tracer) isRestart(v *version) bool {
-	old, existed := v.old.(*corev1.Pod)
-	return existed && restarts(v.object.(*corev1.Pod)) > restarts(old)
+func (q *conditionQuestions) isRestart(v *past.Version) bool {
+	old, existed := v.Old.(*corev1.Pod)
+	return existed && restarts(v.Object.(*corev1.Pod)) > restarts(old)
 }
 
 // leaving returns the objects that a condition has read, and that are being deleted.
-func (t *Tracer) leaving(u *unmet) (all []api.Object) {
+func (q *conditionQuestions) leaving(u *unmet) (all []api.Object) {
 	for _, name := range u.reads.objects {
-		all = append(all, t.get(name, t.Now))
+		all = append(all, q.Get(name, q.Now))
 	}
 	for _, l := range u.reads.lists {
-		all = append(all, t.list(l.kind, l.namespace, l.selector, t.Now)...)
+		all = append(all, q.List(l.kind, l.namespace, l.selector, q.Now)...)
 	}
 	return slices.DeleteFunc(all, func(o api.Object) bool { return o == nil || o.GetDeletionTimestamp() == nil })
 }
 
 // afterTurn follows the change since which a condition has been false. A creation counts only if the object must not exist.
-func (t *Tracer) afterTurn(u *unmet, turn *version) *trail {
+func (q *conditionQuestions) afterTurn(u *unmet, turn *past.Version) *trails.Trail {
 	if turn == nil {
 		return nil
 	}
 	isAboutExistence := !u.part.Want || len(u.reads.lists) > 0 && !syntax.Parse(u.part.Text).ReadsState()
-	if turn.old == nil && !u.JustBroke && !isAboutExistence {
+	if turn.Old == nil && !u.JustBroke && !isAboutExistence {
 		return nil
 	}
-	if turn.old != nil && u.toward() != decision.Fewer {
-		return t.change(turn).unlessOnlyCreation()
+	if turn.Old != nil && u.toward() != decision.Fewer {
+		return q.changes.why(turn).UnlessOnlyCreation()
 	}
-	return t.change(turn)
+	return q.changes.why(turn)
 }
 
 // neverMet follows the last change of the value of a condition that has never been true.
-func (t *Tracer) neverMet(u *unmet) *trail {
-	if u.reads.others || !t.HasLog() {
+func (q *conditionQuestions) neverMet(u *unmet) *trails.Trail {
+	if u.reads.others || !q.HasLog() {
 		return nil
 	}
 	for _, name := range u.reads.objects {
-		if t.get(name, t.Now) == nil {
-			return t.absent(name)
+		if q.Get(name, q.Now) == nil {
+			return q.absent(name)
 		}
 	}
-	if found := t.stalled(controllerManager, t.Now.Add(-election), t.Now); found != nil {
+	if found := q.stalls.stalled(controllerManager, q.Now.Add(-election), q.Now); found != nil {
 		return found
 	}
-	present := u.part.Explain(t.viewAt(u.Condition, t.Now))
-	last := lastTurn(t.changes(&u.reads), func(at sim.Time) bool {
-		return !slices.Equal(u.part.Explain(t.viewAt(u.Condition, at)), present)
+	present := u.part.Explain(q.viewAt(u.Condition, q.Now))
+	last := lastTurn(q.versionsRead(&u.reads), func(at sim.Time) bool {
+		return !slices.Equal(u.part.Explain(q.viewAt(u.Condition, at)), present)
 	})
-	if last == nil || last.old == nil {
+	if last == nil || last.Old == nil {
 		return nil // Nobody has acted on it, and the record does not say who should have.
 	}
-	return t.change(last).unlessOnlyCreation()
+	return q.changes.why(last).UnlessOnlyCreation()
 }
 
 // absent says why an object does not exist: it was removed or refused, or the StatefulSet that names its pods so has not come to it.
-func (t *Tracer) absent(name decision.Object) *trail {
-	if t.lastKnown(name, t.Now) != nil {
-		return t.existence(name, t.Now)
+func (q *conditionQuestions) absent(name decision.Object) *trails.Trail {
+	if q.LastKnown(name, q.Now) != nil {
+		return q.changes.existence(name, q.Now)
 	}
 	set := decision.Object{Resource: api.StatefulSets, Key: name.Key[:max(strings.LastIndexByte(name.Key, '-'), 0)]}
-	if name.Resource == api.Pods && t.get(set, t.Now) != nil {
-		return cmp.Or(t.unready(set, t.Now), t.size(t.get(set, t.Now), decision.More, t.Now))
+	if name.Resource == api.Pods && q.Get(set, q.Now) != nil {
+		return cmp.Or(q.objects.unready(set, q.Now), q.sizes.kept(q.Get(set, q.Now), decision.More, q.Now))
 	}
-	return t.explain(t.decided(name, decision.Write, 0, t.Now, anyEffect), nil)
+	return q.inputs.explain(q.Decided(name, decision.Write, 0, q.Now, anyEffect), nil)
 }

@@ -2,11 +2,12 @@
 //
 // It reads three records, and knows no symptoms:
 //
-//   - the versions of all objects, each with its author and the log entry that led to it (record.go);
+//   - the versions of all objects, each with its author and the log entry that led to it (package past);
 //   - the decisions of components, each with its inputs (package decision);
-//   - the faults and loads of the steps, each with what it has disturbed and when (harms.go).
+//   - the faults and loads of the steps, each with what it has disturbed and when (Harm).
 //
-// Each question returns a trail of links, and asks the next question:
+// Tracer is the entry point. Each kind of question has a type of its own, whose fields are the other kinds that it asks (parts.go).
+// An answer is a trail of links (package trails):
 //
 //	conditions.go  which change made an expression false, or what is it waiting for?
 //	steps.go       why has a step failed?
@@ -24,6 +25,12 @@
 // Of the inputs of a decision, the one that changed last is to blame, unless the decision was the same before
 // that change (onset.go). If all are as old as the workload, the decision is a limit. The trail then begins with the
 // occasion on which the workload ran into it, such as the loss of a pod.
+//
+// # What a trail claims
+//
+// Where the record ends, the trail ends. A trail is a cause only if it has a refusal or kill that by itself is the failure (decisions.go).
+// Any other is only what was seen, until an experiment confirms it. The choice among several inputs is an inference too, so the summary
+// of such a refusal is the refusal itself (evidence.go). Experiments take their candidates from leads.go and deeds.go.
 //
 // # Runs without a log
 //

@@ -7,37 +7,32 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 )
 
 // event says why an Event was recorded.
-func (t *Tracer) event(e *corev1.Event, v *version) *trail {
+func (q *changeQuestions) event(e *corev1.Event, v *past.Version) *trails.Trail {
 	ref := &e.InvolvedObject
-	about := t.object(reports.Ref{Group: groupOf(ref.APIVersion), Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
-	from := v.at.Add(-actTime)
-	decided := func() *trail { return t.explain(t.decided(about, decision.Progress, from, v.at, isHarm), nil) }
+	about := q.NameOf(reports.Ref{Group: past.GroupOf(ref.APIVersion), Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
+	from := v.At.Add(-actTime)
+	decided := func() *trails.Trail {
+		return q.inputs.explain(q.Decided(about, decision.Progress, from, v.At, isHarm), nil)
+	}
 	if e.Type == corev1.EventTypeWarning {
-		return first(func() *trail { return t.unready(about, v.at) }, decided)
+		return trails.First(func() *trails.Trail { return q.objects.unready(about, v.At) }, decided)
 	}
-	if h, isAutoscaler := t.get(about, v.at).(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
-		return t.explain(t.decided(t.targetOf(h), decision.Size, from, v.at, acts), nil)
+	if h, isAutoscaler := q.Get(about, v.At).(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
+		return q.inputs.explain(q.Decided(q.TargetOf(h), decision.Size, from, v.At, acts), nil)
 	}
-	return first(
-		func() *trail { return t.change(t.lastWhere(about, v.at, (*version).deletes)) },
+	return trails.First(
+		func() *trails.Trail { return q.why(q.LastWhere(about, v.At, (*past.Version).Deletes)) },
 		decided,
-		func() *trail {
+		func() *trails.Trail {
 			if about.Resource == api.Nodes {
-				return t.node(about.Key, v.at)
+				return q.nodes.unhealthy(about.Key, v.At)
 			}
-			return t.change(t.previous(v))
+			return q.why(q.Previous(v))
 		},
 	)
-}
-
-func isHarm(d *decision.Recorded) bool {
-	return d.Effect == decision.Acts || d.Effect == decision.Refuses
-}
-
-func (t *Tracer) targetOf(h *autoscalingv2.HorizontalPodAutoscaler) decision.Object {
-	ref := h.Spec.ScaleTargetRef
-	return t.object(reports.Ref{Group: groupOf(ref.APIVersion), Kind: ref.Kind, Namespace: h.Namespace, Name: ref.Name})
 }

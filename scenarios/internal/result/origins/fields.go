@@ -11,61 +11,56 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// reader reads the field of an input from the versions of one object.
-type reader struct {
-	in decision.Input
-	// prefix is the path of the pods' template with a dot if the input is about its pods, and otherwise "".
-	prefix string
+// fieldQuestions asks who has given a field its value.
+type fieldQuestions struct {
+	*inquiry
+	changes *changeQuestions
 }
 
-// field says who has given a field the value that a decision has read. That of a pod is usually the one of its workload's template.
-func (t *Tracer) field(in decision.Input, d *decision.Recorded) *trail {
-	o := t.lastKnown(in.Object, d.At)
-	if o == nil || !t.HasLog() {
+// origin says who has given a field the value that a decision has read. That of a pod is usually the one of its workload's template.
+func (q *fieldQuestions) origin(in decision.Input, d *decision.Recorded) *trails.Trail {
+	o := q.LastKnown(in.Object, d.At)
+	if o == nil || !q.HasLog() {
 		return nil
 	}
-	r, at := reader{in: in}, d.At
+	r, at := values.Reader{In: in}, d.At
 	if in.OfTemplate {
-		r.prefix = templatePrefix(o)
+		r.Prefix = values.TemplatePrefix(o)
 	}
-	for range deepestOwner {
-		v := t.lastChange(o, r, at, d)
-		owner, above := t.inherited(o, r, v, at)
+	for range past.DeepestOwner {
+		v := q.lastChange(o, r, at, d)
+		owner, above := q.inherited(o, r, v, at)
 		if owner == nil {
-			return t.fieldChange(v, r, o)
+			return q.fieldChange(v, r, o)
 		}
-		if admitted := t.admitted(v, r, owner, above); admitted != nil {
+		if admitted := q.admitted(v, r, owner, above); admitted != nil {
 			return admitted
 		}
 		if v != nil {
-			at = v.at
+			at = v.At
 		}
 		o, r = owner, above
 	}
 	return nil
 }
 
-func templatePrefix(o api.Object) string {
-	if api.ResourceOf(o) == api.CronJobs {
-		return "spec.jobTemplate.spec.template."
-	}
-	return "spec.template."
-}
-
 // inherited returns the controller from whose template an object has a field since it was created, and how to read it there.
-func (t *Tracer) inherited(o api.Object, r reader, last *version, at sim.Time) (api.Object, reader) {
-	owner := t.controller(o, at)
-	if owner == nil || !isWorkload(owner) || last != nil && last.old != nil {
+func (q *fieldQuestions) inherited(o api.Object, r values.Reader, last *past.Version, at sim.Time) (api.Object, values.Reader) {
+	owner := q.Controller(o, at)
+	if owner == nil || !past.IsWorkload(owner) || last != nil && last.Old != nil {
 		return nil, r
 	}
 	switch _, isPod := o.(*corev1.Pod); {
-	case isPod, r.prefix != "":
-		r.prefix = templatePrefix(owner)
+	case isPod, r.Prefix != "":
+		r.Prefix = values.TemplatePrefix(owner)
 	case api.ResourceOf(owner) == api.CronJobs:
-		r.prefix = "spec.jobTemplate."
+		r.Prefix = "spec.jobTemplate."
 	default:
 		return nil, r
 	}
@@ -73,124 +68,64 @@ func (t *Tracer) inherited(o api.Object, r reader, last *version, at sim.Time) (
 }
 
 // lastChange returns the last version of an object that has changed a field in a way that matters to a decision, or nil.
-func (t *Tracer) lastChange(o api.Object, r reader, at sim.Time, d *decision.Recorded) *version {
-	ofSpec := strings.HasPrefix(r.prefix+r.in.Field, "spec") || r.in.Container != ""
-	return t.lastWhere(decision.Of(o), at, func(v *version) bool {
+func (q *fieldQuestions) lastChange(o api.Object, r values.Reader, at sim.Time, d *decision.Recorded) *past.Version {
+	ofSpec := strings.HasPrefix(r.Prefix+r.In.Field, "spec") || r.In.Container != ""
+	return q.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
 		switch {
-		case v.old == nil || v.object == nil:
-			return v.old == nil
-		case v.of.Resource == api.Pods && r.in.Field == "metadata.labels" && t.stepOf(v) == nil:
+		case v.Old == nil || v.Object == nil:
+			return v.Old == nil
+		case v.Of.Resource == api.Pods && r.In.Field == "metadata.labels" && q.StepOf(v) == nil:
 			return false // A binding adds the labels of the node's topology.
-		case ofSpec && v.of.Resource != api.Pods && v.old.GetGeneration() > 0 && v.old.GetGeneration() == v.object.GetGeneration():
+		case ofSpec && v.Of.Resource != api.Pods && v.Old.GetGeneration() > 0 && v.Old.GetGeneration() == v.Object.GetGeneration():
 			return false
 		}
-		old, now := r.leaves(t.treeOf(v.old)), r.leaves(t.treeOf(v.object))
-		if r.in.Field == "image" && d.Class != decision.Image {
-			return !slices.EqualFunc(old, now, func(a, b leaf) bool { return t.BehaveAlike(a.value, b.value) })
+		old, now := r.Leaves(q.trees.Of(v.Old)), r.Leaves(q.trees.Of(v.Object))
+		if r.In.Field == "image" && d.Class != decision.Image {
+			return !slices.EqualFunc(old, now, func(a, b values.Leaf) bool { return q.behaveAlike(a.Value, b.Value) })
 		}
 		return !slices.Equal(old, now)
 	})
 }
 
-func (r reader) leaves(o tree) []leaf {
-	all := leavesOf(o, r.prefix, r.in)
-	if r.in.Value != "" {
-		all = slices.DeleteFunc(all, func(l leaf) bool { return l.value != r.in.Value })
-	}
-	return all
-}
-
 // fieldChange returns the trail of a version that has set a field. If that is nil, the object had it before the run began.
-func (t *Tracer) fieldChange(v *version, r reader, o api.Object) *trail {
+func (q *fieldQuestions) fieldChange(v *past.Version, r values.Reader, o api.Object) *trails.Trail {
 	name := decision.Of(o)
-	field := shortPath(strings.TrimSuffix(r.in.Field+"."+r.in.Key, "."))
-	s := source{kind: reports.OriginField, object: name, field: strings.TrimSuffix(field, ".key"), creation: true}
-	step := t.stepOf(v)
+	field := values.ShortPath(strings.TrimSuffix(r.In.Field+"."+r.In.Key, "."))
+	s := trails.Source{Kind: reports.OriginField, Object: name, Field: strings.TrimSuffix(field, ".key"), Creation: true}
+	step := q.StepOf(v)
 	switch {
-	case r.in.Value != "" && len(r.leaves(t.treeOf(o))) == 0:
+	case r.In.Value != "" && len(r.Leaves(q.trees.Of(o))) == 0:
 		return nil
-	case v == nil, v.at < t.Began:
-		text := "has " + t.values(r, o, s.field)
-		return &trail{links: []link{{at: t.Began, about: name, text: text, minor: true}}, source: s}
+	case v == nil, v.At < q.Began:
+		text := "has " + q.trees.Describe(r, o, s.Field)
+		return &trails.Trail{Links: []trails.Link{{At: q.Began, About: name, Text: text, Minor: true}}, Source: s}
 	case step == nil:
-		return t.byComponent(v, r)
+		return q.byComponent(v, r)
 	}
-	s.step, s.at, s.creation = step, v.at, v.old == nil
-	s.absent = len(r.leaves(t.treeOf(v.object))) == 0
-	if !s.creation {
-		return t.byStep(step, v, t.edit(v, r), s.field)
+	s.Step, s.At, s.Creation = step, v.At, v.Old == nil
+	s.Absent = len(r.Leaves(q.trees.Of(v.Object))) == 0
+	if !s.Creation {
+		return q.changes.byStep(step, v, q.trees.Edit(v, r), s.Field)
 	}
-	text := fmt.Sprintf("%s created %s with %s", step.Title, name, t.values(r, v.object, s.field))
-	if s.absent {
-		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.field)
+	text := fmt.Sprintf("%s created %s with %s", step.Title, name, q.trees.Describe(r, v.Object, s.Field))
+	if s.Absent {
+		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.Field)
 	}
-	return &trail{links: []link{{at: v.at, text: text, step: step}}, source: s}
+	return &trails.Trail{Links: []trails.Link{{At: v.At, Text: text, Step: step}}, Source: s}
 }
 
 // byComponent says why a component has set a field. That of a new claim is the one of its StatefulSet's template.
-func (t *Tracer) byComponent(v *version, r reader) *trail {
-	if v.of.Resource != api.PersistentVolumeClaims || v.old != nil {
-		return t.change(v)
+func (q *fieldQuestions) byComponent(v *past.Version, r values.Reader) *trails.Trail {
+	if v.Of.Resource != api.PersistentVolumeClaims || v.Old != nil {
+		return q.changes.why(v)
 	}
-	for _, set := range api.Items[*appsv1.StatefulSet](t.list(api.StatefulSets, v.object.GetNamespace(), nil, v.at)) {
+	for _, set := range api.Items[*appsv1.StatefulSet](q.List(api.StatefulSets, v.Object.GetNamespace(), nil, v.At)) {
 		isItsTemplate := func(c corev1.PersistentVolumeClaim) bool {
-			return strings.HasPrefix(v.object.GetName(), c.Name+"-"+set.Name+"-")
+			return strings.HasPrefix(v.Object.GetName(), c.Name+"-"+set.Name+"-")
 		}
 		if slices.ContainsFunc(set.Spec.VolumeClaimTemplates, isItsTemplate) {
-			return t.field(decision.Field(decision.Of(set), "spec.volumeClaimTemplates."+r.in.Field), &decision.Recorded{At: v.at})
+			return q.origin(decision.Field(decision.Of(set), "spec.volumeClaimTemplates."+r.In.Field), &decision.Recorded{At: v.At})
 		}
 	}
-	return t.change(v)
-}
-
-// longestValues is the length of the longest paths and values that a link shows.
-const longestValues = 100
-
-// values describes the value of a field, in a way that continues "with" or "has".
-func (t *Tracer) values(r reader, o api.Object, field string) string {
-	const most = 2
-	all, shown := r.leaves(t.treeOf(o)), r.leaves(t.shownTree(o))
-	if len(all) == 0 {
-		return "no " + field
-	}
-	var parts []string
-	for _, l := range all {
-		if len(all) > most || !isShown(l, shown) {
-			return "its " + field
-		}
-		parts = append(parts, shortPath(l.path)+": "+l.value)
-	}
-	if text := strings.Join(parts, " and "); len(text) <= longestValues {
-		return text
-	}
-	return "its " + field
-}
-
-// verbs describe changes of single fields that have a name of their own.
-var verbs = map[string]string{
-	"unschedulable": "cordoned",
-	"annotations.kubectl.kubernetes.io/restartedAt": "restarted",
-}
-
-// edit describes what a version has changed in a field, in a way that continues the name of its author.
-func (t *Tracer) edit(v *version, r reader) string {
-	added, removed := difference(r.leaves(t.treeOf(v.old)), r.leaves(t.treeOf(v.object)))
-	return describeEdit(v, added, removed, r.leaves(t.shownTree(v.object)))
-}
-
-// describeEdit is edit for some of the leaves that have changed. shown are those whose values are no free text.
-func describeEdit(v *version, added, removed, shown []leaf) string {
-	switch {
-	case len(added) == 0 && len(removed) == 0:
-		return "changed " + v.of.String()
-	case len(added) == 0:
-		return fmt.Sprintf("removed %s from %s", shortPath(commonPath(removed)), v.of)
-	case len(added) == 1 && verbs[shortPath(added[0].path)] != "":
-		return verbs[shortPath(added[0].path)] + " " + v.of.String()
-	case len(added) == 1 && added[0].path == "spec.taints.key":
-		return "tainted " + v.of.String() + " with " + added[0].value
-	case len(added) == 1 && isShown(added[0], shown):
-		return fmt.Sprintf("set %s of %s to %s", shortPath(added[0].path), v.of, added[0].value)
-	}
-	return fmt.Sprintf("changed %s of %s", shortPath(commonPath(added)), v.of)
+	return q.changes.why(v)
 }

@@ -4,14 +4,27 @@ import (
 	"fmt"
 	"slices"
 
-	policyv1 "k8s.io/api/policy/v1"
-	"k8s.io/apimachinery/pkg/labels"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
+
+// inputQuestions asks which input of a decision is to blame.
+type inputQuestions struct {
+	*inquiry
+	changes   *changeQuestions
+	fields    *fieldQuestions
+	latency   *latencyQuestions
+	losses    *lossQuestions
+	objects   *objectQuestions
+	rooms     *roomQuestions
+	services  *serviceQuestions
+	workloads *workloadQuestions
+}
 
 // weight says how well an input explains a decision.
 type weight int
@@ -29,68 +42,34 @@ const (
 )
 
 // explain follows a decision to its source. occasion says why the decision had to be made, and may be nil.
-func (t *Tracer) explain(d *decision.Recorded, occasion func() *trail) *trail {
+func (q *inputQuestions) explain(d *decision.Recorded, occasion func() *trails.Trail) *trails.Trail {
 	if d == nil {
 		return nil
 	}
-	return t.ask(question{"decision " + d.Reason, d.About, d.At}, func() *trail {
-		if late := lateClaim(t, d); late != nil {
+	return q.ask(question{"decision " + d.Reason, d.About, d.At}, func() *trails.Trail {
+		if late := q.lateClaim(d); late != nil {
 			return late
 		}
-		best, w := t.weighAtOnset(d)
-		inner := best.clone().root
+		best, w := q.weighAtOnset(d)
+		inner := best.Clone().Root
 		if w == weightNone && d.Class == decision.Limit {
-			best = &trail{source: source{kind: reports.OriginLimit, at: d.At, object: d.By, creation: true}}
-		} else if best.known() && best.source.kind == reports.OriginField && d.Class.IsLimit() && best.source.object == d.By {
-			best = best.clone()
-			best.source.kind = reports.OriginLimit
+			best = &trails.Trail{Source: trails.Source{Kind: reports.OriginLimit, At: d.At, Object: d.By, Creation: true}}
+		} else if best.Known() && best.Source.Kind == reports.OriginField && d.Class.IsLimit() && best.Source.Object == d.By {
+			best = best.Clone()
+			best.Source.Kind = reports.OriginLimit
 		}
 		if w < weightState && d.Effect != decision.Acts && !slices.ContainsFunc(d.Inputs, isUntracedRequest(w)) {
-			best = t.withOccasion(best, d, occasion)
+			best = q.withOccasion(best, d, occasion)
 		}
-		found := withDecision(best, d).advising(t.adviceFor(d, w))
-		found.lasts = d.Effect != decision.Delays
-		found.source.disturbs = found.source.disturbs || d.Reason == "Preempted" // The replacement then meets what the winner has left.
+		found := withDecision(best, d).Advising(q.adviceFor(d, w))
+		found.Lasts = d.Effect != decision.Delays
+		found.Source.Disturbs = found.Source.Disturbs || d.Reason == "Preempted" // The replacement then meets what the winner has left.
 		// A pod that waits for a claim has the claim's root.
 		if d.Class != "" && (d.Class != decision.Scheduling || inner.Witness.Kind != api.PersistentVolumeClaims.Kind) {
-			found.root = t.rootOf(d)
+			found.Root = q.rootOf(d)
 		}
 		return found
 	})
-}
-
-// adviceFor returns what helps against a decision, without what is already done. w is the weight of the input that is to blame.
-func (t *Tracer) adviceFor(d *decision.Recorded, w weight) string {
-	switch {
-	case d.Reason == "ScaleDown" && t.hasBudget(d.About, d.At):
-		return "keep the autoscaler from removing the pods' node"
-	case d.Reason == "ScaleDownStabilized":
-		return "lower behavior.scaleDown.stabilizationWindowSeconds of " + d.By.String()
-	case d.Advice == "" && w <= weightOriginal:
-		return t.adviceForKey(d)
-	}
-	return d.Advice
-}
-
-func (t *Tracer) hasBudget(name decision.Object, at sim.Time) bool {
-	pod := t.lastKnown(name, at)
-	if pod == nil {
-		return false
-	}
-	budgets := api.Items[*policyv1.PodDisruptionBudget](t.list(api.PodDisruptionBudgets, pod.GetNamespace(), nil, at))
-	return slices.ContainsFunc(budgets, func(b *policyv1.PodDisruptionBudget) bool {
-		return api.Selector(b.Spec.Selector).Matches(labels.Set(pod.GetLabels()))
-	})
-}
-
-// adviceForKey says what to do if an object exists and lacks a key that a pod reads. Otherwise it returns "".
-func (t *Tracer) adviceForKey(d *decision.Recorded) string {
-	readsKey := slices.ContainsFunc(d.Inputs, func(in decision.Input) bool { return in.Kind == decision.OfField && in.Object == d.By })
-	hasKeys := d.By.Resource == api.Secrets || d.By.Resource == api.ConfigMaps
-	if d.Class != decision.Missing || !hasKeys || !readsKey || t.get(d.By, d.At) == nil {
-		return ""
-	}
-	return fmt.Sprintf("add the key to %s, or correct the key in the pods' spec", d.By)
 }
 
 // isUntracedRequest returns a test for a request that has failed for an unknown reason. The occasion is not to blame for that.
@@ -99,161 +78,160 @@ func isUntracedRequest(w weight) func(decision.Input) bool {
 }
 
 // withOccasion puts the occasion of a decision before its trail, unless that is only the creation of the workload.
-func (t *Tracer) withOccasion(tr *trail, d *decision.Recorded, occasion func() *trail) *trail {
-	var found *trail
+func (q *inputQuestions) withOccasion(tr *trails.Trail, d *decision.Recorded, occasion func() *trails.Trail) *trails.Trail {
+	var found *trails.Trail
 	if i := slices.IndexFunc(d.Inputs, func(in decision.Input) bool { return in.IsTrigger }); i >= 0 {
-		found = t.input(d.Inputs[i], d)
+		found = q.input(d.Inputs[i], d)
 	} else if occasion != nil {
 		found = occasion()
 	}
 	switch {
-	case !found.known():
+	case !found.Known():
 		return tr
-	case tr.known() && found.source.creation && (found.source.step == tr.source.step || !tr.source.creation):
+	case tr.Known() && found.Source.Creation && (found.Source.Step == tr.Source.Step || !tr.Source.Creation):
 		return tr
-	case tr.known() && !tr.source.creation && found.source.work:
+	case tr.Known() && !tr.Source.Creation && found.Source.Work:
 		return tr // The workload has not met this work before the change.
-	case tr != nil && (d.Effect == decision.Delays || tr.source.field == "image" && tr.source.creation):
-		tr = tr.clone()
-		tr.links, tr.advice = nil, "" // The usual time of a start or of a request needs no step.
-	case tr != nil && tr.source.absent:
-		tr = tr.clone()
-		tr.links = nil // Nor does a default.
+	case tr != nil && (d.Effect == decision.Delays || tr.Source.Field == "image" && tr.Source.Creation):
+		tr = tr.Clone()
+		tr.Links, tr.Advice = nil, "" // The usual time of a start or of a request needs no step.
+	case tr != nil && tr.Source.Absent:
+		tr = tr.Clone()
+		tr.Links = nil // Nor does a default.
 	}
 	if d.Effect != decision.Delays {
-		found = found.clone()
-		found.advice = "" // What helps against the occasion does not remove the obstacle.
+		found = found.Clone()
+		found.Advice = "" // What helps against the occasion does not remove the obstacle.
 	}
-	return tr.after(found)
+	return tr.After(found)
 }
 
 // weigh returns the trail of the input that is to blame for a decision.
-func (t *Tracer) weigh(d *decision.Recorded) (best *trail, most weight) {
-	var suspects [weightDecisive + 1][]suspect
+func (q *inputQuestions) weigh(d *decision.Recorded) (best *trails.Trail, most weight) {
+	var suspects [weightDecisive + 1][]trails.Suspect
 	for _, in := range d.Inputs {
 		if in.IsTrigger {
 			continue
 		}
-		tr := t.input(in, d)
+		tr := q.input(in, d)
 		if in.Object.Resource == api.Nodes {
-			tr = t.asNeighbour(tr, d)
+			tr = q.asNeighbour(tr, d)
 		}
-		w := t.weightOf(tr, in, d)
+		w := q.weightOf(tr, in, d)
 		if tr != nil {
-			suspects[w] = append(suspects[w], suspect{object: tr.source.object, field: tr.source.field})
+			suspects[w] = append(suspects[w], trails.Suspect{Object: tr.Source.Object, Field: tr.Source.Field})
 		}
-		if w > most || w == most && w == weightChanged && tr.source.at > best.source.at {
+		if w > most || w == most && w == weightChanged && tr.Source.At > best.Source.At {
 			best, most = tr, w
 		}
 	}
 	slices.Reverse(suspects[:])
-	return best.suspecting(slices.Concat(suspects[:]...)...), most
+	return best.Suspecting(slices.Concat(suspects[:]...)...), most
 }
 
 // asNeighbour makes a step the source if it has later created the workload that does harm through a node.
-func (t *Tracer) asNeighbour(tr *trail, d *decision.Recorded) *trail {
-	if !tr.known() || tr.source.kind != reports.OriginField || t.weightOfSource(&tr.source, d) != weightChanged {
+func (q *inputQuestions) asNeighbour(tr *trails.Trail, d *decision.Recorded) *trails.Trail {
+	if !tr.Known() || tr.Source.Kind != reports.OriginField || q.weightOfSource(&tr.Source, d) != weightChanged {
 		return tr
 	}
-	tr = tr.clone()
-	tr.source.kind = reports.OriginStep
+	tr = tr.Clone()
+	tr.Source.Kind = reports.OriginStep
 	return tr
 }
 
-func (t *Tracer) weightOf(tr *trail, in decision.Input, d *decision.Recorded) weight {
+func (q *inputQuestions) weightOf(tr *trails.Trail, in decision.Input, d *decision.Recorded) weight {
 	switch {
 	case tr == nil, isUsualWork(tr, in, d):
 		return weightNone
-	case in.IsDecisive && (tr.known() || tr.lasts):
+	case in.IsDecisive && (tr.Known() || tr.Lasts):
 		return weightDecisive
-	case tr.source.weak:
+	case tr.Source.Weak:
 		return weightState
 	}
-	w := t.weightOfSource(&tr.source, d)
-	if tr.lasts && in.Kind != decision.OfField && in.Kind != decision.OfExistence {
+	w := q.weightOfSource(&tr.Source, d)
+	if tr.Lasts && in.Kind != decision.OfField && in.Kind != decision.OfExistence {
 		return max(w, weightState)
 	}
 	return w
 }
 
 // isUsualWork reports whether an input is an image that a workload has always had, and that only takes its usual time.
-func isUsualWork(tr *trail, in decision.Input, d *decision.Recorded) bool {
-	return in.Field == "image" && tr.source.creation && slices.Contains([]string{"Slow", "Overloaded", "Running", "Starting"}, d.Reason)
+func isUsualWork(tr *trails.Trail, in decision.Input, d *decision.Recorded) bool {
+	return in.Field == "image" && tr.Source.Creation && slices.Contains([]string{"Slow", "Overloaded", "Running", "Starting"}, d.Reason)
 }
 
 // weightOfSource compares a change with the life of the workload that a decision is about.
-func (t *Tracer) weightOfSource(s *source, d *decision.Recorded) weight {
-	if s.step == nil {
+func (q *inputQuestions) weightOfSource(s *trails.Source, d *decision.Recorded) weight {
+	if s.Step == nil {
 		return weightUnknown
 	}
 	var workload decision.Object
 	var born sim.Time
-	if o := t.lastKnown(d.About, d.At); o != nil {
-		workload = decision.Of(t.top(o, d.At))
-		born = t.createdAt(workload, d.At)
+	if o := q.LastKnown(d.About, d.At); o != nil {
+		workload = decision.Of(q.Top(o, d.At))
+		born = q.CreatedAt(workload, d.At)
 	}
 	switch {
-	case s.creation && s.absent && (s.at <= born || s.step.Began <= born):
+	case s.Creation && s.Absent && (s.At <= born || s.Step.Began <= born):
 		return weightAbsent
-	case s.creation && (s.at <= born || s.step.Began <= born):
+	case s.Creation && (s.At <= born || s.Step.Began <= born):
 		return weightOriginal
-	case s.kind == reports.OriginFault:
+	case s.Kind == reports.OriginFault:
 		return weightChanged
-	case s.at < born, s.object == workload && d.Effect != decision.Acts && t.lastReady(workload, d.At) > s.at:
+	case s.At < born, s.Object == workload && d.Effect != decision.Acts && q.LastReady(workload, d.At) > s.At:
 		return weightEarlier
 	}
 	return weightChanged
 }
 
 // input traces one input of a decision.
-func (t *Tracer) input(in decision.Input, d *decision.Recorded) *trail {
+func (q *inputQuestions) input(in decision.Input, d *decision.Recorded) *trails.Trail {
 	if in.Object.Resource != nil && in.Object.Key == "" {
-		return t.anyOfKind(in, d)
+		return q.anyOfKind(in, d)
 	}
 	switch at := d.At; in.Kind {
 	case decision.OfField:
-		return t.field(in, d)
+		return q.fields.origin(in, d)
 	case decision.OfExistence:
-		return t.existence(in.Object, at)
+		return q.changes.existence(in.Object, at)
 	case decision.OfState:
-		return t.unready(in.Object, at)
+		return q.objects.unready(in.Object, at)
 	case decision.OfPods:
-		return t.podsOf(in.Object, at)
+		return q.workloads.podsOf(in.Object, at)
 	case decision.OfRoom:
-		return t.room(in.Object.Key, d)
+		return q.rooms.taken(in.Object.Key, d)
 	case decision.OfDisturbance:
-		return t.disturbed(in.Object, in.Aspects, at)
+		return q.disturbed(in.Object, in.Aspects, at)
 	case decision.OfOverload:
-		return t.overload(in.Object, at)
+		return q.latency.overload(in.Object, at)
 	case decision.OfAddress:
-		return t.address(in.Key, d)
+		return q.services.address(in.Key, d)
 	case decision.OfRequest:
-		return t.failed(in.Err, at)
+		return q.losses.failed(in.Err, at)
 	}
 	panic(fmt.Sprintf("origins: an input has the kind %d", in.Kind))
 }
 
 // anyOfKind traces an input for each object of its kind, and returns the newest trail. Existence counts only if it has ended.
-func (t *Tracer) anyOfKind(in decision.Input, d *decision.Recorded) (found *trail) {
-	for _, o := range t.everOf(in.Object.Resource, "") {
-		if in.Object = o; in.Kind != decision.OfExistence || t.get(o, d.At) == nil {
-			found = newest(found, t.input(in, d))
+func (q *inputQuestions) anyOfKind(in decision.Input, d *decision.Recorded) (found *trails.Trail) {
+	for _, o := range q.EverOf(in.Object.Resource, "") {
+		if in.Object = o; in.Kind != decision.OfExistence || q.Get(o, d.At) == nil {
+			found = trails.Newest(found, q.input(in, d))
 		}
 	}
 	return found
 }
 
-// existence says why an object exists, or why it does not.
-func (t *Tracer) existence(o decision.Object, at sim.Time) *trail {
-	if deletion := t.lastWhere(o, at, (*version).deletes); deletion != nil {
-		return t.change(deletion)
+// lateClaim follows a claim that the scheduler has missed, and that has come since but is still not bound. It is nil if there is none.
+// The scheduler records no further decision while it waits for the claim's volume.
+func (q *inputQuestions) lateClaim(d *decision.Recorded) *trails.Trail {
+	for _, in := range d.Inputs {
+		if d.Class != decision.Scheduling || in.Object.Resource != api.PersistentVolumeClaims || q.Get(in.Object, d.At) != nil {
+			continue
+		}
+		if claim, exists := q.Get(in.Object, q.Now).(*corev1.PersistentVolumeClaim); exists && claim.Status.Phase == corev1.ClaimPending {
+			return q.objects.unready(in.Object, q.Now).Continued(trails.Link{At: q.Now, About: d.About, Text: "waits for that claim"})
+		}
 	}
-	if all := t.history(o, at); len(all) > 0 && all[0].old == nil {
-		return t.change(all[0])
-	}
-	if t.get(o, at) != nil || !t.HasLog() {
-		return nil
-	}
-	missing := link{at: at, about: o, text: "does not exist", minor: true}
-	return &trail{links: []link{missing}, source: source{kind: reports.OriginField, object: o, creation: true}}
+	return nil
 }

@@ -3,7 +3,6 @@ package origins
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,97 +11,54 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// reach returns the pods that requests from some pods have passed, including these. "" stands for the outside.
-func (t *Tracer) reach(from ...string) map[string]bool {
-	peers := map[string][]string{}
-	for _, w := range t.Decisions.Waits() {
-		if w.Peer != "" && !slices.Contains(peers[w.Pod], w.Peer) {
-			peers[w.Pod] = append(peers[w.Pod], w.Peer)
-		}
-	}
-	reached := map[string]bool{}
-	for ; len(from) > 0; from = from[1:] {
-		if pod := from[0]; !reached[pod] {
-			reached[pod], from = true, append(from, peers[pod]...)
-		}
-	}
-	return reached
-}
-
-// workloadOf returns the workload of a pod by its key, or nothing for the outside.
-func (t *Tracer) workloadOf(pod string) decision.Object {
-	if o := t.lastKnown(decision.Pod(pod), t.Now); o != nil {
-		return decision.Of(t.top(o, t.Now))
-	}
-	return decision.Object{}
-}
-
-// heaviest returns the longest wait at the place where requests have lost most time, or nil. Waits shorter than least do not count.
-func (t *Tracer) heaviest(from, to sim.Time, least time.Duration, counts func(*decision.Wait) bool) *decision.Wait {
-	type place struct {
-		reason   decision.WaitReason
-		workload decision.Object
-	}
-	sums, worst, workloads := map[place]time.Duration{}, map[place]*decision.Wait{}, map[string]decision.Object{}
-	var best place
-	for _, w := range t.Decisions.Waits() {
-		if w.At < from || w.At > to || w.Longest < least || w.For == decision.ForNothing || !counts(w) {
-			continue
-		}
-		pod := cmp.Or(w.Peer, w.Pod)
-		if _, known := workloads[pod]; !known {
-			workloads[pod] = t.workloadOf(pod)
-		}
-		p, lost := place{w.For, workloads[pod]}, w.Total
-		if w.Total < least*time.Duration(w.Count) {
-			lost = w.Longest // Most of these requests were fast.
-		}
-		if sums[p] += lost; worst[p] == nil || w.Total > worst[p].Total {
-			worst[p] = w
-		}
-		if sums[p] > sums[best] {
-			best = p
-		}
-	}
-	return worst[best]
+// latencyQuestions asks why requests have waited.
+type latencyQuestions struct {
+	*inquiry
+	fields  *fieldQuestions
+	inputs  *inputQuestions
+	losses  *lossQuestions
+	nodes   *nodeQuestions
+	objects *objectQuestions
+	pods    *podQuestions
 }
 
 // slowest says why requests have waited at some pods. The time of calls counts where these have waited.
-func (t *Tracer) slowest(pods map[string]bool, from, to sim.Time, least time.Duration) *trail {
+func (q *latencyQuestions) slowest(pods map[string]bool, from, to sim.Time, least time.Duration) *trails.Trail {
 	counts := func(w *decision.Wait) bool { return pods[w.Pod] && w.For != decision.ForCall }
-	return t.waited(cmp.Or(t.heaviest(from, to, least, counts), t.heaviest(from, to, 0, counts))).onlySeen().aboutRequests()
+	return q.waited(cmp.Or(q.waits.Heaviest(from, to, least, counts), q.waits.Heaviest(from, to, 0, counts))).OnlySeen().AboutRequests()
 }
 
 // waited says why requests have waited at one place.
-func (t *Tracer) waited(w *decision.Wait) *trail {
+func (q *latencyQuestions) waited(w *decision.Wait) *trails.Trail {
 	if w == nil {
 		return nil
 	}
 	pod, peer := decision.Pod(w.Pod), decision.Pod(w.Peer)
 	took := " for up to " + layout.Seconds(w.Longest.Seconds())
 	const network = decision.Packets | decision.Latency
-	slows := func(text string, inputs ...decision.Input) *trail {
+	slows := func(text string, inputs ...decision.Input) *trails.Trail {
 		d := own(pod, w.At, decision.Refuses, "Slow", text+took, inputs...)
 		d.Class = ""
-		return t.unevenly(t.explain(d, func() *trail { return t.demand(pod, t.onset(w)) }), pod, w.At)
+		return q.unevenly(q.inputs.explain(d, func() *trails.Trail { return q.demand(pod, q.waits.Onset(w)) }), pod, w.At)
 	}
 	switch w.For {
 	case decision.ForWorker:
-		return t.overload(pod, w.At)
+		return q.overload(pod, w.At)
 	case decision.ForRetry:
-		return t.failed(w.Err, w.At).continued(link{at: w.At, text: "requests were repeated"})
+		return q.losses.failed(w.Err, w.At).Continued(trails.Link{At: w.At, Text: "requests were repeated"})
 	case decision.ForNetwork, decision.ForLookup:
-		found := cmp.Or(t.disturbed(peer, network, w.At), t.disturbed(pod, network, w.At))
+		found := cmp.Or(q.disturbed(peer, network, w.At), q.disturbed(pod, network, w.At))
 		if w.For == decision.ForLookup {
 			dns := decision.Named(api.Deployments, metav1.NamespaceSystem, "coredns")
-			found = cmp.Or(found, t.unready(dns, w.At), t.disturbed(dns, network|decision.CPU, w.At))
-		} else if p, known := t.lastKnown(peer, w.At).(*corev1.Pod); known && found == nil {
-			found = t.onLostNode(p, w.At.Add(-w.Longest/2))
+			found = cmp.Or(found, q.objects.unready(dns, w.At), q.disturbed(dns, network|decision.CPU, w.At))
+		} else if p, known := q.LastKnown(peer, w.At).(*corev1.Pod); known && found == nil {
+			found = q.nodes.onLostNode(p, w.At.Add(-w.Longest/2))
 		}
-		return found.continued(link{at: w.At, text: "requests waited for the network" + took})
+		return found.Continued(trails.Link{At: w.At, Text: "requests waited for the network" + took})
 	case decision.ForFiles:
 		return slows("waited for its files", decision.Disturbed(pod, decision.Disk))
 	case decision.ForCPULimit:
@@ -110,7 +66,7 @@ func (t *Tracer) waited(w *decision.Wait) *trail {
 			decision.ContainerField(pod, "", "image"), decision.Disturbed(pod, decision.CPU))
 	case decision.ForCPU:
 		node := ""
-		if p, known := t.lastKnown(pod, w.At).(*corev1.Pod); known {
+		if p, known := q.LastKnown(pod, w.At).(*corev1.Pod); known {
 			node = p.Spec.NodeName
 		}
 		return slows("waited for the CPU of its node", decision.Disturbed(pod, decision.CPU).Decisive(),
@@ -119,91 +75,76 @@ func (t *Tracer) waited(w *decision.Wait) *trail {
 	work := own(pod, w.At, decision.Acts, "Slow", "worked on a request"+took+", as the scenario describes",
 		decision.ContainerField(pod, "", "image"))
 	work.Class = ""
-	found := t.explain(work, nil)
-	if found != nil && !found.known() {
-		found.root = t.stateOf(pod, "Slow", w.At)
+	found := q.inputs.explain(work, nil)
+	if found != nil && !found.Known() {
+		found.Root = q.stateOf(pod, "Slow", w.At)
 	}
 	return found
 }
 
-// onset returns when the waits began of which one is a part.
-func (t *Tracer) onset(last *decision.Wait) sim.Time {
-	const gap = 15 * time.Second
-	workload, began := t.workloadOf(last.Pod), last.At
-	for _, w := range slices.Backward(t.Decisions.Waits()) {
-		if w.At < began.Add(-gap) {
-			break
-		}
-		if w.At < began && w.For == last.For && 3*w.Longest >= last.Longest && t.workloadOf(w.Pod) == workload {
-			began = w.At
-		}
-	}
-	return began
-}
-
 // overload says why a pod has had more requests than it could handle: its workers were slow, or there were too few of them.
-func (t *Tracer) overload(pod decision.Object, at sim.Time) *trail {
-	return t.ask(question{"overload", pod, at}, func() *trail {
+func (q *latencyQuestions) overload(pod decision.Object, at sim.Time) *trails.Trail {
+	return q.ask(question{"overload", pod, at}, func() *trails.Trail {
 		const window = 10 * time.Second
-		workload, began := t.workloadOf(pod.Key), at
-		isOwn := func(w *decision.Wait) bool { return w.For != decision.ForNetwork && t.workloadOf(w.Pod) == workload }
+		workload, began := q.WorkloadOf(pod.Key), at
+		isOwn := func(w *decision.Wait) bool { return w.For != decision.ForNetwork && q.WorkloadOf(w.Pod) == workload }
 		isQueue := func(w *decision.Wait) bool { return w.For == decision.ForWorker && isOwn(w) }
-		if queue := t.heaviest(at.Add(-window), at.Add(window), 0, isQueue); queue != nil {
-			began = t.onset(queue)
+		if queue := q.waits.Heaviest(at.Add(-window), at.Add(window), 0, isQueue); queue != nil {
+			began = q.waits.Onset(queue)
 		}
-		full := link{at: began, about: pod, text: "had no free worker", minor: true}
-		busy := t.heaviest(began.Add(-window/2), t.Now, 0, func(w *decision.Wait) bool { // A wait is recorded when it ends.
+		full := trails.Link{At: began, About: pod, Text: "had no free worker", Minor: true}
+		busy := q.waits.Heaviest(began.Add(-window/2), q.Now, 0, func(w *decision.Wait) bool { // A wait is recorded when it ends.
 			return w.At.Add(-w.Longest) <= began.Add(window) && w.For != decision.ForWorker && isOwn(w)
 		})
-		if slow := t.busyWith(busy, workload, began.Add(window)); slow.known() {
-			return slow.then(full)
+		if slow := q.busyWith(busy, workload, began.Add(window)); slow.Known() {
+			return slow.Then(full)
 		}
 		d := own(pod, began, decision.Refuses, "Overloaded", "had more requests than workers", decision.ContainerField(pod, "", "image"))
 		d.Obstacle, d.Advice = decision.Obstacle{Class: decision.Limit, By: workload}, "run more replicas, or describe more workers"
-		found := t.explain(d, func() *trail { return t.demand(pod, began) })
-		return t.unevenly(found, pod, began).suspectingFields(pod, "replicas")
+		found := q.inputs.explain(d, func() *trails.Trail { return q.demand(pod, began) })
+		return q.unevenly(found, pod, began).SuspectingFields(pod, "replicas")
 	})
 }
 
 // busyWith says what has kept the workers of a workload busy. It is nil if that is their usual work.
-func (t *Tracer) busyWith(w *decision.Wait, workload decision.Object, to sim.Time) *trail {
+func (q *latencyQuestions) busyWith(w *decision.Wait, workload decision.Object, to sim.Time) *trails.Trail {
 	if w != nil && w.For == decision.ForCall {
-		called := t.reach(w.Pod)
-		w = t.heaviest(min(w.At, to).Add(-election), max(w.At, to), 0, func(o *decision.Wait) bool {
+		called := q.waits.Reach(w.Pod)
+		w = q.waits.Heaviest(min(w.At, to).Add(-election), max(w.At, to), 0, func(o *decision.Wait) bool {
 			isCall := o.For == decision.ForNetwork || o.For == decision.ForRetry || o.For == decision.ForLookup
-			return called[o.Pod] && o.For != decision.ForCall && (isCall || t.workloadOf(o.Pod) != workload)
+			return called[o.Pod] && o.For != decision.ForCall && (isCall || q.WorkloadOf(o.Pod) != workload)
 		})
 	}
 	if w == nil {
 		return nil
 	}
-	if found := t.waited(w); w.For != decision.ForWork || found.known() && !found.source.creation {
-		return found.onlySeen()
+	if found := q.waited(w); w.For != decision.ForWork || found.Known() && !found.Source.Creation {
+		return found.OnlySeen()
 	}
 	return nil
 }
 
 // demand says why a pod has got more work: other replicas were lost, or an autoscaler has held back. It is nil otherwise.
-func (t *Tracer) demand(pod decision.Object, at sim.Time) *trail {
-	o := t.lastKnown(pod, at)
+func (q *latencyQuestions) demand(pod decision.Object, at sim.Time) *trails.Trail {
+	o := q.LastKnown(pod, at)
 	if o == nil {
 		return nil
 	}
-	top := t.top(o, at)
-	_, pods := t.family(top, t.Now)
-	traffic := t.disturbed(pod, decision.Traffic, at)
-	var fewer *trail
-	if last, when := t.lastLoss(pods, at); last != nil && t.countServing(pods, at) < t.countServing(pods, when-1) {
-		fewer = t.pod(t.lastKnown(decision.Of(last), at).(*corev1.Pod), at)
+	top := q.Top(o, at)
+	_, pods := q.Family(top, q.Now)
+	traffic := q.disturbed(pod, decision.Traffic, at)
+	var fewer *trails.Trail
+	if last, when := q.LastLoss(pods, at); last != nil && q.CountServing(pods, at) < q.CountServing(pods, when-1) {
+		fewer = q.pods.notServing(q.LastKnown(decision.Of(last), at).(*corev1.Pod), at)
 	}
 	holds := func(d *decision.Recorded) bool {
 		return d.Effect == decision.Refuses && (d.Toward == decision.More || d.Reason == blind)
 	}
-	capped := t.explain(t.decided(decision.Of(top), decision.Size, at.Add(-time.Minute), t.Now, holds), nil)
-	if fewer.known() && (!traffic.known() || fewer.source.at > traffic.source.at) {
+	capped := q.inputs.explain(q.Decided(decision.Of(top), decision.Size, at.Add(-time.Minute), q.Now, holds), nil)
+	if fewer.Known() && (!traffic.Known() || fewer.Source.At > traffic.Source.At) {
 		return fewer
 	}
-	if short := t.unready(decision.Of(top), at); short.known() && short.lasts && !short.source.creation {
+	if short := q.objects.unready(decision.Of(top), at); short.Known() && short.Lasts && !short.Source.Creation {
 		return short
 	}
 	return cmp.Or(capped, fewer)
@@ -214,51 +155,25 @@ const blind = "FailedComputeMetricsReplicas"
 
 // unevenly puts before the trail of a busy pod that its Service prefers some pods, and that others got no request.
 // It returns the same trail if that is not so, or if that begins with a change.
-func (t *Tracer) unevenly(busy *trail, name decision.Object, at sim.Time) *trail {
-	pod, known := t.lastKnown(name, at).(*corev1.Pod)
-	if busy == nil || !known || busy.known() && !busy.source.creation {
+func (q *latencyQuestions) unevenly(busy *trails.Trail, name decision.Object, at sim.Time) *trails.Trail {
+	pod, known := q.LastKnown(name, at).(*corev1.Pod)
+	if busy == nil || !known || busy.Known() && !busy.Source.Creation {
 		return busy
 	}
-	idle, serving := t.idleReplicas(pod, at)
+	idle, serving := q.waits.IdleReplicas(pod, at)
 	if idle == 0 {
 		return busy
 	}
-	var routing *trail
-	for _, s := range t.servicesOf(pod, at) {
+	var routing *trails.Trail
+	for _, s := range q.ServicesOf(pod, at) {
 		for _, field := range routingFields(s) {
-			routing = newest(routing, t.field(decision.Field(decision.Of(s), "spec."+field), &decision.Recorded{At: at}))
+			routing = trails.Newest(routing, q.fields.origin(decision.Field(decision.Of(s), "spec."+field), &decision.Recorded{At: at}))
 		}
 	}
-	uneven := link{at: at, about: t.workloadOf(name.Key), text: fmt.Sprintf("got no request at %d of its %d ready pods", idle, serving)}
-	if !routing.known() {
+	text := fmt.Sprintf("got no request at %d of its %d ready pods", idle, serving)
+	uneven := trails.Link{At: at, About: q.WorkloadOf(name.Key), Text: text}
+	if !routing.Known() {
 		return busy
 	}
-	return routing.then(uneven).then(busy.links[len(busy.links)-1]).suspecting(busy.suspects...)
+	return routing.Then(uneven).Then(busy.Links[len(busy.Links)-1]).Suspecting(busy.Suspects...)
 }
-
-// idleReplicas returns how many replicas beside a pod have served around a time without getting a request, and how many have served.
-func (t *Tracer) idleReplicas(pod *corev1.Pod, at sim.Time) (idle, serving int) {
-	const window = 10 * time.Second
-	const enough = 20 // If a pod gets so many, another with an equal chance gets none once in a million times.
-	from, to := at.Add(-window), min(at.Add(window), t.Now)
-	handled := map[string]int64{}
-	for _, w := range t.Decisions.Waits() {
-		if w.At >= from && w.At.Add(-w.Longest) <= to {
-			handled[cmp.Or(w.Peer, w.Pod)] += w.Count
-		}
-	}
-	_, pods := t.family(t.top(pod, at), at)
-	for _, p := range pods {
-		if !t.serves(p, from) || !t.serves(p, to) {
-			continue
-		}
-		serving++
-		if handled[api.KeyOf(p)] == 0 && handled[api.KeyOf(pod)] >= enough*waitsPerRequest {
-			idle++
-		}
-	}
-	return idle, serving
-}
-
-// waitsPerRequest is how many waits a request has at a busy pod: for the network, for a worker, for the CPU, and for its work.
-const waitsPerRequest = 4

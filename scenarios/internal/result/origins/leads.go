@@ -5,14 +5,20 @@ import (
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
-	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/values"
 )
+
+// leadFinder finds the user's objects behind the suspects of a trail.
+type leadFinder struct {
+	*inquiry
+}
 
 // Lead is an object of the user, or a field of it, that is on a trail or was an input of one of its decisions.
 type Lead struct {
@@ -23,34 +29,34 @@ type Lead struct {
 	Blamed bool
 }
 
-// leads returns those of a trail, the most suspect first.
-func (t *Tracer) leads(tr *trail) (all []Lead) {
-	for _, s := range []source{tr.beginning(), tr.source, tr.limit} {
-		all = t.appendSuspect(all, suspect{object: s.object, field: s.field}, true)
+// of returns those of a trail, the most suspect first.
+func (f *leadFinder) of(tr *trails.Trail) (all []Lead) {
+	for _, s := range []trails.Source{tr.Beginning(), tr.Source, tr.Limit} {
+		all = f.appendSuspect(all, trails.Suspect{Object: s.Object, Field: s.Field}, true)
 	}
-	others := slices.Clone(tr.suspects)
-	for _, l := range tr.links {
-		others = append(others, suspect{object: l.about})
+	others := slices.Clone(tr.Suspects)
+	for _, l := range tr.Links {
+		others = append(others, trails.Suspect{Object: l.About})
 	}
-	if tr.ofRequests {
-		for _, l := range tr.links {
-			others = append(others, t.inFrontOf(l.about)...)
+	if tr.OfRequests {
+		for _, l := range tr.Links {
+			others = append(others, f.inFrontOf(l.About)...)
 		}
 	}
 	for _, s := range others {
-		all = t.appendSuspect(all, s, false)
+		all = f.appendSuspect(all, s, false)
 	}
 	return all
 }
 
 // appendSuspect adds the user's object behind a suspect, if there is one.
-func (t *Tracer) appendSuspect(all []Lead, s suspect, blamed bool) []Lead {
-	if s.object.Key == "" || slices.Contains([]*api.Resource{nil, api.Nodes, api.Leases}, s.object.Resource) {
+func (f *leadFinder) appendSuspect(all []Lead, s trails.Suspect, blamed bool) []Lead {
+	if s.Object.Key == "" || slices.Contains([]*api.Resource{nil, api.Nodes, api.Leases}, s.Object.Resource) {
 		return all
 	}
-	lead := Lead{Object: refOf(s.object), Field: s.field, Blamed: blamed}
-	if o := t.lastKnown(s.object, t.Now); o != nil {
-		lead.Object = refs.Of(t.top(o, t.Now))
+	lead := Lead{Object: past.RefOf(s.Object), Field: s.Field, Blamed: blamed}
+	if o := f.LastKnown(s.Object, f.Now); o != nil {
+		lead.Object = refs.Of(f.Top(o, f.Now))
 	}
 	return appendLeads(all, lead)
 }
@@ -66,33 +72,23 @@ func appendLeads(all []Lead, more ...Lead) []Lead {
 }
 
 // inFrontOf returns what decides which requests a pod gets: its Services, their Ingresses, and its autoscaler.
-func (t *Tracer) inFrontOf(name decision.Object) (all []suspect) {
-	pod, isPod := t.lastKnown(name, t.Now).(*corev1.Pod)
+func (f *leadFinder) inFrontOf(name decision.Object) (all []trails.Suspect) {
+	pod, isPod := f.LastKnown(name, f.Now).(*corev1.Pod)
 	if !isPod {
 		return nil
 	}
-	for _, s := range t.servicesOf(pod, t.Now) {
+	for _, s := range f.ServicesOf(pod, f.Now) {
 		for _, field := range append(routingFields(s), "") {
-			all = append(all, suspect{object: decision.Of(s), field: field})
+			all = append(all, trails.Suspect{Object: decision.Of(s), Field: field})
 		}
 		if s.Annotations[corev1.AnnotationTopologyMode] != "" {
-			all = append(all, suspect{object: decision.Of(s), field: "annotations." + corev1.AnnotationTopologyMode})
+			all = append(all, trails.Suspect{Object: decision.Of(s), Field: "annotations." + corev1.AnnotationTopologyMode})
 		}
-		all = append(all, t.ingressesOf(s)...)
+		all = append(all, f.ingressesOf(s)...)
 	}
-	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](t.list(api.HorizontalPodAutoscalers, pod.Namespace, nil, t.Now)) {
-		if t.targetOf(h) == t.workloadOf(name.Key) {
-			all = append(all, suspect{object: decision.Of(h)})
-		}
-	}
-	return all
-}
-
-// servicesOf returns the Services that select a pod.
-func (t *Tracer) servicesOf(pod *corev1.Pod, at sim.Time) (all []*corev1.Service) {
-	for _, s := range api.Items[*corev1.Service](t.list(api.Services, pod.Namespace, nil, at)) {
-		if len(s.Spec.Selector) > 0 && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(pod.Labels)) {
-			all = append(all, s)
+	for _, h := range api.Items[*autoscalingv2.HorizontalPodAutoscaler](f.List(api.HorizontalPodAutoscalers, pod.Namespace, nil, f.Now)) {
+		if f.TargetOf(h) == f.WorkloadOf(name.Key) {
+			all = append(all, trails.Suspect{Object: decision.Of(h)})
 		}
 	}
 	return all
@@ -114,13 +110,13 @@ func routingFields(s *corev1.Service) (all []string) {
 }
 
 // ingressesOf returns the Ingresses that have a Service as a backend. Their annotations set time-outs and retries.
-func (t *Tracer) ingressesOf(s *corev1.Service) (all []suspect) {
-	for _, o := range t.list(api.Ingresses, s.Namespace, nil, t.Now) {
+func (f *leadFinder) ingressesOf(s *corev1.Service) (all []trails.Suspect) {
+	for _, o := range f.List(api.Ingresses, s.Namespace, nil, f.Now) {
 		name := decision.Of(o)
 		for _, backend := range []string{"spec.rules.http.paths.backend", "spec.defaultBackend"} {
-			backends := leavesOf(t.treeOf(o), "", decision.Field(name, backend+".service.name"))
-			if slices.ContainsFunc(backends, func(l leaf) bool { return l.value == s.Name }) {
-				all = append(all, suspect{object: name, field: "annotations"}, suspect{object: name})
+			backends := values.LeavesOf(f.trees.Of(o), "", decision.Field(name, backend+".service.name"))
+			if slices.ContainsFunc(backends, func(l values.Leaf) bool { return l.Value == s.Name }) {
+				all = append(all, trails.Suspect{Object: name, Field: "annotations"}, trails.Suspect{Object: name})
 			}
 		}
 	}

@@ -11,8 +11,23 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/sentences"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
+
+// lossQuestions asks why a request was lost.
+type lossQuestions struct {
+	*inquiry
+	changes  *changeQuestions
+	inputs   *inputQuestions
+	latency  *latencyQuestions
+	nodes    *nodeQuestions
+	objects  *objectQuestions
+	pods     *podQuestions
+	services *serviceQuestions
+}
 
 // Losses selects lost requests.
 type Losses struct {
@@ -29,10 +44,10 @@ type Losses struct {
 const mostSamples = 30
 
 // lost returns the trail that most of the lost requests have. It is nil unless that explains more of them than are unexplained.
-func (t *Tracer) lost(of Losses) *trail {
-	all, total := t.lossesOf(of)
+func (q *lossQuestions) lost(of Losses) *trails.Trail {
+	all, total := q.lossesOf(of)
 	type vote struct {
-		trail *trail
+		trail *trails.Trail
 		wait  *decision.Wait
 		count int64
 	}
@@ -44,8 +59,8 @@ func (t *Tracer) lost(of Losses) *trail {
 		if counted*mostSamples/total == before {
 			continue
 		}
-		found := t.failed(w.Err, w.At)
-		i := slices.IndexFunc(votes, func(v *vote) bool { return haveOneSource(v.trail, found) })
+		found := q.failed(w.Err, w.At)
+		i := slices.IndexFunc(votes, func(v *vote) bool { return trails.HaveOneSource(v.trail, found) })
 		if i < 0 {
 			i, votes = len(votes), append(votes, &vote{trail: found, wait: w})
 		}
@@ -58,26 +73,19 @@ func (t *Tracer) lost(of Losses) *trail {
 	text := "requests were lost " + runtime.Moment(best.wait.Moment).Phrase() + " (" + best.wait.Cause + ")"
 	if 10*best.count < 9*total {
 		text = "most " + text
-		best.trail = best.trail.onlySeen()
+		best.trail = best.trail.OnlySeen()
 	}
-	return best.trail.continued(link{at: best.wait.At, text: text}).aboutRequests()
-}
-
-func haveOneSource(a, b *trail) bool {
-	if !a.known() || !b.known() {
-		return a.known() == b.known()
-	}
-	return a.source.step == b.source.step && (a.source.step != nil || a.source.object == b.source.object)
+	return best.trail.Continued(trails.Link{At: best.wait.At, Text: text}).AboutRequests()
 }
 
 // lossesOf returns the selected losses, and how many requests they stand for.
-func (t *Tracer) lossesOf(of Losses) (all []*decision.Wait, total int64) {
-	for _, w := range t.Decisions.Waits() {
+func (q *lossQuestions) lossesOf(of Losses) (all []*decision.Wait, total int64) {
+	for _, w := range q.Decisions.Waits() {
 		sent := w.At.Add(-w.Longest)
 		switch {
 		case w.For != decision.ForNothing || w.Step != of.Step || sent < of.Since:
 		case of.Key != "" && of.Key != w.Cause && of.Key != w.Moment:
-		case of.OutsideFaults && slices.ContainsFunc(t.Harms, func(h Harm) bool { return h.Step.Fault && h.lastsAt(sent) }):
+		case of.OutsideFaults && slices.ContainsFunc(q.Harms, func(h past.Harm) bool { return h.Step.Fault && h.LastsAt(sent) }):
 		default:
 			all, total = append(all, w), total+w.Count
 		}
@@ -86,107 +94,101 @@ func (t *Tracer) lossesOf(of Losses) (all []*decision.Wait, total int64) {
 }
 
 // failed says why a request has ended with an error at a time.
-func (t *Tracer) failed(err error, at sim.Time) *trail {
+func (q *lossQuestions) failed(err error, at sim.Time) *trails.Trail {
 	f, hasMoment := errors.AsType[*runtime.Failure](err)
 	var pod *corev1.Pod
 	if hasMoment && f.Pod != "" {
-		pod, _ = t.lastKnown(decision.Pod(f.Pod), at).(*corev1.Pod)
+		pod, _ = q.LastKnown(decision.Pod(f.Pod), at).(*corev1.Pod)
 	}
 	if inputs := decision.InputsOf(err); inputs != nil {
-		return t.byInputs(err, inputs, pod, at)
+		return q.byInputs(err, inputs, pod, at)
 	}
 	if pod == nil {
 		return nil
 	}
 	switch name := decision.Of(pod); f.Moment {
 	case runtime.Interrupted:
-		return cmp.Or(t.outOfGrace(pod, at), t.stillListed(pod, at, at))
+		return cmp.Or(q.outOfGrace(pod, at), q.services.stillListed(pod, at, at))
 	case runtime.Terminating:
-		return t.stillListed(pod, at, at)
+		return q.services.stillListed(pod, at, at)
 	case runtime.Crashed:
-		return cmp.Or(t.lastEnd(pod, at), t.pod(pod, at))
+		return cmp.Or(q.pods.lastEnd(pod, at), q.pods.notServing(pod, at))
 	case runtime.Overloaded:
-		return t.overload(name, at)
+		return q.latency.overload(name, at)
 	case runtime.Full:
-		return t.full(pod, f.What, at)
+		return q.full(pod, f.What, at)
 	case runtime.Exhausted:
-		return t.exhausted(name, f.What, at)
+		return q.exhausted(name, f.What, at)
 	case runtime.Starting:
-		return t.notListening(pod, at)
+		return q.notListening(pod, at)
 	case runtime.Serving:
-		return t.slowest(t.reach(f.Pod), at.Add(-election), at, 0)
+		return q.latency.slowest(q.waits.Reach(f.Pod), at.Add(-election), at, 0)
 	case runtime.Connecting:
-		return t.wrongPort(pod, f.What, at)
+		return q.wrongPort(pod, f.What, at)
 	}
-	return t.unready(decision.Of(pod), at)
+	return q.objects.unready(decision.Of(pod), at)
 }
 
 // outOfGrace says why a pod was killed with requests in progress. It is nil unless its grace period has ended at that time.
-func (t *Tracer) outOfGrace(pod *corev1.Pod, at sim.Time) *trail {
+func (q *lossQuestions) outOfGrace(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	const slack = 3 * time.Second // The kubelet counts whole seconds, and allows 2 s after a preStop hook.
 	name := decision.Of(pod)
-	deletion := t.lastWhere(name, at, (*version).deletes)
-	grace := deletion.gracePeriod()
-	if grace == 0 || t.isLost(pod.Spec.NodeName, at) {
+	deletion := q.LastWhere(name, at, (*past.Version).Deletes)
+	grace := deletion.GracePeriod()
+	if grace == 0 || q.nodes.isLost(pod.Spec.NodeName, at) {
 		return nil
 	}
-	if late := at.Sub(deletion.at) - grace; late < 0 || late > slack {
+	if late := at.Sub(deletion.At) - grace; late < 0 || late > slack {
 		return nil
 	}
-	text := "was killed, since its grace period of " + duration(grace) + " ended before its requests did"
+	text := "was killed, since its grace period of " + sentences.Duration(grace) + " ended before its requests did"
 	d := own(name, at, decision.Refuses, "GracePeriodEnded", text, decision.Field(name, "spec.terminationGracePeriodSeconds"))
 	d.Advice = "raise terminationGracePeriodSeconds above the time of the preStop hook and the longest request together"
-	return t.explain(d, func() *trail { return t.deleted(pod, at) })
+	return q.inputs.explain(d, func() *trails.Trail { return q.pods.deleted(pod, at) })
 }
 
 // byInputs follows the inputs of an error. pod is the one at which the request has failed, or nil.
-func (t *Tracer) byInputs(err error, inputs []decision.Input, pod *corev1.Pod, at sim.Time) *trail {
+func (q *lossQuestions) byInputs(err error, inputs []decision.Input, pod *corev1.Pod, at sim.Time) *trails.Trail {
 	d := &decision.Recorded{Decision: decision.Decision{Effect: decision.Acts, Inputs: inputs}, At: at}
 	if pod != nil {
 		d.About = decision.Of(pod)
 	}
-	found, _ := t.weigh(d)
+	found, _ := q.inputs.weigh(d)
 	switch {
 	case found == nil:
 		return nil
-	case found.root.Kind == reports.CauseNode && pod != nil:
-		return cmp.Or(t.onLostNode(pod, at), found)
-	case len(found.links) == 1 && found.source.object.Resource != nil: // Nothing says yet what the change has to do with requests.
-		return found.refusedBy(link{at: at, text: decision.TextOf(err)}, isCertain(found, d)).lasting(true)
+	case found.Root.Kind == reports.CauseNode && pod != nil:
+		return cmp.Or(q.nodes.onLostNode(pod, at), found)
+	case len(found.Links) == 1 && found.Source.Object.Resource != nil: // Nothing says yet what the change has to do with requests.
+		return found.RefusedBy(trails.Link{At: at, Text: decision.TextOf(err)}, isCertain(found, d)).Lasting(true)
 	}
 	return found
 }
 
 // notListening says why a pod got a request before it listened.
-func (t *Tracer) notListening(pod *corev1.Pod, at sim.Time) *trail {
-	if found := t.lastEnd(pod, at); found != nil {
+func (q *lossQuestions) notListening(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	if found := q.pods.lastEnd(pod, at); found != nil {
 		return found
 	}
 	name := decision.Of(pod)
 	d := own(name, at, decision.Refuses, "NotListening", "was ready before it listened",
 		decision.ContainerField(name, "", "readinessProbe"))
 	d.Advice = "give the pods a readinessProbe that passes only when they listen"
-	return t.explain(d, func() *trail {
-		if all := t.history(name, at); len(all) > 0 {
-			return t.change(all[0].creation())
+	return q.inputs.explain(d, func() *trails.Trail {
+		if all := q.History(name, at); len(all) > 0 {
+			return q.changes.why(all[0].Creation())
 		}
 		return nil
 	})
 }
 
 // wrongPort says why a pod does not listen at the port to which a request was sent.
-func (t *Tracer) wrongPort(pod *corev1.Pod, what string, at sim.Time) *trail {
+func (q *lossQuestions) wrongPort(pod *corev1.Pod, what string, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
 	var inputs []decision.Input
-	for _, s := range t.servicesOf(pod, at) {
+	for _, s := range q.ServicesOf(pod, at) {
 		inputs = append(inputs, decision.Field(decision.Of(s), "spec.ports.targetPort"), decision.Field(decision.Of(s), "spec.selector"))
 	}
 	inputs = append(inputs, decision.ContainerField(name, "", "ports"), decision.ContainerField(name, "", "image"))
-	return t.explain(own(name, at, decision.Acts, "WrongPort", what, inputs...), nil)
+	return q.inputs.explain(own(name, at, decision.Acts, "WrongPort", what, inputs...), nil)
 }
-
-// Lost says why requests of a step were lost.
-func (t *Tracer) Lost(of Losses) *Result { return t.result(t.lost(of)) }
-
-// Failed says why a request or a lookup has just ended with an error.
-func (t *Tracer) Failed(err error) *Result { return t.result(t.failed(err, t.Now)) }

@@ -12,129 +12,141 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/sentences"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// isLost reports whether a node is down, not ready or gone.
-func (t *Tracer) isLost(node string, at sim.Time) bool {
-	name := decision.Node(node)
-	if o := t.get(name, at); o == nil || !api.Nodes.IsReady(o) {
-		return true
-	}
-	if n := t.Cluster.Node(node); at == t.Now && n != nil && !n.Up() {
-		return true
-	}
-	if at == t.Now && t.Cluster.Node(node) == nil && t.harm(name, decision.Cloud, at) != nil {
-		return true // The cloud has taken its machine.
-	}
-	h := t.harm(name, decision.Power, at)
-	return h != nil && h.lastsAt(at)
+// nodeQuestions asks why a node is lost, and what that does to its pods.
+type nodeQuestions struct {
+	*inquiry
+	changes *changeQuestions
+	fields  *fieldQuestions
+	inputs  *inputQuestions
+	stalls  *stallQuestions
 }
 
-// node says why a node is lost or under pressure. It is nil if it is neither.
-func (t *Tracer) node(node string, at sim.Time) *trail {
+// isLost reports whether a node is down, not ready or gone.
+func (q *nodeQuestions) isLost(node string, at sim.Time) bool {
 	name := decision.Node(node)
-	return t.ask(question{"node", name, at}, func() *trail {
-		if !t.isLost(node, at) {
+	if o := q.Get(name, at); o == nil || !api.Nodes.IsReady(o) {
+		return true
+	}
+	if n := q.Cluster.Node(node); at == q.Now && n != nil && !n.Up() {
+		return true
+	}
+	if at == q.Now && q.Cluster.Node(node) == nil && q.harms.Strongest(name, decision.Cloud, at) != nil {
+		return true // The cloud has taken its machine.
+	}
+	h := q.harms.Strongest(name, decision.Power, at)
+	return h != nil && h.LastsAt(at)
+}
+
+// unhealthy says why a node is lost or under pressure. It is nil if it is neither.
+func (q *nodeQuestions) unhealthy(node string, at sim.Time) *trails.Trail {
+	name := decision.Node(node)
+	return q.ask(question{"node", name, at}, func() *trails.Trail {
+		if !q.isLost(node, at) {
 			const pressureTransition = 6 * time.Minute // A condition stays for five minutes after the last shortage.
-			return t.explain(t.decided(name, decision.Progress, at.Add(-pressureTransition), at, isHarm), nil)
+			return q.inputs.explain(q.Decided(name, decision.Progress, at.Add(-pressureTransition), at, isHarm), nil)
 		}
-		state := link{at: at, about: name, text: "was lost", minor: true}
-		if v := t.lastWhere(name, at, becomesUnready); v != nil && !api.Nodes.IsReady(t.lastKnown(name, at)) {
-			state.at, state.text = v.at, "became NotReady"
+		state := trails.Link{At: at, About: name, Text: "was lost", Minor: true}
+		if v := q.LastWhere(name, at, becomesUnready); v != nil && !api.Nodes.IsReady(q.LastKnown(name, at)) {
+			state.At, state.Text = v.At, "became NotReady"
 		}
-		found := t.silence(name, state.at).clone()
-		if !found.known() || state.at != at {
-			found = found.then(state)
+		found := q.silence(name, state.At).Clone()
+		if !found.Known() || state.At != at {
+			found = found.Then(state)
 		}
-		found.root = reports.RootCause{Kind: reports.CauseNode, Reason: "NodeNotReady", Object: refOf(name), Witness: refOf(name)}
-		found.lasts = true
+		found.Root = reports.RootCause{Kind: reports.CauseNode, Reason: "NodeNotReady", Object: past.RefOf(name), Witness: past.RefOf(name)}
+		found.Lasts = true
 		return found
 	})
 }
 
-func becomesUnready(v *version) bool {
-	return v.object != nil && !api.Nodes.IsReady(v.object) && (v.old == nil || api.Nodes.IsReady(v.old))
+func becomesUnready(v *past.Version) bool {
+	return v.Object != nil && !api.Nodes.IsReady(v.Object) && (v.Old == nil || api.Nodes.IsReady(v.Old))
 }
 
 // silence says why a node has stopped to report.
-func (t *Tracer) silence(node decision.Object, at sim.Time) *trail {
+func (q *nodeQuestions) silence(node decision.Object, at sim.Time) *trails.Trail {
 	const gracePeriod = time.Minute // At least the node monitor's 50 s.
 	lease := decision.Named(api.Leases, corev1.NamespaceNodeLease, node.Key)
-	return first(
-		func() *trail { return t.disturbed(node, decision.Power, at) },
-		func() *trail { return t.stalledOn(node.Key, at.Add(-gracePeriod), at) },
-		func() *trail { return t.disturbed(node, decision.Packets|decision.Cloud, at) },
-		func() *trail { return t.change(t.lastWhere(node, at, (*version).deletes)) },
-		func() *trail {
-			return t.explain(t.decided(lease, decision.Write, at.Add(-gracePeriod), at, anyEffect), nil)
+	return trails.First(
+		func() *trails.Trail { return q.disturbed(node, decision.Power, at) },
+		func() *trails.Trail { return q.stalls.stalledOn(node.Key, at.Add(-gracePeriod), at) },
+		func() *trails.Trail { return q.disturbed(node, decision.Packets|decision.Cloud, at) },
+		func() *trails.Trail { return q.changes.why(q.LastWhere(node, at, (*past.Version).Deletes)) },
+		func() *trails.Trail {
+			return q.inputs.explain(q.Decided(lease, decision.Write, at.Add(-gracePeriod), at, anyEffect), nil)
 		},
-		func() *trail { return t.stalled(apiServer, at.Add(-gracePeriod), at) },
+		func() *trails.Trail { return q.stalls.stalled(apiServer, at.Add(-gracePeriod), at) },
 	)
 }
 
 // nodeChange says why a component has changed a node. Those that do so run in loops, so the log does not tell.
-func (t *Tracer) nodeChange(v *version) *trail {
-	return first(
-		func() *trail { return t.node(v.of.Key, v.at) },
-		func() *trail { return t.disturbed(v.of, decision.Cloud, v.at) },
-		func() *trail {
-			if node, exists := v.object.(*corev1.Node); !exists || !node.Spec.Unschedulable {
+func (q *nodeQuestions) nodeChange(v *past.Version) *trails.Trail {
+	return trails.First(
+		func() *trails.Trail { return q.unhealthy(v.Of.Key, v.At) },
+		func() *trails.Trail { return q.disturbed(v.Of, decision.Cloud, v.At) },
+		func() *trails.Trail {
+			if node, exists := v.Object.(*corev1.Node); !exists || !node.Spec.Unschedulable {
 				return nil
 			}
-			cordon := &decision.Recorded{At: v.at}
-			return t.field(decision.Field(v.of, "spec.unschedulable"), cordon)
+			cordon := &decision.Recorded{At: v.At}
+			return q.fields.origin(decision.Field(v.Of, "spec.unschedulable"), cordon)
 		},
 	)
 }
 
 // onLostNode says how the loss of its node has hit a pod. It is nil if the node is not to blame.
-func (t *Tracer) onLostNode(pod *corev1.Pod, at sim.Time) *trail {
+func (q *nodeQuestions) onLostNode(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	node, lostAt := pod.Spec.NodeName, at
-	if _, ceased := t.service(pod, at); ceased != 0 && (t.isLost(node, ceased) || !t.exists(pod, at)) {
+	if _, ceased := q.LastService(pod, at); ceased != 0 && (q.isLost(node, ceased) || !q.Exists(pod, at)) {
 		lostAt = ceased
 	}
-	if node == "" || !t.isLost(node, lostAt) {
+	if node == "" || !q.isLost(node, lostAt) {
 		return nil
 	}
-	lost := t.node(node, lostAt)
-	if stalled := t.notEvicted(pod, lost, at); stalled != nil {
+	lost := q.unhealthy(node, lostAt)
+	if stalled := q.notEvicted(pod, lost, at); stalled != nil {
 		return stalled
 	}
-	fate, isNoticed := "was on "+node, !lost.known() || at.Sub(lost.source.at) >= nodeNoticed
+	fate, isNoticed := "was on "+node, !lost.Known() || at.Sub(lost.Source.At) >= nodeNoticed
 	if isNoticed {
-		fate = t.fateOnLostNode(pod, at)
+		fate = q.fateOnLostNode(pod, at)
 	}
-	found := lost.then(link{at: lostAt, about: decision.Of(pod), text: fate})
-	found.root.Witness, found.lasts = refs.Of(pod), t.isLost(node, at)
-	found = found.suspectingFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
-	return found.advising(t.adviceForLostNode(pod, lostAt, isNoticed))
+	found := lost.Then(trails.Link{At: lostAt, About: decision.Of(pod), Text: fate})
+	found.Root.Witness, found.Lasts = refs.Of(pod), q.isLost(node, at)
+	found = found.SuspectingFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
+	return found.Advising(q.adviceForLostNode(pod, lostAt, isNoticed))
 }
 
 // notEvicted says why a pod stays on a lost node longer than it tolerates. It is nil if it does not, or if no reason is known.
-func (t *Tracer) notEvicted(pod *corev1.Pod, lost *trail, at sim.Time) *trail {
-	if !lost.known() || toleration(pod) == 0 || pod.DeletionTimestamp != nil || !t.exists(pod, at) || !t.isLost(pod.Spec.NodeName, at) {
+func (q *nodeQuestions) notEvicted(pod *corev1.Pod, lost *trails.Trail, at sim.Time) *trails.Trail {
+	if !lost.Known() || toleration(pod) == 0 || pod.DeletionTimestamp != nil || !q.Exists(pod, at) || !q.isLost(pod.Spec.NodeName, at) {
 		return nil
 	}
-	due := lost.source.at.Add(time.Minute + time.Duration(toleration(pod))*time.Second)
-	return t.stalled(controllerManager, due, at).continued(link{at: at, about: decision.Of(pod), text: "was not replaced"})
+	due := lost.Source.At.Add(time.Minute + time.Duration(toleration(pod))*time.Second)
+	return q.stalls.stalled(controllerManager, due, at).Continued(trails.Link{At: at, About: decision.Of(pod), Text: "was not replaced"})
 }
 
 // nodeNoticed is the earliest time after which the loss of a node shows. Until then, the tolerations of its pods make no difference.
 const nodeNoticed = 40 * time.Second
 
 // fateOnLostNode says what becomes of a pod whose node was lost.
-func (t *Tracer) fateOnLostNode(pod *corev1.Pod, at sim.Time) string {
+func (q *nodeQuestions) fateOnLostNode(pod *corev1.Pod, at sim.Time) string {
 	on := "was on " + pod.Spec.NodeName
 	switch seconds := toleration(pod); {
-	case !t.isLost(pod.Spec.NodeName, at) || !t.exists(pod, at) || api.IsPodTerminal(pod):
+	case !q.isLost(pod.Spec.NodeName, at) || !q.Exists(pod, at) || api.IsPodTerminal(pod):
 		return on
-	case pod.DeletionTimestamp != nil && awaitsRemoval(t.top(pod, at)):
+	case pod.DeletionTimestamp != nil && awaitsRemoval(q.Top(pod, at)):
 		return "stays Terminating on " + pod.Spec.NodeName + ", and is not replaced until it is gone"
 	case pod.DeletionTimestamp != nil:
 		return "was evicted from " + pod.Spec.NodeName
 	case seconds > 0:
-		return on + ", and stays until the node has been NotReady for " + duration(time.Duration(seconds)*time.Second) +
+		return on + ", and stays until the node has been NotReady for " + sentences.Duration(time.Duration(seconds)*time.Second) +
 			" (tolerationSeconds)"
 	}
 	return on + ", and is not evicted, since it tolerates that"
@@ -159,10 +171,10 @@ func toleration(pod *corev1.Pod) int64 {
 }
 
 // adviceForLostNode says what would have helped, given where the other replicas were.
-func (t *Tracer) adviceForLostNode(pod *corev1.Pod, at sim.Time, isNoticed bool) string {
-	top := t.top(pod, at)
-	_, pods := t.family(top, at)
-	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !t.exists(p, at) || p.Spec.NodeName == "" || api.IsPodTerminal(p) })
+func (q *nodeQuestions) adviceForLostNode(pod *corev1.Pod, at sim.Time, isNoticed bool) string {
+	top := q.Top(pod, at)
+	_, pods := q.Family(top, at)
+	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !q.Exists(p, at) || p.Spec.NodeName == "" || api.IsPodTerminal(p) })
 	together := 0
 	for _, p := range pods {
 		if p.Spec.NodeName == pod.Spec.NodeName {

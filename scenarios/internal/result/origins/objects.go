@@ -14,68 +14,82 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
+// objectQuestions asks why an object of any kind is not in its desired state.
+type objectQuestions struct {
+	*inquiry
+	changes   *changeQuestions
+	inputs    *inputQuestions
+	nodes     *nodeQuestions
+	pods      *podQuestions
+	services  *serviceQuestions
+	stalls    *stallQuestions
+	workloads *workloadQuestions
+}
+
 // unready says why an object is not in its desired state. It is nil if it is, or if nothing is known.
-func (t *Tracer) unready(name decision.Object, at sim.Time) *trail {
+func (q *objectQuestions) unready(name decision.Object, at sim.Time) *trails.Trail {
 	if name.Resource == nil {
 		return nil
 	}
-	return t.ask(question{"unready", name, at}, func() *trail {
-		o := t.get(name, at)
+	return q.ask(question{"unready", name, at}, func() *trails.Trail {
+		o := q.Get(name, at)
 		switch {
 		case name.Resource == api.Nodes:
-			return t.node(name.Key, at)
-		case o == nil && t.lastKnown(name, at) == nil && name.Resource != api.PersistentVolumeClaims:
+			return q.nodes.unhealthy(name.Key, at)
+		case o == nil && q.LastKnown(name, at) == nil && name.Resource != api.PersistentVolumeClaims:
 			return nil
 		case o == nil:
-			return t.existence(name, at).lasting(true)
+			return q.changes.existence(name, at).Lasting(true)
 		case o.GetDeletionTimestamp() != nil:
-			return t.notGone(o, at)
+			return q.notGone(o, at)
 		}
-		return t.existing(o, at)
+		return q.existing(o, at)
 	})
 }
 
 // existing is unready for an object that exists and is not being deleted.
-func (t *Tracer) existing(o api.Object, at sim.Time) *trail {
+func (q *objectQuestions) existing(o api.Object, at sim.Time) *trails.Trail {
 	name := decision.Of(o)
 	switch o := o.(type) {
 	case *corev1.Pod:
-		if t.serves(o, at) || hasCompleted(o) {
+		if q.Serves(o, at) || past.HasCompleted(o) {
 			return nil
 		}
-		return t.pod(o, at)
+		return q.pods.notServing(o, at)
 	case *corev1.Service:
-		return t.noEndpoints(o, at)
+		return q.services.noEndpoints(o, at)
 	case *corev1.Endpoints:
-		return t.unready(decision.Named(api.Services, o.Namespace, o.Name), at)
+		return q.unready(decision.Named(api.Services, o.Namespace, o.Name), at)
 	case *discoveryv1.EndpointSlice:
-		return t.unready(decision.Named(api.Services, o.Namespace, o.Labels[discoveryv1.LabelServiceName]), at)
+		return q.unready(decision.Named(api.Services, o.Namespace, o.Labels[discoveryv1.LabelServiceName]), at)
 	case *policyv1.PodDisruptionBudget:
-		return t.podsOf(name, at)
+		return q.workloads.podsOf(name, at)
 	case *autoscalingv2.HorizontalPodAutoscaler:
-		return t.explain(t.decided(name, decision.Progress, at.Add(-time.Minute), at, anyEffect), nil)
+		return q.inputs.explain(q.Decided(name, decision.Progress, at.Add(-time.Minute), at, anyEffect), nil)
 	}
-	if isWorkload(o) {
-		return t.workload(o, at)
+	if past.IsWorkload(o) {
+		return q.workloads.unready(o, at)
 	}
-	if t.findings[refOf(name)] == nil && (name.Resource.ReadyWhen == "" || name.Resource.IsReady(o)) && !name.Resource.Custom {
+	if q.findingOf[past.RefOf(name)] == nil && (name.Resource.ReadyWhen == "" || name.Resource.IsReady(o)) && !name.Resource.Custom {
 		return nil
 	}
-	since := max(t.createdAt(name, at), t.lastReady(name, at))
-	return first(
-		func() *trail { return t.explainState(t.decided(name, decision.Write, since, at, anyEffect)) },
-		func() *trail { return t.explainState(standingHarm(t, name, since, at)) },
-		func() *trail { return t.worstOf(t.parts(o, at), at) },
-		func() *trail { return t.warned(o, at) },
+	since := max(q.CreatedAt(name, at), q.LastReady(name, at))
+	return trails.First(
+		func() *trails.Trail { return q.explainState(q.Decided(name, decision.Write, since, at, anyEffect)) },
+		func() *trails.Trail { return q.explainState(q.standingHarm(name, since, at)) },
+		func() *trails.Trail { return q.worstOf(q.parts(o, at), at) },
+		func() *trails.Trail { return q.warned(o, at) },
 	)
 }
 
 // standingHarm returns the latest decision against the progress of an object, or nil if a later one has lifted it.
-func standingHarm(t *Tracer, name decision.Object, since, at sim.Time) *decision.Recorded {
-	d := t.decided(name, decision.Progress, since, at, func(d *decision.Recorded) bool { return d.Effect != decision.Delays })
+func (q *objectQuestions) standingHarm(name decision.Object, since, at sim.Time) *decision.Recorded {
+	d := q.Decided(name, decision.Progress, since, at, func(d *decision.Recorded) bool { return d.Effect != decision.Delays })
 	if d == nil || !isHarm(d) {
 		return nil
 	}
@@ -83,27 +97,27 @@ func standingHarm(t *Tracer, name decision.Object, since, at sim.Time) *decision
 }
 
 // explainState is explain, and puts the root at the object unless the decision has a class.
-func (t *Tracer) explainState(d *decision.Recorded) *trail {
-	found := t.explain(d, nil)
+func (q *objectQuestions) explainState(d *decision.Recorded) *trails.Trail {
+	found := q.inputs.explain(d, nil)
 	if found != nil && d.Class == "" {
-		found.root = t.stateOf(d.About, reports.Reason(d.Reason), d.At)
+		found.Root = q.stateOf(d.About, reports.Reason(d.Reason), d.At)
 	}
 	return found
 }
 
 // parts returns what an object waits for: the objects that it controls, and for a claim the pods without a node that use it.
-func (t *Tracer) parts(o api.Object, at sim.Time) (all []api.Object) {
-	for _, name := range t.children(o) {
-		if child := t.get(name, at); child != nil {
+func (q *objectQuestions) parts(o api.Object, at sim.Time) (all []api.Object) {
+	for _, name := range q.Children(o) {
+		if child := q.Get(name, at); child != nil {
 			all = append(all, child)
 		}
 	}
 	if api.ResourceOf(o) != api.PersistentVolumeClaims {
 		return all
 	}
-	for _, pod := range api.Items[*corev1.Pod](t.list(api.Pods, o.GetNamespace(), nil, at)) {
+	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, o.GetNamespace(), nil, at)) {
 		for i := range pod.Spec.Volumes {
-			if claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i]); claim == o.GetName() && pod.Spec.NodeName == "" && t.isRefused(pod, at) {
+			if claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i]); claim == o.GetName() && pod.Spec.NodeName == "" && q.isRefused(pod, at) {
 				all = append(all, pod)
 			}
 		}
@@ -112,26 +126,26 @@ func (t *Tracer) parts(o api.Object, at sim.Time) (all []api.Object) {
 }
 
 // isRefused reports whether the scheduler has refused a pod for other reasons than its volumes.
-func (t *Tracer) isRefused(pod *corev1.Pod, at sim.Time) bool {
-	d := t.decided(decision.Of(pod), decision.Progress, 0, at, anyEffect)
+func (q *objectQuestions) isRefused(pod *corev1.Pod, at sim.Time) bool {
+	d := q.Decided(decision.Of(pod), decision.Progress, 0, at, anyEffect)
 	return d != nil && d.Class == decision.Scheduling && d.Field != "volumes"
 }
 
 // warned returns what is known about an object for which no component has recorded a decision: the finding about it, if that has a
 // reason.
-func (t *Tracer) warned(o api.Object, at sim.Time) *trail {
+func (q *objectQuestions) warned(o api.Object, at sim.Time) *trails.Trail {
 	name := decision.Of(o)
-	f := t.findings[refOf(name)]
-	if f == nil || at != t.Now || slices.Contains(lacksOnlyTime, f.Reason) {
+	f := q.findingOf[past.RefOf(name)]
+	if f == nil || at != q.Now || slices.Contains(lacksOnlyTime, f.Reason) {
 		return nil
 	}
-	var found *trail
+	var found *trails.Trail
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		found = t.occasion(pod, at)
+		found = q.pods.occasion(pod, at)
 	}
 	text, _, _ := strings.Cut(cmp.Or(f.Warning, f.Message), ". ") //wording:allow It only shortens the message.
-	found = found.then(link{at: at, text: name.String() + ": " + text}).suspecting(suspect{object: name})
-	found.root, found.lasts = t.stateOf(name, f.Reason, at), true
+	found = found.Then(trails.Link{At: at, Text: name.String() + ": " + text}).Suspecting(trails.Suspect{Object: name})
+	found.Root, found.Lasts = q.stateOf(name, f.Reason, at), true
 	return found
 }
 
@@ -141,43 +155,60 @@ var lacksOnlyTime = []reports.Reason{
 }
 
 // notGone says why an object that is being deleted still exists.
-func (t *Tracer) notGone(o api.Object, at sim.Time) *trail {
+func (q *objectQuestions) notGone(o api.Object, at sim.Time) *trails.Trail {
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		return t.lingering(pod, at)
+		return q.pods.lingering(pod, at)
 	}
 	name := decision.Of(o)
-	deletion := t.lastWhere(name, at, (*version).deletes)
+	deletion := q.LastWhere(name, at, (*past.Version).Deletes)
 	var since sim.Time
 	if deletion != nil {
-		since = deletion.at
+		since = deletion.At
 	}
-	occasion := func() *trail { return t.change(deletion) }
-	stays := link{at: at, about: name, text: "is not removed", minor: true}
+	occasion := func() *trails.Trail { return q.changes.why(deletion) }
+	stays := trails.Link{At: at, About: name, Text: "is not removed", Minor: true}
 	finalizers := own(name, at, decision.Refuses, "Terminating", "waits for the finalizers "+strings.Join(o.GetFinalizers(), ", "),
 		decision.Field(name, "metadata.finalizers"))
-	return first(
-		func() *trail { return t.explain(t.decided(name, decision.Write, since, at, anyEffect), occasion) },
-		func() *trail { return t.explain(t.decided(name, decision.Progress, since, at, isHarm), occasion) },
-		func() *trail { return t.worstOf(t.contents(o, at), at).continued(stays) },
-		func() *trail { return t.stalled(controllerManager, since, at).continued(stays) },
-		func() *trail {
+	return trails.First(
+		func() *trails.Trail {
+			return q.inputs.explain(q.Decided(name, decision.Write, since, at, anyEffect), occasion)
+		},
+		func() *trails.Trail {
+			return q.inputs.explain(q.Decided(name, decision.Progress, since, at, isHarm), occasion)
+		},
+		func() *trails.Trail { return q.worstOf(q.contents(o, at), at).Continued(stays) },
+		func() *trails.Trail { return q.stalls.stalled(controllerManager, since, at).Continued(stays) },
+		func() *trails.Trail {
 			if len(o.GetFinalizers()) == 0 {
 				return occasion()
 			}
-			return t.explain(finalizers, occasion)
+			return q.inputs.explain(finalizers, occasion)
 		},
 	)
 }
 
 // contents returns the objects that are being deleted in a namespace, or that another object controls.
-func (t *Tracer) contents(o api.Object, at sim.Time) []api.Object {
-	all := t.parts(o, at)
+func (q *objectQuestions) contents(o api.Object, at sim.Time) []api.Object {
+	all := q.parts(o, at)
 	if api.ResourceOf(o) == api.Namespaces {
-		for _, r := range t.store.Resources() {
+		for _, r := range q.Store.Resources() {
 			if r.Namespaced {
-				all = append(all, t.list(r, o.GetName(), nil, at)...)
+				all = append(all, q.List(r, o.GetName(), nil, at)...)
 			}
 		}
 	}
 	return slices.DeleteFunc(all, func(o api.Object) bool { return o.GetDeletionTimestamp() == nil })
+}
+
+// mostObjects is how many objects are asked for one answer.
+const mostObjects = 200
+
+// worstOf returns the trail that explains most among those of some objects that are not in their desired state, or nil.
+func (q *objectQuestions) worstOf(objects []api.Object, at sim.Time) (best *trails.Trail) {
+	for _, o := range objects[:min(len(objects), mostObjects)] {
+		if found := q.unready(decision.Of(o), at); found != nil && (best == nil || trails.ExplainsMore(found, best)) {
+			best = found
+		}
+	}
+	return best
 }

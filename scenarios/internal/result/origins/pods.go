@@ -9,152 +9,113 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// serves reports whether a pod could serve at a time.
-func (t *Tracer) serves(pod *corev1.Pod, at sim.Time) bool {
-	if !t.HasLog() {
-		p := health.Of(t.Cluster).Replica(pod)
-		return p != nil && p.Serves
-	}
-	return len(t.turns(pod, at))%2 == 1
+// podQuestions asks why a pod does not serve, or does not go.
+type podQuestions struct {
+	*inquiry
+	changes *changeQuestions
+	inputs  *inputQuestions
+	nodes   *nodeQuestions
+	stalls  *stallQuestions
+	starts  *startQuestions
 }
 
-// hasCompleted reports whether a pod has done its work. One that is stopped also succeeds if its containers exit with 0.
-func hasCompleted(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodSucceeded && pod.Spec.RestartPolicy != corev1.RestartPolicyAlways
-}
-
-// turns returns the times up to another at which a pod began and ceased to serve, in turn.
-func (t *Tracer) turns(pod *corev1.Pod, at sim.Time) []sim.Time {
-	all := t.serving[pod.UID]
-	n, _ := slices.BinarySearch(all, at+1)
-	return all[:n]
-}
-
-// service returns when a pod last began to serve, and when it then ceased. Both are 0 if that has not happened.
-func (t *Tracer) service(pod *corev1.Pod, at sim.Time) (began, ceased sim.Time) {
-	switch all := t.turns(pod, at); {
-	case len(all) == 0:
-		return 0, 0
-	case len(all)%2 == 1:
-		return all[len(all)-1], 0
-	default:
-		return all[len(all)-2], all[len(all)-1]
-	}
-}
-
-// pod says why a pod does not serve.
-func (t *Tracer) pod(pod *corev1.Pod, at sim.Time) *trail {
-	return t.ask(question{"pod", decision.Of(pod), at}, func() *trail {
-		return first(
-			func() *trail { return t.onLostNode(pod, at) },
-			func() *trail { return t.deleted(pod, at) },
-			func() *trail { return t.unwritten(pod, at) },
-			func() *trail { return t.obstacle(pod, at) },
-			func() *trail { return t.edited(pod, at) },
-			func() *trail { return t.slowStart(pod, at) },
+// notServing says why a pod does not serve.
+func (q *podQuestions) notServing(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	return q.ask(question{"pod", decision.Of(pod), at}, func() *trails.Trail {
+		return trails.First(
+			func() *trails.Trail { return q.nodes.onLostNode(pod, at) },
+			func() *trails.Trail { return q.deleted(pod, at) },
+			func() *trails.Trail { return q.unwritten(pod, at) },
+			func() *trails.Trail { return q.obstacle(pod, at) },
+			func() *trails.Trail { return q.edited(pod, at) },
+			func() *trails.Trail { return q.starts.slowStart(pod, at) },
 		)
 	})
 }
 
 // deleted says why a pod was deleted. It is nil if it was not.
-func (t *Tracer) deleted(pod *corev1.Pod, at sim.Time) *trail {
+func (q *podQuestions) deleted(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
-	v := t.lastWhere(name, at, (*version).deletes)
+	v := q.LastWhere(name, at, (*past.Version).Deletes)
 	if v == nil {
 		return nil
 	}
-	if old, isPod := v.old.(*corev1.Pod); isPod && api.IsPodTerminal(old) && !hasCompleted(old) {
-		return t.pod(old, v.at-1)
+	if old, isPod := v.Old.(*corev1.Pod); isPod && api.IsPodTerminal(old) && !past.HasCompleted(old) {
+		return q.notServing(old, v.At-1)
 	}
-	found := t.change(v)
-	if found == nil || !slices.ContainsFunc(found.links, func(l link) bool { return l.about == name || l.at == v.at }) {
-		found = found.then(link{at: v.at, about: name, text: "was deleted", minor: true})
+	found := q.changes.why(v)
+	if found == nil || !slices.ContainsFunc(found.Links, func(l trails.Link) bool { return l.About == name || l.At == v.At }) {
+		found = found.Then(trails.Link{At: v.At, About: name, Text: "was deleted", Minor: true})
 	}
-	return found.lasting(false)
+	return found.Lasting(false)
 }
 
 // unwritten follows the refusal of a pod's binding or status. It is nil unless that is still refused.
-func (t *Tracer) unwritten(pod *corev1.Pod, at sim.Time) *trail {
+func (q *podQuestions) unwritten(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
 	from := at.Add(-time.Minute) // Both are tried again sooner.
-	if all := t.history(name, at); len(all) > 0 && pod.Spec.NodeName != "" {
-		from = max(from, all[len(all)-1].at)
+	if all := q.History(name, at); len(all) > 0 && pod.Spec.NodeName != "" {
+		from = max(from, all[len(all)-1].At)
 	}
 	isOfComponent := func(d *decision.Recorded) bool { return d.Subresource != "" && d.Subresource != "eviction" }
-	return t.explain(t.decided(name, decision.Write, from, at, isOfComponent), func() *trail { return t.occasion(pod, at) })
+	return q.inputs.explain(q.Decided(name, decision.Write, from, at, isOfComponent), func() *trails.Trail { return q.occasion(pod, at) })
 }
 
 // obstacle follows the decision that has ended a pod's containers or holds them back. It is nil if there is none.
-func (t *Tracer) obstacle(pod *corev1.Pod, at sim.Time) *trail {
+func (q *podQuestions) obstacle(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
-	began, _ := t.service(pod, at)
-	from := max(began, t.createdAt(name, at))
-	ended := t.decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool {
+	began, _ := q.LastService(pod, at)
+	from := max(began, q.CreatedAt(name, at))
+	ended := q.Decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool {
 		return acts(d) && d.Reason == pod.Status.Reason
 	})
-	d := cmp.Or(ended, t.decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool { return stillHolds(d, pod) }))
+	d := cmp.Or(ended, q.Decided(name, decision.Progress, from, at, func(d *decision.Recorded) bool { return stillHolds(d, pod) }))
 	if d == nil {
 		return nil
 	}
-	found := t.explainPod(d, pod, at)
+	found := q.explainPod(d, pod, at)
 	if isBackingOff(pod) {
-		found = found.continued(link{at: at, about: name, text: "waits for its next start (CrashLoopBackOff)", minor: true})
+		found = found.Continued(trails.Link{At: at, About: name, Text: "waits for its next start (CrashLoopBackOff)", Minor: true})
 	}
 	return found
 }
 
-// lateClaim follows a claim that the scheduler has missed, and that has come since but is still not bound. It is nil if there is none.
-// The scheduler records no further decision while it waits for the claim's volume.
-func lateClaim(t *Tracer, d *decision.Recorded) *trail {
-	for _, in := range d.Inputs {
-		if d.Class != decision.Scheduling || in.Object.Resource != api.PersistentVolumeClaims || t.get(in.Object, d.At) != nil {
-			continue
-		}
-		if claim, exists := t.get(in.Object, t.Now).(*corev1.PersistentVolumeClaim); exists && claim.Status.Phase == corev1.ClaimPending {
-			return t.unready(in.Object, t.Now).continued(link{at: t.Now, about: d.About, text: "waits for that claim"})
-		}
-	}
-	return nil
-}
-
 // edited follows the change of its own spec for which a pod has ceased to serve. It is nil if there was none.
-func (t *Tracer) edited(pod *corev1.Pod, at sim.Time) *trail {
-	began, ceased := t.service(pod, at)
-	v := t.lastWhere(decision.Of(pod), ceased, t.isEdit)
-	if v == nil || v.at < began {
+func (q *podQuestions) edited(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	began, ceased := q.LastService(pod, at)
+	v := q.LastWhere(decision.Of(pod), ceased, q.IsEdit)
+	if v == nil || v.At < began {
 		return nil
 	}
-	return t.change(v).continued(link{at: ceased, about: v.of, text: "was restarted"})
+	return q.changes.why(v).Continued(trails.Link{At: ceased, About: v.Of, Text: "was restarted"})
 }
 
-// isEdit reports whether a step has changed the spec of an object.
-func (t *Tracer) isEdit(v *version) bool { return v.old != nil && changesSpec(v) && t.stepOf(v) != nil }
-
 // explainPod is explain for a decision about a pod.
-func (t *Tracer) explainPod(d *decision.Recorded, pod *corev1.Pod, at sim.Time) *trail {
-	found := t.explain(d, func() *trail { return t.occasion(pod, at) })
+func (q *podQuestions) explainPod(d *decision.Recorded, pod *corev1.Pod, at sim.Time) *trails.Trail {
+	found := q.inputs.explain(d, func() *trails.Trail { return q.occasion(pod, at) })
 	if d.Class != decision.Scheduling {
 		return found
 	}
-	node := t.decided(d.About, decision.NewNode, t.createdAt(d.About, at), at, anyEffect)
+	node := q.Decided(d.About, decision.NewNode, q.CreatedAt(d.About, at), at, anyEffect)
 	if node == nil {
 		return found
 	}
 	if node.Class == decision.Limit {
-		limited := t.explain(node, func() *trail { return t.occasion(pod, at) }).clone()
-		limited.root = found.clone().root
+		limited := q.inputs.explain(node, func() *trails.Trail { return q.occasion(pod, at) }).Clone()
+		limited.Root = found.Clone().Root
 		return limited
 	}
-	if cloud := t.explain(node, nil); cloud.known() {
-		cloud = cloud.clone()
-		cloud.root, cloud.lasts = found.clone().root, true
+	if cloud := q.inputs.explain(node, nil); cloud.Known() {
+		cloud = cloud.Clone()
+		cloud.Root, cloud.Lasts = found.Clone().Root, true
 		return cloud
 	}
-	return found.continued(link{at: node.At, about: d.About, text: node.Text})
+	return found.Continued(trails.Link{At: node.At, About: d.About, Text: node.Text})
 }
 
 // stillHolds reports whether a decision about a pod can still be the reason for its state.
@@ -183,35 +144,27 @@ func isBackingOff(pod *corev1.Pod) bool {
 }
 
 // occasion says why a pod that has never served was created. It is nil for other pods.
-func (t *Tracer) occasion(pod *corev1.Pod, at sim.Time) *trail {
-	all := t.history(decision.Of(pod), at)
-	if _, ceased := t.service(pod, at); ceased != 0 || len(all) == 0 || all[0].old != nil {
+func (q *podQuestions) occasion(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	all := q.History(decision.Of(pod), at)
+	if _, ceased := q.LastService(pod, at); ceased != 0 || len(all) == 0 || all[0].Old != nil {
 		return nil
 	}
-	return t.change(all[0])
+	return q.changes.why(all[0])
 }
 
 // podChange says why a component has changed a pod that exists.
-func (t *Tracer) podChange(v *version) *trail {
-	old, _ := v.old.(*corev1.Pod)
-	pod, _ := v.latest().(*corev1.Pod)
+func (q *podQuestions) podChange(v *past.Version) *trails.Trail {
+	old, _ := v.Old.(*corev1.Pod)
+	pod, _ := v.Latest().(*corev1.Pod)
 	switch {
-	case pod.DeletionTimestamp != nil || v.object == nil:
-		return t.pod(pod, v.at)
+	case pod.DeletionTimestamp != nil || v.Object == nil:
+		return q.notServing(pod, v.At)
 	case restarts(pod) > restarts(old):
-		return t.lastEnd(pod, v.at)
-	case hasCompleted(pod), api.IsPodReady(pod), pod.Spec.NodeName != old.Spec.NodeName:
-		return t.change(t.history(v.of, v.at)[0].creation())
+		return q.lastEnd(pod, v.At)
+	case past.HasCompleted(pod), api.IsPodReady(pod), pod.Spec.NodeName != old.Spec.NodeName:
+		return q.changes.why(q.History(v.Of, v.At)[0].Creation())
 	}
-	return t.pod(pod, v.at)
-}
-
-// creation returns the version if it has created its object, and otherwise nil.
-func (v *version) creation() *version {
-	if v.old != nil {
-		return nil
-	}
-	return v
+	return q.notServing(pod, v.At)
 }
 
 func restarts(pod *corev1.Pod) (n int32) {
@@ -222,27 +175,27 @@ func restarts(pod *corev1.Pod) (n int32) {
 }
 
 // lastEnd says why a container of a pod has last ended, even if it runs again.
-func (t *Tracer) lastEnd(pod *corev1.Pod, at sim.Time) *trail {
+func (q *podQuestions) lastEnd(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
-	if d := t.decided(name, decision.Progress, t.createdAt(name, at), at, acts); d != nil {
-		return t.explain(d, nil)
+	if d := q.Decided(name, decision.Progress, q.CreatedAt(name, at), at, acts); d != nil {
+		return q.inputs.explain(d, nil)
 	}
-	return t.change(t.lastWhere(name, at, t.isEdit))
+	return q.changes.why(q.LastWhere(name, at, q.IsEdit))
 }
 
 // lingering says why a pod that is being deleted has not gone.
-func (t *Tracer) lingering(pod *corev1.Pod, at sim.Time) *trail {
-	if lost := t.onLostNode(pod, at); lost != nil {
+func (q *podQuestions) lingering(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	if lost := q.nodes.onLostNode(pod, at); lost != nil {
 		return lost
 	}
 	name := decision.Of(pod)
-	deletion := t.lastWhere(name, at, (*version).deletes)
-	if deletion != nil && at.Sub(deletion.at) < patience {
-		return t.deleted(pod, at)
+	deletion := q.LastWhere(name, at, (*past.Version).Deletes)
+	if deletion != nil && at.Sub(deletion.At) < patience {
+		return q.deleted(pod, at)
 	}
 	if deletion != nil {
-		if stalled := t.stalledOn(pod.Spec.NodeName, deletion.at, at); stalled != nil {
-			return stalled.then(link{at: at, about: name, text: "was not stopped"})
+		if stalled := q.stalls.stalledOn(pod.Spec.NodeName, deletion.At, at); stalled != nil {
+			return stalled.Then(trails.Link{At: at, About: name, Text: "was not stopped"})
 		}
 	}
 	d := own(name, at, decision.Refuses, "Terminating", "takes long to stop",
@@ -250,16 +203,7 @@ func (t *Tracer) lingering(pod *corev1.Pod, at sim.Time) *trail {
 	if len(pod.Finalizers) > 0 && !hasContainer(pod, isRunning) {
 		d = own(name, at, decision.Refuses, "Terminating", "waits for its finalizers", decision.Field(name, "metadata.finalizers"))
 	}
-	return t.explain(d, func() *trail { return t.deleted(pod, at) })
+	return q.inputs.explain(d, func() *trails.Trail { return q.deleted(pod, at) })
 }
 
 func isRunning(c corev1.ContainerStatus) bool { return c.State.Running != nil }
-
-// own makes a decision for what an object's own state shows, and no component has to decide.
-func own(o decision.Object, at sim.Time, effect decision.Effect, reason, text string, inputs ...decision.Input) *decision.Recorded {
-	d := decision.Decision{About: o, Effect: effect, Reason: reason, Text: text, Inputs: inputs}
-	if effect != decision.Delays {
-		d.Class = decision.State
-	}
-	return &decision.Recorded{Decision: d, At: at}
-}

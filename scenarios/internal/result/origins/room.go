@@ -7,8 +7,18 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
+
+// roomQuestions asks which workload takes the room or a port of a node.
+type roomQuestions struct {
+	*inquiry
+	fields *fieldQuestions
+	// largest has the workload that takes most of each node, at the times that were asked about.
+	largest map[sim.Time]map[string]occupant
+}
 
 // occupant is a workload with the share of a node that it requests.
 type occupant struct {
@@ -16,39 +26,41 @@ type occupant struct {
 	share    float64
 }
 
-// room says why a node has no room for the pod of a decision: another workload takes much of it. It is nil otherwise.
-func (t *Tracer) room(node string, d *decision.Recorded) *trail {
+// taken says why a node has no room for the pod of a decision: another workload takes much of it. It is nil otherwise.
+func (q *roomQuestions) taken(node string, d *decision.Recorded) *trails.Trail {
 	if d.Field == decision.PortsField {
-		return t.takenPort(node, d)
+		return q.takenPort(node, d)
 	}
 	const notable = 0.2 // Less than that of a node keeps hardly any pod from it.
-	largest, victim := t.occupants(d.At)[node], t.lastKnown(d.About, d.At)
-	if victim == nil || largest.share < notable || largest.workload.GetUID() == t.top(victim, d.At).GetUID() {
+	largest, victim := q.occupants(d.At)[node], q.LastKnown(d.About, d.At)
+	if victim == nil || largest.share < notable || largest.workload.GetUID() == q.Top(victim, d.At).GetUID() {
 		return nil
 	}
-	takes := link{at: d.At, about: decision.Of(largest.workload), text: "takes most of the room on " + node}
-	return t.grown(largest.workload, d).continued(takes).lasting(true)
+	takes := trails.Link{At: d.At, About: decision.Of(largest.workload), Text: "takes most of the room on " + node}
+	return q.grown(largest.workload, d).Continued(takes).Lasting(true)
 }
 
 // takenPort says which other workload has a host port that the pod of a decision needs on a node. It is nil if none has.
-func (t *Tracer) takenPort(node string, d *decision.Recorded) *trail {
-	victim := t.lastKnown(d.About, d.At)
-	wanted := leavesOf(t.treeOf(victim), "", decision.ContainerField(d.About, "", "ports.hostPort"))
-	for _, pod := range api.Items[*corev1.Pod](t.list(api.Pods, "", nil, d.At)) {
-		if pod.Spec.NodeName != node || api.IsPodTerminal(pod) || t.top(pod, d.At).GetUID() == t.top(victim, d.At).GetUID() {
+func (q *roomQuestions) takenPort(node string, d *decision.Recorded) *trails.Trail {
+	victim := q.LastKnown(d.About, d.At)
+	wanted := values.LeavesOf(q.trees.Of(victim), "", decision.ContainerField(d.About, "", "ports.hostPort"))
+	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, "", nil, d.At)) {
+		if pod.Spec.NodeName != node || api.IsPodTerminal(pod) || q.Top(pod, d.At).GetUID() == q.Top(victim, d.At).GetUID() {
 			continue
 		}
 		ports := decision.ContainerField(decision.Of(pod), "", "ports.hostPort")
-		if slices.ContainsFunc(leavesOf(t.treeOf(pod), "", ports), func(l leaf) bool { return slices.Contains(wanted, l) }) {
-			return t.field(ports, d).continued(link{at: d.At, about: decision.Of(pod), text: "has that port on " + node}).lasting(true)
+		taken := values.LeavesOf(q.trees.Of(pod), "", ports)
+		if slices.ContainsFunc(taken, func(l values.Leaf) bool { return slices.Contains(wanted, l) }) {
+			holder := trails.Link{At: d.At, About: decision.Of(pod), Text: "has that port on " + node}
+			return q.fields.origin(ports, d).Continued(holder).Lasting(true)
 		}
 	}
 	return nil
 }
 
 // occupants returns the largest occupant of each node.
-func (t *Tracer) occupants(at sim.Time) map[string]occupant {
-	if known := t.largest[at]; known != nil {
+func (q *roomQuestions) occupants(at sim.Time) map[string]occupant {
+	if known := q.largest[at]; known != nil {
 		return known
 	}
 	type place struct {
@@ -56,28 +68,28 @@ func (t *Tracer) occupants(at sim.Time) map[string]occupant {
 		workload decision.Object
 	}
 	shares, largest := map[place]float64{}, map[string]occupant{}
-	for _, pod := range api.Items[*corev1.Pod](t.list(api.Pods, "", nil, at)) {
-		n, exists := t.get(decision.Node(pod.Spec.NodeName), at).(*corev1.Node)
+	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, "", nil, at)) {
+		n, exists := q.Get(decision.Node(pod.Spec.NodeName), at).(*corev1.Node)
 		if !exists || api.IsPodTerminal(pod) {
 			continue
 		}
-		top := t.top(pod, at)
+		top := q.Top(pod, at)
 		p := place{n.Name, decision.Of(top)}
 		shares[p] += shareOf(pod, n)
 		if shares[p] > largest[n.Name].share {
 			largest[n.Name] = occupant{top, shares[p]}
 		}
 	}
-	t.largest[at] = largest
+	q.largest[at] = largest
 	return largest
 }
 
 // grown says who has last changed how much a workload takes.
-func (t *Tracer) grown(o api.Object, d *decision.Recorded) *trail {
+func (q *roomQuestions) grown(o api.Object, d *decision.Recorded) *trails.Trail {
 	name := decision.Of(o)
 	requests := decision.ContainerField(name, "", "resources.requests")
 	requests.OfTemplate = name.Resource != api.Pods
-	return newest(t.field(requests, d), t.field(decision.Field(name, "spec.replicas"), d))
+	return trails.Newest(q.fields.origin(requests, d), q.fields.origin(decision.Field(name, "spec.replicas"), d))
 }
 
 // shareOf returns the greatest share of a node's resources that a pod requests.

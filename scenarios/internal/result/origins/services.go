@@ -13,123 +13,104 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// producers returns the workloads whose pods a selector matches, and the pods without a workload that it matches.
-func (t *Tracer) producers(namespace string, selector labels.Selector, at sim.Time) (all []api.Object) {
-	for _, r := range t.store.Resources() {
-		if r != api.Pods && !r.HasPodTemplate() {
-			continue
-		}
-		for _, o := range t.list(r, namespace, nil, at) {
-			set := o.GetLabels()
-			if template := api.PodTemplate(o); template != nil {
-				set = template.Labels
-			}
-			if selector != nil && !selector.Matches(labels.Set(set)) {
-				continue
-			}
-			if top := t.top(o, at); !slices.Contains(all, top) {
-				all = append(all, top)
-			}
-		}
-	}
-	return all
-}
-
-// mostObjects is how many objects are asked for one answer.
-const mostObjects = 200
-
-// worstOf returns the trail that explains most among those of some objects that are not in their desired state, or nil.
-func (t *Tracer) worstOf(objects []api.Object, at sim.Time) (best *trail) {
-	for _, o := range objects[:min(len(objects), mostObjects)] {
-		if found := t.unready(decision.Of(o), at); found != nil && (best == nil || explainsMore(found, best)) {
-			best = found
-		}
-	}
-	return best
+// serviceQuestions asks why a Service has too few endpoints, or stale ones.
+type serviceQuestions struct {
+	*inquiry
+	changes *changeQuestions
+	fields  *fieldQuestions
+	inputs  *inputQuestions
+	objects *objectQuestions
+	pods    *podQuestions
+	sizes   *sizeQuestions
+	stalls  *stallQuestions
 }
 
 // behind says why fewer of the pods that a selector matches serve than could: a workload is in trouble, or was scaled down.
-func (t *Tracer) behind(namespace string, selector labels.Selector, at sim.Time) *trail {
-	all := t.producers(namespace, selector, at)
-	found := t.worstOf(all, at)
+func (q *serviceQuestions) behind(namespace string, selector labels.Selector, at sim.Time) *trails.Trail {
+	all := q.Producers(namespace, selector, at)
+	found := q.objects.worstOf(all, at)
 	if found != nil {
 		return found
 	}
 	for _, o := range all {
-		size := t.field(decision.Field(decision.Of(o), "spec.replicas"), &decision.Recorded{At: at})
-		if size.known() && !size.source.creation && t.hasShrunk(o, at) {
-			found = newest(found, size)
+		size := q.fields.origin(decision.Field(decision.Of(o), "spec.replicas"), &decision.Recorded{At: at})
+		if size.Known() && !size.Source.Creation && q.hasShrunk(o, at) {
+			found = trails.Newest(found, size)
 		}
 	}
 	return found
 }
 
 // hasShrunk reports whether a workload has wanted more replicas before.
-func (t *Tracer) hasShrunk(o api.Object, at sim.Time) bool {
+func (q *serviceQuestions) hasShrunk(o api.Object, at sim.Time) bool {
 	present, _ := api.ReplicasOf(o)
-	return slices.ContainsFunc(t.history(decision.Of(o), at), func(v *version) bool {
-		earlier, _ := api.ReplicasOf(cmp.Or(v.old, v.object))
+	return slices.ContainsFunc(q.History(decision.Of(o), at), func(v *past.Version) bool {
+		earlier, _ := api.ReplicasOf(cmp.Or(v.Old, v.Object))
 		return earlier.Desired > present.Desired
 	})
 }
 
 // noEndpoints says why a Service has no endpoints, or fewer than it could have. It is nil if nothing is wrong.
-func (t *Tracer) noEndpoints(s *corev1.Service, at sim.Time) *trail {
+func (q *serviceQuestions) noEndpoints(s *corev1.Service, at sim.Time) *trails.Trail {
 	name := decision.Of(s)
 	if len(s.Spec.Selector) == 0 {
 		return nil
 	}
 	selector := labels.SelectorFromSet(s.Spec.Selector)
-	pods := api.Items[*corev1.Pod](t.list(api.Pods, s.Namespace, selector, at))
-	none := link{at: at, about: name, text: "had no ready endpoint", minor: true}
-	switch listed := t.hasEndpoint(s, at); {
-	case t.countServing(pods, at) > 0 && listed:
-		return t.worstOf(t.producers(s.Namespace, selector, at), at)
-	case t.countServing(pods, at) > 0:
-		return t.unlisted(s, pods, at).continued(none)
-	case len(t.producers(s.Namespace, selector, at)) > 0:
-		return first(
-			func() *trail { return t.deselected(s, at) },
-			func() *trail { return t.behind(s.Namespace, selector, at) },
-			func() *trail { return t.size(t.producers(s.Namespace, selector, at)[0], decision.More, at) },
-		).continued(none)
+	pods := api.Items[*corev1.Pod](q.List(api.Pods, s.Namespace, selector, at))
+	none := trails.Link{At: at, About: name, Text: "had no ready endpoint", Minor: true}
+	switch listed := q.hasEndpoint(s, at); {
+	case q.CountServing(pods, at) > 0 && listed:
+		return q.objects.worstOf(q.Producers(s.Namespace, selector, at), at)
+	case q.CountServing(pods, at) > 0:
+		return q.unlisted(s, pods, at).Continued(none)
+	case len(q.Producers(s.Namespace, selector, at)) > 0:
+		return trails.First(
+			func() *trails.Trail { return q.deselected(s, at) },
+			func() *trails.Trail { return q.behind(s.Namespace, selector, at) },
+			func() *trails.Trail {
+				return q.sizes.kept(q.Producers(s.Namespace, selector, at)[0], decision.More, at)
+			},
+		).Continued(none)
 	}
 	unselected := own(name, at, decision.Refuses, "NoPods", "selects no pod", decision.Field(name, "spec.selector"))
-	return newest(t.explain(unselected, nil), t.lastSelected(s.Namespace, selector, at).continued(none))
+	return trails.Newest(q.inputs.explain(unselected, nil), q.lastSelected(s.Namespace, selector, at).Continued(none))
 }
 
 // deselected follows the change of a selector after which a Service has had no pod that serves, while those that it had still do.
 // It is nil if there was none.
-func (t *Tracer) deselected(s *corev1.Service, at sim.Time) *trail {
+func (q *serviceQuestions) deselected(s *corev1.Service, at sim.Time) *trails.Trail {
 	name := decision.Of(s)
-	v := t.lastWhere(name, at, changesSelector)
+	v := q.LastWhere(name, at, changesSelector)
 	if v == nil {
 		return nil
 	}
 	selected := func(s *corev1.Service) []*corev1.Pod {
-		return api.Items[*corev1.Pod](t.list(api.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector), at))
+		return api.Items[*corev1.Pod](q.List(api.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector), at))
 	}
-	hasServed := func(pod *corev1.Pod) bool { return len(t.turns(pod, at)) > 0 }
-	if t.countServing(selected(v.old.(*corev1.Service)), at) == 0 || slices.ContainsFunc(selected(s), hasServed) {
+	hasServed := func(pod *corev1.Pod) bool { return len(q.Turns(pod, at)) > 0 }
+	if q.CountServing(selected(v.Old.(*corev1.Service)), at) == 0 || slices.ContainsFunc(selected(s), hasServed) {
 		return nil
 	}
 	const text = "no longer selected the pods that were ready"
-	return t.explain(own(name, at, decision.Refuses, "NoPods", text, decision.Field(name, "spec.selector")), nil).onlySeen()
+	return q.inputs.explain(own(name, at, decision.Refuses, "NoPods", text, decision.Field(name, "spec.selector")), nil).OnlySeen()
 }
 
-func changesSelector(v *version) bool {
-	old, existed := v.old.(*corev1.Service)
-	s, exists := v.object.(*corev1.Service)
+func changesSelector(v *past.Version) bool {
+	old, existed := v.Old.(*corev1.Service)
+	s, exists := v.Object.(*corev1.Service)
 	return existed && exists && len(old.Spec.Selector) > 0 && !maps.Equal(old.Spec.Selector, s.Spec.Selector)
 }
 
 // hasEndpoint reports whether an EndpointSlice of a Service has a port and a ready endpoint.
-func (t *Tracer) hasEndpoint(s *corev1.Service, at sim.Time) bool {
+func (q *serviceQuestions) hasEndpoint(s *corev1.Service, at sim.Time) bool {
 	ofService := labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: s.Name})
-	for _, slice := range api.Items[*discoveryv1.EndpointSlice](t.list(api.EndpointSlices, s.Namespace, ofService, at)) {
+	for _, slice := range api.Items[*discoveryv1.EndpointSlice](q.List(api.EndpointSlices, s.Namespace, ofService, at)) {
 		isReady := func(e discoveryv1.Endpoint) bool { return api.Deref(e.Conditions.Ready, true) }
 		if len(slice.Ports) > 0 && slices.ContainsFunc(slice.Endpoints, isReady) {
 			return true
@@ -139,81 +120,81 @@ func (t *Tracer) hasEndpoint(s *corev1.Service, at sim.Time) bool {
 }
 
 // unlisted says why pods that serve are no endpoints of their Service.
-func (t *Tracer) unlisted(s *corev1.Service, pods []*corev1.Pod, at sim.Time) *trail {
-	i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return t.serves(p, at) })
-	began, _ := t.service(pods[i], at)
+func (q *serviceQuestions) unlisted(s *corev1.Service, pods []*corev1.Pod, at sim.Time) *trails.Trail {
+	i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return q.Serves(p, at) })
+	began, _ := q.LastService(pods[i], at)
 	if at.Sub(began) < patience {
-		return cmp.Or(t.deselected(s, began-1), t.behind(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1))
+		return cmp.Or(q.deselected(s, began-1), q.behind(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1))
 	}
 	namesPort := slices.ContainsFunc(s.Spec.Ports, func(p corev1.ServicePort) bool { return p.TargetPort.StrVal != "" })
-	if stalled := t.stalled(controllerManager, began, at); stalled != nil || !namesPort {
+	if stalled := q.stalls.stalled(controllerManager, began, at); stalled != nil || !namesPort {
 		return stalled
 	}
 	name := decision.Of(s)
 	ports := own(name, at, decision.Refuses, "NoPort", "names a port that its pods do not have",
 		decision.Field(name, "spec.ports"), decision.ContainerField(decision.Of(pods[i]), "", "ports"))
-	return t.explain(ports, nil)
+	return q.inputs.explain(ports, nil)
 }
 
 // lastSelected says why the last pod that a selector has matched is gone, or has other labels. It is nil if there was none.
-func (t *Tracer) lastSelected(namespace string, selector labels.Selector, at sim.Time) *trail {
+func (q *serviceQuestions) lastSelected(namespace string, selector labels.Selector, at sim.Time) *trails.Trail {
 	matches := func(o api.Object) bool {
 		return o != nil && o.GetDeletionTimestamp() == nil && (namespace == "" || o.GetNamespace() == namespace) &&
 			selector.Matches(labels.Set(o.GetLabels()))
 	}
-	for _, v := range slices.Backward(upTo(t.ofKind[api.Pods], at)) {
-		if matches(v.old) && !matches(v.object) {
-			return t.change(v)
+	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Pods], at)) {
+		if matches(v.Old) && !matches(v.Object) {
+			return q.changes.why(v)
 		}
 	}
 	return nil
 }
 
 // address says why nothing answers at an IP address: its pod is gone, or its Service is gone or has other ports.
-func (t *Tracer) address(ip string, d *decision.Recorded) *trail {
-	for _, v := range slices.Backward(upTo(t.ofKind[api.Pods], d.At)) {
-		if pod := v.latest().(*corev1.Pod); pod.Status.PodIP == ip {
-			return t.stillListed(t.lastKnown(v.of, v.at).(*corev1.Pod), v.at, d.At)
+func (q *serviceQuestions) address(ip string, d *decision.Recorded) *trails.Trail {
+	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Pods], d.At)) {
+		if pod := v.Latest().(*corev1.Pod); pod.Status.PodIP == ip {
+			return q.stillListed(q.LastKnown(v.Of, v.At).(*corev1.Pod), v.At, d.At)
 		}
 	}
-	for _, v := range slices.Backward(upTo(t.ofKind[api.Services], d.At)) {
-		s := v.latest().(*corev1.Service)
+	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Services], d.At)) {
+		s := v.Latest().(*corev1.Service)
 		if s.Spec.ClusterIP != ip && cluster.BalancerAddress(s) != ip {
 			continue
 		}
-		if v.object == nil {
-			return t.existence(v.of, v.at)
+		if v.Object == nil {
+			return q.changes.existence(v.Of, v.At)
 		}
-		changed := t.field(decision.Field(v.of, "spec.type"), d)
-		return newest(t.field(decision.Field(v.of, "spec.ports"), d), changed)
+		changed := q.fields.origin(decision.Field(v.Of, "spec.type"), d)
+		return trails.Newest(q.fields.origin(decision.Field(v.Of, "spec.ports"), d), changed)
 	}
 	return nil
 }
 
 // stillListed says why a pod that no longer serves got a request. seen is the time of the pod's version.
-func (t *Tracer) stillListed(pod *corev1.Pod, seen, at sim.Time) *trail {
+func (q *serviceQuestions) stillListed(pod *corev1.Pod, seen, at sim.Time) *trails.Trail {
 	name := decision.Of(pod)
-	stale := link{at: at, about: name, text: "still got requests"}
-	if _, ceased := t.service(pod, at); ceased != 0 {
-		if found := cmp.Or(t.stalled(proxy, ceased, at), t.stalled(controllerManager, ceased, at)); found != nil {
-			return found.then(stale)
+	stale := trails.Link{At: at, About: name, Text: "still got requests"}
+	if _, ceased := q.LastService(pod, at); ceased != 0 {
+		if found := cmp.Or(q.stalls.stalled(proxy, ceased, at), q.stalls.stalled(controllerManager, ceased, at)); found != nil {
+			return found.Then(stale)
 		}
 	}
-	found := t.pod(pod, seen)
-	if pod.DeletionTimestamp == nil || found == nil || found.root.Kind == reports.CauseNode {
+	found := q.pods.notServing(pod, seen)
+	if pod.DeletionTimestamp == nil || found == nil || found.Root.Kind == reports.CauseNode {
 		return found
 	}
-	found = found.onlySeen().suspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds", "replicas")
-	if _, pods := t.family(t.top(pod, at), at); t.countServing(pods, at) == 0 {
-		stale.text = "stopped, and no other replica served"
-		return found.then(stale).advising("keep a replica serving: run more of them, and replace one at a time")
+	found = found.OnlySeen().SuspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds", "replicas")
+	if _, pods := q.Family(q.Top(pod, at), at); q.CountServing(pods, at) == 0 {
+		stale.Text = "stopped, and no other replica served"
+		return found.Then(stale).Advising("keep a replica serving: run more of them, and replace one at a time")
 	}
-	stale.text = "stopped while it still got requests"
-	if slices.ContainsFunc(pod.Spec.Containers, hasPreStop) || t.lastWhere(name, at, (*version).deletes).gracePeriod() == 0 {
-		return found.then(stale)
+	stale.Text = "stopped while it still got requests"
+	if slices.ContainsFunc(pod.Spec.Containers, hasPreStop) || q.LastWhere(name, at, (*past.Version).Deletes).GracePeriod() == 0 {
+		return found.Then(stale)
 	}
-	stale.text += ", since it has no preStop hook"
-	return found.then(stale).advising("add a preStop sleep, within the grace period, that lasts until the pods are no endpoints any more")
+	stale.Text += ", since it has no preStop hook"
+	return found.Then(stale).Advising("add a preStop sleep, within the grace period, that lasts until the pods are no endpoints any more")
 }
 
 func hasPreStop(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil }

@@ -6,43 +6,51 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// size says why a workload does not have more or fewer replicas.
-func (t *Tracer) size(w api.Object, toward decision.Direction, at sim.Time) *trail {
+// sizeQuestions asks why a workload does not have more or fewer replicas.
+type sizeQuestions struct {
+	*inquiry
+	fields *fieldQuestions
+	inputs *inputQuestions
+}
+
+// kept says why a workload does not have more or fewer replicas.
+func (q *sizeQuestions) kept(w api.Object, toward decision.Direction, at sim.Time) *trails.Trail {
 	name := decision.Of(w)
-	if d := t.heldByOperator(name, toward, at); d != nil {
-		return t.explain(d, nil)
+	if d := q.heldByOperator(name, toward, at); d != nil {
+		return q.inputs.explain(d, nil)
 	}
 	if name.Resource == api.DaemonSets {
-		return t.leftOut(name, toward, at)
+		return q.leftOut(name, toward, at)
 	}
-	d := t.decided(name, decision.Size, 0, at, func(d *decision.Recorded) bool { return !isOfOperator(d) })
+	d := q.Decided(name, decision.Size, 0, at, func(d *decision.Recorded) bool { return !isOfOperator(d) })
 	if d != nil && d.Effect == decision.Refuses && d.Toward*toward >= 0 && at.Sub(d.At) < time.Minute {
 		// An autoscaler at its target holds nothing back if the size is its own work.
-		scaled := t.decided(name, decision.Size, 0, at, acts)
+		scaled := q.Decided(name, decision.Size, 0, at, acts)
 		if d.Toward != 0 || d.Reason == blind || scaled == nil {
-			return t.explain(d, nil)
+			return q.inputs.explain(d, nil)
 		}
 	}
-	return t.field(decision.Field(name, "spec.replicas"), &decision.Recorded{At: at})
+	return q.fields.origin(decision.Field(name, "spec.replicas"), &decision.Recorded{At: at})
 }
 
 // leftOut says why a DaemonSet has no pod on a node. Of the nodes that its last pass has left out, the one that changed last counts.
-func (t *Tracer) leftOut(set decision.Object, toward decision.Direction, at sim.Time) (found *trail) {
-	for _, d := range slices.Backward(t.Decisions.About(set)) {
+func (q *sizeQuestions) leftOut(set decision.Object, toward decision.Direction, at sim.Time) (found *trails.Trail) {
+	for _, d := range slices.Backward(q.Decisions.About(set)) {
 		if d.Topic != decision.Size || d.At > at {
 			continue
 		}
 		if d.Effect != decision.Refuses || toward != decision.More {
 			break
 		}
-		switch next := t.explain(d, nil); {
-		case !found.known(), next.known() && found.source.creation && !next.source.creation:
+		switch next := q.inputs.explain(d, nil); {
+		case !found.Known(), next.Known() && found.Source.Creation && !next.Source.Creation:
 			found = next
-		case next.known() && !next.source.creation:
-			found = newest(found, next)
+		case next.Known() && !next.Source.Creation:
+			found = trails.Newest(found, next)
 		}
 	}
 	return found
@@ -52,12 +60,12 @@ func (t *Tracer) leftOut(set decision.Object, toward decision.Direction, at sim.
 func isOfOperator(d *decision.Recorded) bool { return d.By.Resource != nil && d.By.Resource.Custom }
 
 // heldByOperator returns the decision by which an operator keeps a size, or nil. Its autoscaler must hold nothing back itself.
-func (t *Tracer) heldByOperator(name decision.Object, toward decision.Direction, at sim.Time) *decision.Recorded {
-	d := t.decided(name, decision.Size, 0, at, isOfOperator)
+func (q *sizeQuestions) heldByOperator(name decision.Object, toward decision.Direction, at sim.Time) *decision.Recorded {
+	d := q.Decided(name, decision.Size, 0, at, isOfOperator)
 	if d == nil || d.Effect != decision.Refuses || d.Toward != toward {
 		return nil
 	}
-	other := t.decided(name, decision.Size, at.Add(-time.Minute), at, func(d *decision.Recorded) bool { return !isOfOperator(d) })
+	other := q.Decided(name, decision.Size, at.Add(-time.Minute), at, func(d *decision.Recorded) bool { return !isOfOperator(d) })
 	if other != nil && other.Toward == toward && other.Reason != "TooFewReplicas" {
 		return nil
 	}

@@ -13,10 +13,18 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
+
+// stallQuestions asks why a component has not acted at all.
+type stallQuestions struct {
+	*inquiry
+	inputs *inputQuestions
+	pods   *podQuestions
+}
 
 // Programs of the control plane.
 const (
@@ -33,55 +41,55 @@ const patience = 5 * time.Second
 const election = 30 * time.Second
 
 // stalled says why a program has not acted between two times. It is nil if nothing has kept it from that.
-func (t *Tracer) stalled(program string, from, to sim.Time) *trail {
+func (q *stallQuestions) stalled(program string, from, to sim.Time) *trails.Trail {
 	if to.Sub(from) < patience {
 		return nil
 	}
 	lease := decision.Named(api.Leases, metav1.NamespaceSystem, program)
-	if d := t.decided(lease, decision.Write, max(to.Add(-election), t.Began), to, anyEffect); d != nil {
-		return t.explain(d, nil).continued(link{at: d.At, text: program + " had no leader"})
+	if d := q.Decided(lease, decision.Write, max(to.Add(-election), q.Began), to, anyEffect); d != nil {
+		return q.inputs.explain(d, nil).Continued(trails.Link{At: d.At, Text: program + " had no leader"})
 	}
 	text := program + " could not work"
-	h := t.longestHarm(from, to, func(h *Harm) bool { return t.stops(h, program) })
-	if broken := t.brokenComponent(program, to); h == nil && broken != nil {
-		return broken.then(link{at: to, text: text}).lasting(true)
+	h := q.longestHarm(from, to, func(h *past.Harm) bool { return q.stops(h, program) })
+	if broken := q.brokenComponent(program, to); h == nil && broken != nil {
+		return broken.Then(trails.Link{At: to, Text: text}).Lasting(true)
 	}
 	if h == nil {
-		failed := t.apiFailed(from, to)
+		failed := q.apiFailed(from, to)
 		text = "the API did not work"
-		h = t.longestHarm(from, to, func(h *Harm) bool { return h.Aspects&decision.Cache != 0 || failed && t.hitsControlPlane(h) })
+		h = q.longestHarm(from, to, func(h *past.Harm) bool { return h.Aspects&decision.Cache != 0 || failed && q.hitsControlPlane(h) })
 	}
-	return t.began(h).continued(link{at: from, text: text}).lasting(true)
+	return q.beginningWith(h).Continued(trails.Link{At: from, Text: text}).Lasting(true)
 }
 
 // brokenComponent says why the static pods of a program do not run. It is nil if one does, or if no reason is known.
-func (t *Tracer) brokenComponent(program string, at sim.Time) (found *trail) {
+func (q *stallQuestions) brokenComponent(program string, at sim.Time) (found *trails.Trail) {
 	selector := labels.SelectorFromSet(labels.Set{"component": program})
-	for _, pod := range api.Items[*corev1.Pod](t.list(api.Pods, metav1.NamespaceSystem, selector, at)) {
-		if t.serves(pod, at) {
+	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, metav1.NamespaceSystem, selector, at)) {
+		if q.Serves(pod, at) {
 			return nil
 		}
-		if end := t.lastEnd(pod, at); end.known() {
-			found = newest(found, end)
+		if end := q.pods.lastEnd(pod, at); end.Known() {
+			found = trails.Newest(found, end)
 		}
 	}
 	return found
 }
 
 // apiFailed reports whether a tenth of the requests between two times have got no answer, an error of the server, or a late commit.
-func (t *Tracer) apiFailed(from, to sim.Time) bool {
-	if !t.HasLog() {
+func (q *stallQuestions) apiFailed(from, to sim.Time) bool {
+	if !q.HasLog() {
 		return false
 	}
 	sent, failed := 0, 0
-	for c := sim.Cause(t.log.Len()); c > 0 && t.log.Entry(c).Time >= from; c-- {
-		e := t.log.Entry(c)
+	for c := sim.Cause(q.Log.Len()); c > 0 && q.Log.Entry(c).Time >= from; c-- {
+		e := q.Log.Entry(c)
 		if e.Verb == "" || e.Time > to.Add(-time.Second) {
 			continue
 		}
 		sent++
-		v := t.byRevision[e.Revision]
-		if e.Status == 0 || e.Status >= http.StatusInternalServerError || v != nil && v.at.Sub(e.Time) > time.Second {
+		v := q.ByRevision[e.Revision]
+		if e.Status == 0 || e.Status >= http.StatusInternalServerError || v != nil && v.At.Sub(e.Time) > time.Second {
 			failed++
 		}
 	}
@@ -89,14 +97,14 @@ func (t *Tracer) apiFailed(from, to sim.Time) bool {
 }
 
 // stalledOn is stalled for the kubelet and the container runtime of a node.
-func (t *Tracer) stalledOn(node string, from, to sim.Time) *trail {
+func (q *stallQuestions) stalledOn(node string, from, to sim.Time) *trails.Trail {
 	if to.Sub(from) < patience {
 		return nil
 	}
-	h := t.longestHarm(from, to, func(h *Harm) bool {
-		return slices.ContainsFunc(h.Processes, func(p Process) bool { return p.Machine == node && isOfNode(p.Program) })
+	h := q.longestHarm(from, to, func(h *past.Harm) bool {
+		return slices.ContainsFunc(h.Processes, func(p past.Process) bool { return p.Machine == node && isOfNode(p.Program) })
 	})
-	return t.began(h).lasting(true)
+	return q.beginningWith(h).Lasting(true)
 }
 
 func isOfNode(program string) bool {
@@ -104,10 +112,10 @@ func isOfNode(program string) bool {
 }
 
 // longestHarm returns the harm that covers most of a time, or the latest of those. It is nil unless one covers a third of it.
-func (t *Tracer) longestHarm(from, to sim.Time, counts func(*Harm) bool) (found *Harm) {
+func (q *stallQuestions) longestHarm(from, to sim.Time, counts func(*past.Harm) bool) (found *past.Harm) {
 	most := to.Sub(from) / 3
-	for i := range t.Harms {
-		h := &t.Harms[i]
+	for i := range q.Harms {
+		h := &q.Harms[i]
 		end := to
 		if h.To < to {
 			end = min(h.To.Add(election), to)
@@ -120,15 +128,15 @@ func (t *Tracer) longestHarm(from, to sim.Time, counts func(*Harm) bool) (found 
 }
 
 // stops reports whether a harm has hit a program. Of several processes, it must have hit the leader or all.
-func (t *Tracer) stops(h *Harm, program string) bool {
+func (q *stallQuestions) stops(h *past.Harm, program string) bool {
 	var machines []string
 	for _, p := range h.Processes {
 		if p.Program == program {
 			machines = append(machines, p.Machine)
 		}
 	}
-	lease, hasLeader := t.get(decision.Named(api.Leases, metav1.NamespaceSystem, program), t.Now).(*coordinationv1.Lease)
-	if !hasLeader || len(machines) == 0 || h.To < t.Now || len(machines) >= len(t.Cluster.ControllerManagerProcesses()) {
+	lease, hasLeader := q.Get(decision.Named(api.Leases, metav1.NamespaceSystem, program), q.Now).(*coordinationv1.Lease)
+	if !hasLeader || len(machines) == 0 || h.To < q.Now || len(machines) >= len(q.Cluster.ControllerManagerProcesses()) {
 		return len(machines) > 0
 	}
 	leader, _, _ := strings.Cut(api.Deref(lease.Spec.HolderIdentity, ""), "_")
@@ -136,22 +144,13 @@ func (t *Tracer) stops(h *Harm, program string) bool {
 }
 
 // hitsControlPlane reports whether a harm has hit the store, an API server, or one of their hosts.
-func (t *Tracer) hitsControlPlane(h *Harm) bool {
+func (q *stallQuestions) hitsControlPlane(h *past.Harm) bool {
 	const ofMachines = decision.Power | decision.Packets | decision.Latency | decision.CPU | decision.Disk
 	switch {
 	case h.Aspects&decision.Store != 0, h.Aspects == decision.Program && len(h.Processes)+len(h.Objects) == 0:
 		return true
 	case h.Aspects&ofMachines == 0:
-		return slices.ContainsFunc(h.Processes, func(p Process) bool { return p.Program == apiServer })
+		return slices.ContainsFunc(h.Processes, func(p past.Process) bool { return p.Program == apiServer })
 	}
-	return slices.ContainsFunc(t.Cluster.ControlPlane(), func(m *host.Machine) bool { return t.hitsNode(h, m.Name(), h.From) })
-}
-
-// Stopped says why a component does not work now. objects are its pods, or the nodes on which it runs.
-func (t *Tracer) Stopped(program string, objects []reports.Ref) *Result {
-	from := t.Now.Add(-2 * patience)
-	if isOfNode(program) && len(objects) > 0 {
-		return t.result(t.stalledOn(objects[0].Name, from, t.Now))
-	}
-	return t.result(t.stalled(program, from, t.Now))
+	return slices.ContainsFunc(q.Cluster.ControlPlane(), func(m *host.Machine) bool { return q.harms.HitsNode(h, m.Name(), h.From) })
 }

@@ -9,9 +9,20 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/sentences"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
+
+// startQuestions asks where a pod that nothing refuses has spent its time.
+type startQuestions struct {
+	*inquiry
+	inputs  *inputQuestions
+	objects *objectQuestions
+	pods    *podQuestions
+	stalls  *stallQuestions
+}
 
 // stage is how far a pod has come.
 type stage int
@@ -45,16 +56,16 @@ type period struct {
 }
 
 // periods divides the life of a pod since it last served.
-func (t *Tracer) periods(pod *corev1.Pod, at sim.Time) (all []period) {
+func (q *startQuestions) periods(pod *corev1.Pod, at sim.Time) (all []period) {
 	name := decision.Of(pod)
-	_, ceased := t.service(pod, at)
-	from := max(ceased, t.createdAt(name, at))
-	for _, v := range t.history(name, at) {
-		if p, exists := v.object.(*corev1.Pod); exists && (len(all) == 0 || all[len(all)-1].stage != stageOf(p)) {
-			all = append(all, period{stage: stageOf(p), from: max(v.at, from)})
+	_, ceased := q.LastService(pod, at)
+	from := max(ceased, q.CreatedAt(name, at))
+	for _, v := range q.History(name, at) {
+		if p, exists := v.Object.(*corev1.Pod); exists && (len(all) == 0 || all[len(all)-1].stage != stageOf(p)) {
+			all = append(all, period{stage: stageOf(p), from: max(v.At, from)})
 		}
 	}
-	for _, d := range t.Decisions.About(name) {
+	for _, d := range q.Decisions.About(name) {
 		if d.Topic == decision.Progress && d.At >= from && d.At <= at {
 			all = append(all, period{decision: d, from: d.At})
 		}
@@ -91,74 +102,75 @@ func longestPeriod(all []period) (longest period, most time.Duration) {
 const longestQueue = 3 * time.Minute
 
 // slowStart says where a pod that nothing refuses has spent most of its time.
-func (t *Tracer) slowStart(pod *corev1.Pod, at sim.Time) *trail {
+func (q *startQuestions) slowStart(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	p, took := period{stage: stageOf(pod), to: at}, time.Duration(0)
-	if t.HasLog() {
-		p, took = longestPeriod(t.periods(pod, at))
+	if q.HasLog() {
+		p, took = longestPeriod(q.periods(pod, at))
 	}
 	if p.decision != nil {
-		return t.explainPod(t.withoutSmallDelays(p.decision, took), pod, at).lasting(false).onlySeen()
+		return q.pods.explainPod(q.withoutSmallDelays(p.decision, took), pod, at).Lasting(false).OnlySeen()
 	}
-	if found := t.idleStage(pod, p); found != nil {
+	if found := q.idleStage(pod, p); found != nil {
 		return found
 	}
-	if found := t.warned(pod, at); found != nil {
+	if found := q.objects.warned(pod, at); found != nil {
 		return found
 	}
 	if p.stage == scheduling && took > longestQueue {
 		return nil // The record does not say what it has waited for.
 	}
-	found := t.explain(t.withoutSmallDelays(stageDecision(pod, p, took), took), func() *trail { return t.occasion(pod, at) })
-	if found != nil && found.root.Kind == "" && !t.HasLog() {
-		found.root = t.stateOf(decision.Of(pod), reasonNotReady, at)
+	usual := q.withoutSmallDelays(stageDecision(pod, p, took), took)
+	found := q.inputs.explain(usual, func() *trails.Trail { return q.pods.occasion(pod, at) })
+	if found != nil && found.Root.Kind == "" && !q.HasLog() {
+		found.Root = q.stateOf(decision.Of(pod), reasonNotReady, at)
 	}
 	return found
 }
 
 // withoutSmallDelays leaves out of a decision the faults that have added less than a third of the time that it took.
-func (t *Tracer) withoutSmallDelays(d *decision.Recorded, took time.Duration) *decision.Recorded {
+func (q *startQuestions) withoutSmallDelays(d *decision.Recorded, took time.Duration) *decision.Recorded {
 	own := *d
 	own.Inputs = slices.DeleteFunc(slices.Clone(d.Inputs), func(in decision.Input) bool {
-		h := t.harm(in.Object, in.Aspects, d.At)
+		h := q.harms.Strongest(in.Object, in.Aspects, d.At)
 		return h != nil && h.Delay > 0 && h.Delay < took/3
 	})
 	return &own
 }
 
 // idleStage says why no component has taken a pod further. It is nil if that is not unusual.
-func (t *Tracer) idleStage(pod *corev1.Pod, p period) *trail {
+func (q *startQuestions) idleStage(pod *corev1.Pod, p period) *trails.Trail {
 	name := decision.Of(pod)
 	switch {
 	case p.stage != scheduling:
-		return t.stalledOn(pod.Spec.NodeName, p.from, p.to).continued(link{at: p.to, about: name, text: "was not started"})
+		return q.stalls.stalledOn(pod.Spec.NodeName, p.from, p.to).Continued(trails.Link{At: p.to, About: name, Text: "was not started"})
 	case len(pod.Spec.SchedulingGates) > 0:
 		gates := decision.Field(name, "spec.schedulingGates")
-		return t.explain(own(name, p.to, decision.Refuses, "SchedulingGated", "is held by its schedulingGates", gates), nil)
-	case pod.Spec.NodeName == "" && !slices.Contains(t.Cluster.SchedulerNames(), pod.Spec.SchedulerName):
+		return q.inputs.explain(own(name, p.to, decision.Refuses, "SchedulingGated", "is held by its schedulingGates", gates), nil)
+	case pod.Spec.NodeName == "" && !slices.Contains(q.Cluster.SchedulerNames(), pod.Spec.SchedulerName):
 		text := "waits for a scheduler called " + pod.Spec.SchedulerName
 		d := own(name, p.to, decision.Refuses, "UnknownScheduler", text, decision.Field(name, "spec.schedulerName"))
 		d.Obstacle = decision.Obstacle{Class: decision.Scheduling, Subject: pod.Spec.SchedulerName, Field: "schedulerName"}
-		return t.explain(d, nil)
+		return q.inputs.explain(d, nil)
 	}
-	return first(
-		func() *trail {
-			return t.stalled(scheduler, p.from, p.to).continued(link{at: p.to, about: name, text: "got no node"})
+	return trails.First(
+		func() *trails.Trail {
+			return q.stalls.stalled(scheduler, p.from, p.to).Continued(trails.Link{At: p.to, About: name, Text: "got no node"})
 		},
-		func() *trail { return t.ofClaims(pod, p.to) },
-		func() *trail { return t.ofDevices(pod, p.to) },
+		func() *trails.Trail { return q.ofClaims(pod, p.to) },
+		func() *trails.Trail { return q.ofDevices(pod, p.to) },
 	)
 }
 
 // ofClaims says why a claim of a pod has no volume. It is nil if nothing holds one back.
-func (t *Tracer) ofClaims(pod *corev1.Pod, at sim.Time) *trail {
+func (q *startQuestions) ofClaims(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	for i := range pod.Spec.Volumes {
 		claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
 		if claim == "" {
 			continue
 		}
-		if found := t.unready(decision.Named(api.PersistentVolumeClaims, pod.Namespace, claim), at); found != nil && found.lasts {
-			found = found.then(link{at: at, about: decision.Of(pod), text: "waits for that claim"})
-			found.root.Field = "volumes"
+		if found := q.objects.unready(decision.Named(api.PersistentVolumeClaims, pod.Namespace, claim), at); found != nil && found.Lasts {
+			found = found.Then(trails.Link{At: at, About: decision.Of(pod), Text: "waits for that claim"})
+			found.Root.Field = "volumes"
 			return found
 		}
 	}
@@ -166,16 +178,16 @@ func (t *Tracer) ofClaims(pod *corev1.Pod, at sim.Time) *trail {
 }
 
 // ofDevices says why a pod lacks a ResourceClaim or its template. It is nil if all exist.
-func (t *Tracer) ofDevices(pod *corev1.Pod, at sim.Time) *trail {
+func (q *startQuestions) ofDevices(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	for _, c := range pod.Spec.ResourceClaims {
 		name := decision.Named(api.ResourceClaims, pod.Namespace, api.Deref(c.ResourceClaimName, ""))
 		if c.ResourceClaimTemplateName != nil {
 			name = decision.Named(api.ResourceClaimTemplates, pod.Namespace, *c.ResourceClaimTemplateName)
 		}
-		if t.get(name, at) == nil {
+		if q.Get(name, at) == nil {
 			d := own(decision.Of(pod), at, decision.Refuses, "Missing", "waits for "+name.String(), decision.Existence(name))
 			d.Obstacle = decision.Obstacle{Class: decision.Missing, By: name}
-			return t.explain(d, nil)
+			return q.inputs.explain(d, nil)
 		}
 	}
 	return nil
@@ -188,7 +200,7 @@ func stageDecision(pod *corev1.Pod, p period, took time.Duration) *decision.Reco
 		if took < patience {
 			return own(name, p.to, decision.Delays, "Starting", "was still starting")
 		}
-		return own(name, p.to, decision.Delays, "Starting", "waited "+duration(took)+" for "+what, inputs...)
+		return own(name, p.to, decision.Delays, "Starting", "waited "+sentences.Duration(took)+" for "+what, inputs...)
 	}
 	slow := decision.Disturbed(name, decision.CPU)
 	switch p.stage {

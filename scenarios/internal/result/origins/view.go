@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -37,7 +38,7 @@ func (l listRead) has(o api.Object) bool {
 // view shows the objects as they were at a time, and notes what is read. All else is as it is now.
 type view struct {
 	expressions.View
-	tracer    *Tracer
+	run       *past.Run
 	inCluster func(*api.Resource) *api.Resource
 	at        sim.Time
 	reads     reads
@@ -51,7 +52,7 @@ func (v *view) Get(r *api.Resource, key string) (api.Object, bool) {
 	if !slices.Contains(v.reads.objects, name) {
 		v.reads.objects = append(v.reads.objects, name)
 	}
-	o := v.tracer.get(name, v.at)
+	o := v.run.Get(name, v.at)
 	return o, o != nil
 }
 
@@ -60,13 +61,13 @@ func (v *view) List(r *api.Resource, namespace string, selector labels.Selector)
 		return nil
 	}
 	v.reads.lists = append(v.reads.lists, listRead{r.Stored(), namespace, selector})
-	return v.tracer.list(r.Stored(), namespace, selector, v.at)
+	return v.run.List(r.Stored(), namespace, selector, v.at)
 }
 
 func (v *view) Serving(o api.Object) (int, bool) {
 	v.reads.serving = append(v.reads.serving, o)
-	_, pods := v.tracer.family(o, v.at)
-	return v.tracer.countServing(pods, v.at), true
+	_, pods := v.run.Family(o, v.at)
+	return v.run.CountServing(pods, v.at), true
 }
 
 func (v *view) Metric(name string, want map[string]string) (float64, bool) {
@@ -79,10 +80,10 @@ func (v *view) File(claim, path string) (string, bool) {
 	return v.View.File(claim, path)
 }
 
-// changes returns the versions of what was read, oldest first.
-func (t *Tracer) changes(r *reads) (all []*version) {
+// versionsRead returns the versions of what was read, oldest first.
+func (q *conditionQuestions) versionsRead(r *reads) (all []*past.Version) {
 	for _, o := range r.objects {
-		all = append(all, t.versions[o]...)
+		all = append(all, q.Versions[o]...)
 	}
 	seen := map[*api.Resource]bool{}
 	for _, l := range r.lists {
@@ -90,24 +91,24 @@ func (t *Tracer) changes(r *reads) (all []*version) {
 			continue
 		}
 		seen[l.kind] = true
-		for _, v := range t.ofKind[l.kind] {
-			if slices.ContainsFunc(r.lists, func(l listRead) bool { return l.kind == v.of.Resource && (l.has(v.old) || l.has(v.object)) }) {
+		for _, v := range q.OfKind[l.kind] {
+			if slices.ContainsFunc(r.lists, func(l listRead) bool { return l.kind == v.Of.Resource && (l.has(v.Old) || l.has(v.Object)) }) {
 				all = append(all, v)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *version) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(all, func(a, b *past.Version) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
 // lastTurn returns the last change before which a condition was true, or nil. It looks at each of the last changes, and then in growing
 // steps, so it may miss a short time in which the condition was true.
-func lastTurn(changes []*version, was func(at sim.Time) bool) *version {
+func lastTurn(changes []*past.Version, was func(at sim.Time) bool) *past.Version {
 	const oneByOne = 64
 	after, step := len(changes), 1
 	for i := len(changes) - 1; i >= 0; i = max(i-step, min(i-1, 0)) {
-		if was(changes[i].at - 1) {
-			return changes[i+sort.Search(after-i-1, func(n int) bool { return !was(changes[i+n+1].at - 1) })]
+		if was(changes[i].At - 1) {
+			return changes[i+sort.Search(after-i-1, func(n int) bool { return !was(changes[i+n+1].At - 1) })]
 		}
 		if after = i; len(changes)-i > oneByOne {
 			step *= 2

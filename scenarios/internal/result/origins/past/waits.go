@@ -1,0 +1,105 @@
+package past
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Waits finds where the requests of a run have spent their time.
+type Waits struct{ *Run }
+
+// waitsPerRequest is how many waits a request has at a busy pod: for the network, for a worker, for the CPU, and for its work.
+const waitsPerRequest = 4
+
+// Reach returns the pods that requests from some pods have passed, including these. "" stands for the outside.
+func (ws *Waits) Reach(from ...string) map[string]bool {
+	peers := map[string][]string{}
+	for _, w := range ws.Decisions.Waits() {
+		if w.Peer != "" && !slices.Contains(peers[w.Pod], w.Peer) {
+			peers[w.Pod] = append(peers[w.Pod], w.Peer)
+		}
+	}
+	reached := map[string]bool{}
+	for ; len(from) > 0; from = from[1:] {
+		if pod := from[0]; !reached[pod] {
+			reached[pod], from = true, append(from, peers[pod]...)
+		}
+	}
+	return reached
+}
+
+// Heaviest returns the longest wait at the place where requests have lost most time, or nil. Waits shorter than least do not count.
+func (ws *Waits) Heaviest(from, to sim.Time, least time.Duration, counts func(*decision.Wait) bool) *decision.Wait {
+	type place struct {
+		reason   decision.WaitReason
+		workload decision.Object
+	}
+	sums, worst, workloads := map[place]time.Duration{}, map[place]*decision.Wait{}, map[string]decision.Object{}
+	var best place
+	for _, w := range ws.Decisions.Waits() {
+		if w.At < from || w.At > to || w.Longest < least || w.For == decision.ForNothing || !counts(w) {
+			continue
+		}
+		pod := cmp.Or(w.Peer, w.Pod)
+		if _, known := workloads[pod]; !known {
+			workloads[pod] = ws.WorkloadOf(pod)
+		}
+		p, lost := place{w.For, workloads[pod]}, w.Total
+		if w.Total < least*time.Duration(w.Count) {
+			lost = w.Longest // Most of these requests were fast.
+		}
+		if sums[p] += lost; worst[p] == nil || w.Total > worst[p].Total {
+			worst[p] = w
+		}
+		if sums[p] > sums[best] {
+			best = p
+		}
+	}
+	return worst[best]
+}
+
+// Onset returns when the waits began of which one is a part.
+func (ws *Waits) Onset(last *decision.Wait) sim.Time {
+	const gap = 15 * time.Second
+	workload, began := ws.WorkloadOf(last.Pod), last.At
+	for _, w := range slices.Backward(ws.Decisions.Waits()) {
+		if w.At < began.Add(-gap) {
+			break
+		}
+		if w.At < began && w.For == last.For && 3*w.Longest >= last.Longest && ws.WorkloadOf(w.Pod) == workload {
+			began = w.At
+		}
+	}
+	return began
+}
+
+// IdleReplicas returns how many replicas beside a pod have served around a time without getting a request, and how many have served.
+func (ws *Waits) IdleReplicas(pod *corev1.Pod, at sim.Time) (idle, serving int) {
+	const window = 10 * time.Second
+	const enough = 20 // If a pod gets so many, another with an equal chance gets none once in a million times.
+	from, to := at.Add(-window), min(at.Add(window), ws.Now)
+	handled := map[string]int64{}
+	for _, w := range ws.Decisions.Waits() {
+		if w.At >= from && w.At.Add(-w.Longest) <= to {
+			handled[cmp.Or(w.Peer, w.Pod)] += w.Count
+		}
+	}
+	_, pods := ws.Family(ws.Top(pod, at), at)
+	for _, p := range pods {
+		if !ws.Serves(p, from) || !ws.Serves(p, to) {
+			continue
+		}
+		serving++
+		if handled[api.KeyOf(p)] == 0 && handled[api.KeyOf(pod)] >= enough*waitsPerRequest {
+			idle++
+		}
+	}
+	return idle, serving
+}
