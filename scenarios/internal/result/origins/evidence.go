@@ -38,7 +38,9 @@ func (t *teller) summary(l trails.Link, root *reports.RootCause) (summary string
 	switch root.Kind {
 	case reports.CauseImage:
 		return sentences.Naming(summary, t.short(root.Subject)), false
-	case reports.CauseBudget:
+	case reports.CauseWebhook:
+		return sentences.Naming(summary, "webhook "+root.Subject), false
+	case reports.CauseBudget, reports.CauseQuota:
 		return sentences.Naming(summary, refs.Title(root.Object)), false
 	}
 	return summary, false

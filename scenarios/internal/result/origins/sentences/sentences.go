@@ -49,8 +49,9 @@ func Summarize(sentence string) (summary string, isWhole bool) {
 	words = words[:max(fitting(words, LongestSummary), 1)]
 	for n := len(words); n > 0; n-- {
 		head := strings.Join(words[:n], " ")
-		clause, ends := strings.CutSuffix(head, ":") // A comma may be inside a list of reasons, of which a part would mislead.
-		if ends && isBalanced(clause) {
+		clause, ends := strings.CutSuffix(head, ":")         // A comma may be inside a list of reasons, of which a part would mislead.
+		isKey := n > 1 && strings.HasSuffix(words[n-2], ",") // As in ", used: 4".
+		if ends && !isKey && isBalanced(clause) {
 			return clause, false
 		}
 	}
