@@ -23,6 +23,9 @@ func (s *Store) logChange(commit *etcd.Commit, change *Change) {
 	s.log.Mark(api.RevisionMark(strconv.FormatInt(commit.Revision, 10)), author.Cause)
 	e := s.log.Entry(author.Cause)
 	e.Revision = commit.Revision
+	if !s.log.WantsTexts() {
+		return
+	}
 	switch what := describe(change); {
 	case what == "":
 		e.Background = e.Background || author.Subresource == "status" && e.Text == ""

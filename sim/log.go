@@ -13,10 +13,18 @@ type Cause uint32
 //
 // so that nothing is formatted or allocated if the log is disabled. The log has no influence on the run.
 type Log struct {
+	// OnlyCauses says that nobody will read the texts. Programs may then leave them out, and also frequent entries that are no requests.
+	OnlyCauses bool
+
 	simulation *Simulation
-	entries    []LogEntry
-	marks      map[string]Cause
+	// pages hold the entries, so that a growing log copies none.
+	pages  []*[logPageEntries]LogEntry
+	length int
+	marks  map[string]Cause
 }
+
+// logPageEntries makes a page about 32 KiB.
+const logPageEntries = 240
 
 // LogEntry is a log message.
 type LogEntry struct {
@@ -46,16 +54,23 @@ type LogEntry struct {
 func (l *Log) Add(e LogEntry) Cause {
 	s := l.simulation
 	e.Time, e.Cause = s.now, s.cause
-	l.entries = append(l.entries, e)
-	s.cause = Cause(len(l.entries))
+	if l.length%logPageEntries == 0 {
+		l.pages = append(l.pages, new([logPageEntries]LogEntry))
+	}
+	l.length++
+	s.cause = Cause(l.length)
+	*l.Entry(s.cause) = e
 	return s.cause
 }
 
+// WantsTexts reports whether somebody may read the texts of entries. l may be nil.
+func (l *Log) WantsTexts() bool { return l != nil && !l.OnlyCauses }
+
 // Len returns the number of entries. Their numbers start at 1.
-func (l *Log) Len() int { return len(l.entries) }
+func (l *Log) Len() int { return l.length }
 
 // Entry returns the entry with a number. The pointer is valid until the next call of Add.
-func (l *Log) Entry(c Cause) *LogEntry { return &l.entries[c-1] }
+func (l *Log) Entry(c Cause) *LogEntry { return &l.pages[(c-1)/logPageEntries][(c-1)%logPageEntries] }
 
 // Mark gives an entry a name. Marked finds it where no event leads from the cause to the effect: when a component reads a
 // revision from the store, or notices that a machine stopped sending heartbeats.

@@ -32,10 +32,14 @@ func (s *call) log() {
 		return
 	}
 	r := s.request
-	r.Cause = log.Add(sim.LogEntry{
-		Component: componentOf(p, r.User), Object: objectOf(r), Verb: verbOf(r),
+	e := sim.LogEntry{
+		Component: componentOf(p, r.User), Verb: r.Verb.String(),
 		Background: !r.Verb.Writes() || r.Resource == api.Leases || r.Resource == api.Events || r.Resource == api.EventsV1,
-	})
+	}
+	if log.WantsTexts() {
+		e.Object, e.Verb = objectOf(r), verbOf(r)
+	}
+	r.Cause = log.Add(e)
 	p.Because(s.cause)
 }
 
@@ -52,7 +56,7 @@ func (s *call) logOutcome(response *api.Response, err error) {
 	if apierrors.IsConflict(err) || err == nil && s.request.Subresource == "status" && e.Revision == 0 {
 		e.Background = true // It was based on an old version, and is tried again; or it changed nothing.
 	}
-	if response != nil && response.Object != nil && s.request.Name == "" && s.request.Verb == api.VerbCreate {
+	if log.WantsTexts() && response != nil && response.Object != nil && s.request.Name == "" && s.request.Verb == api.VerbCreate {
 		m := api.Meta(response.Object) // The server has chosen the name.
 		e.Object = s.request.Resource.ObjectName(m.Namespace, m.Name)
 	}
@@ -105,7 +109,7 @@ func verbOf(r *api.Request) string {
 
 // Log writes into the run's log what the client's process has done, or found, about an object.
 func (c *Client) Log(about api.Object, what string) {
-	if log := c.process.Log(); log != nil {
+	if log := c.process.Log(); log.WantsTexts() {
 		m := api.Meta(about)
 		log.Add(sim.LogEntry{
 			Component: componentOf(c.process, c.config.User), Text: what,
@@ -117,7 +121,7 @@ func (c *Client) Log(about api.Object, what string) {
 // logEvent writes an Event into the run's log, where it happens: the Event itself may reach the API later or never.
 func logEvent(p *host.Process, c *Client, about *corev1.ObjectReference, message string) {
 	log := p.Log()
-	if log == nil {
+	if !log.WantsTexts() {
 		return
 	}
 	log.Add(sim.LogEntry{

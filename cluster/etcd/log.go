@@ -12,7 +12,7 @@ import (
 // logMessage writes a message of raft into the run's log. Only elections are more than background.
 func (m *Member) logMessage(p *peer, message *raftpb.Message) {
 	log := m.process.Log()
-	if log == nil {
+	if !log.WantsTexts() {
 		return
 	}
 	text := fmt.Sprintf("sends %v to %s, term %d", message.Type, p.Name, message.Term)

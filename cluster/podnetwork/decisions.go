@@ -50,13 +50,27 @@ func (h *Host) noteQuestion(client string, r *Route, err error) {
 	if h.process.Log() == nil {
 		return
 	}
-	if err == nil {
+	if err == nil && (!r.To.responds() || r.Via != nil) {
 		err = r.silence(h, client)
 	}
 	if h.unanswered == nil {
-		h.unanswered = map[string]error{}
+		h.unanswered = map[string]sentQuestion{}
 	}
-	h.unanswered[client] = err
+	h.unanswered[client] = sentQuestion{route: *r, err: err}
+}
+
+// sentQuestion is a packet that may get no answer. err is nil if nothing was known to be in its way.
+type sentQuestion struct {
+	route Route
+	err   error
+}
+
+// failure says why the question has got no answer. Nearly all get one, so the error is only made on demand.
+func (q *sentQuestion) failure(from *Host, client string) error {
+	if q.err != nil {
+		return q.err
+	}
+	return q.route.silence(from, client)
 }
 
 // serviceOf names a Service by its namespace/name.
@@ -74,8 +88,8 @@ func (h *Host) LookupFailure(err error, client, missing string) error {
 	if missing != "" {
 		namespace, _ := api.SplitKey(pod.Key)
 		inputs = append(inputs, servicesNamed(namespace, missing)...)
-	} else if h.unanswered[client] != nil {
-		inputs = append(inputs, decision.Failed(h.unanswered[client]).Decisive())
+	} else if q, asked := h.unanswered[client]; asked {
+		inputs = append(inputs, decision.Failed(q.failure(h, client)).Decisive())
 	}
 	corefile := decision.Field(decision.Named(api.ConfigMaps, metav1.NamespaceSystem, "coredns"), "data")
 	inputs = append(inputs, decision.Field(pod, "spec.dnsPolicy"), decision.Field(pod, "spec.dnsConfig"), corefile)

@@ -38,7 +38,7 @@ type Network struct {
 // Host is a machine with pods, or one outside of the cluster.
 type Host struct {
 	// unanswered says why the last question of each client may get no answer.
-	unanswered map[string]error
+	unanswered map[string]sentQuestion
 	Machine    *host.Machine
 	IP         string
 	Runtime    *runtime.Runtime        // nil outside of the cluster

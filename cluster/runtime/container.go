@@ -276,7 +276,7 @@ func (n *container) exit(now sim.Wall, exitCode int32, reason string) {
 // logExit adds the container's exit to the run's log.
 func (r *Runtime) logExit(n *container) {
 	log, p := r.shims.Log(), r.pods[n.uid]
-	if log == nil || p == nil {
+	if !log.WantsTexts() || p == nil {
 		return
 	}
 	log.Add(sim.LogEntry{

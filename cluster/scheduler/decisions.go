@@ -83,7 +83,7 @@ func (a *attempt) recordUnschedulable(d *framework.Diagnosis) {
 	}
 	if a.s.process.Log() != nil {
 		made.Text = fmt.Sprintf("fits on none of %d nodes: %s", a.cycle.Snapshot.Len(), countedReasons(d, a.cycle.Snapshot.Len()))
-		made.Inputs = a.inputs(refusals)
+		made.Inputs = a.s.refused.inputs(a, made.Text, refusals)
 	}
 	decision.Record(a.s.process, made)
 }
@@ -115,14 +115,22 @@ func countRefusals(d *framework.Diagnosis, nodes int) (all []refusal, text strin
 func countedReasons(d *framework.Diagnosis, nodes int) string {
 	counts := map[string]int{}
 	add := func(s *framework.Status, nodes int) {
+		if nodes <= 0 {
+			return
+		}
 		for _, reason := range s.Reasons() {
 			counts[reason] += nodes
 		}
 	}
-	d.Statuses.Each(func(_ int32, s *framework.Status) { add(s, 1) })
-	if others := nodes - d.Statuses.Len(); others > 0 {
-		add(d.Statuses.Absent(), others)
-	}
+	last, equal := d.Statuses.Absent(), max(nodes-d.Statuses.Len(), 0)
+	d.Statuses.Each(func(_ int32, s *framework.Status) {
+		if s != last {
+			add(last, equal)
+			last, equal = s, 0
+		}
+		equal++
+	})
+	add(last, equal)
 	var all []string
 	for _, reason := range slices.Sorted(maps.Keys(counts)) {
 		all = append(all, fmt.Sprintf("%d %s", counts[reason], reason))
@@ -136,9 +144,11 @@ const mostExplainedNodes = 200
 // inputs returns what keeps the pod from the nodes. A node counts only if one change would make it suit the pod.
 func (a *attempt) inputs(refusals []refusal) (all []decision.Input) {
 	pod := a.pod.Pod
-	var ofNodes, full []decision.Input
+	explained := a.explainedNodes()
+	ofNodes := make([]decision.Input, 0, len(explained))
+	var full []decision.Input
 	var plugins []string
-	for i, n := range a.explainedNodes() {
+	for i, n := range explained {
 		node := a.cycle.Snapshot.Nodes[a.cycle.Snapshot.Order[i]].Node
 		if !hasOneReason(&n) {
 			continue

@@ -26,6 +26,7 @@ type Scheduler struct {
 	client  apiClient
 	events  recorder
 	known   informers
+	refused recentRefusals
 	// alone is nil in a whole cluster.
 	alone *Alone
 
