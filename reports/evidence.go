@@ -126,7 +126,7 @@ func (c *RootCause) UntriedAdvice() string {
 		return ""
 	case c.Origin != nil && c.Origin.Advice != "":
 		return c.Origin.Advice
-	case !c.IsEstablished():
+	case !c.IsEstablished(), c.Basis == ByExperiment, c.Basis == ByRace:
 		return ""
 	case c.Origin != nil && c.Origin.Kind != OriginField && !slices.Contains([]CauseKind{CauseWebhook, CauseMissing}, c.Kind):
 		return ""

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -56,28 +57,40 @@ const maxAttempts = 3
 
 // measure makes attempts until one is within the limit.
 func (r row) measure(program, release string) result {
-	measured := result{row: r}
+	measured, limit := result{row: r}, cmp.Or(r.limit, maxRatio)
 	for range maxAttempts {
 		a, err := r.compare(program, release)
 		if err != nil {
 			return result{row: r, err: err}
 		}
 		measured.attempts = append(measured.attempts, a)
-		if a.ratio() <= maxRatio {
+		if a.ratio() <= limit {
 			return measured
 		}
 	}
-	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", maxRatio, releaseName, maxAttempts)
+	measured.err = fmt.Errorf("took more than %.2f times as long as %s in each of %d attempts", limit, r.baseName(), maxAttempts)
 	return measured
+}
+
+// baseName says with what a row is compared.
+func (r row) baseName() string {
+	if r.plain != nil {
+		return "a plain run"
+	}
+	return releaseName
 }
 
 // compare alternates between the program and the release, so that both meet the same load of the machine.
 func (r row) compare(program, release string) (a attempt, err error) {
+	base := r.work
+	if r.plain != nil {
+		base, release = r.plain, program
+	}
 	for range 1 + r.repeats {
 		if err := r.work.improve(&a.program, program); err != nil {
 			return attempt{}, err
 		}
-		if err := r.work.improve(&a.release, release); err != nil {
+		if err := base.improve(&a.release, release); err != nil {
 			return attempt{}, err
 		}
 	}

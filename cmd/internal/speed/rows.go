@@ -12,6 +12,9 @@ const inputs = "scenarios/speed/"
 // maxRatio is the most that the program's processor time may be, as a multiple of the release's.
 const maxRatio = 1.15
 
+// drillRatio is maxRatio for a drill, which may repeat trials for their causes.
+const drillRatio = 1.3
+
 // row is a piece of work that both programs do.
 type row struct {
 	name string
@@ -20,6 +23,10 @@ type row struct {
 	repeats int
 	// onRequest rows are measured only if they are named.
 	onRequest bool
+	// plain, if not nil, is what the same program does in place of the release.
+	plain work
+	// limit, if not 0, takes the place of maxRatio.
+	limit float64
 }
 
 var rows = []row{
@@ -29,7 +36,9 @@ var rows = []row{
 	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), repeats: 2},
 	{name: "pods-3k", work: withStages("pods-3k.yaml"), repeats: 4},
 	{name: "hunt", work: hunt},
-	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run},
+	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: drillRatio},
+	failing("failing-small", 20),
+	failing("failing-3k", 5),
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
 	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},
@@ -39,6 +48,16 @@ var rows = []row{
 	{name: "drill-sound", work: drillSound("--no-fixes"), onRequest: true},
 	{name: "drill-sound-fixes", work: drillSound(), onRequest: true},
 	{name: "jobs-week", work: jobsOfAWeek, repeats: 4, onRequest: true},
+}
+
+// failing compares a failed run that makes its experiments with one that makes none.
+func failing(name string, limit float64) row {
+	with := func(flags ...string) work {
+		return func(program, _ string) (usage, error) {
+			return execute(1, program, append([]string{"run", "--allow-files", ".", inputs + name + ".yaml"}, flags...)...)
+		}
+	}
+	return row{name: name, work: with(), plain: with("--no-experiments"), limit: limit, repeats: 1}
 }
 
 func withStages(scenario string) work { return holds("run", "--allow-files", ".", inputs+scenario) }

@@ -33,7 +33,11 @@ func (r result) cells() []string {
 	if r.err != nil {
 		verdict = "TOO SLOW"
 	}
-	return []string{r.name, last.release.String(), last.program.String(), strings.Join(ratios, ", "), verdict}
+	base := last.release.String()
+	if r.plain != nil {
+		base += " (a plain run, now)"
+	}
+	return []string{r.name, base, last.program.String(), strings.Join(ratios, ", "), verdict}
 }
 
 func (u usage) String() string {

@@ -1,0 +1,271 @@
+package result_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// application is a scenario that begins with the Deployment web and its Service.
+type application struct {
+	// These have further fields of the Deployment's spec, its pods, its container and the Service, each with a comma in front.
+	spec, pod, container, service string
+	cluster                       string
+	objects, steps                []string
+	expect                        string
+}
+
+const (
+	probe    = ", readinessProbe: {httpGet: {port: 8080}, periodSeconds: 2}"
+	preStop  = ", lifecycle: {preStop: {sleep: {seconds: 5}}}"
+	users    = "{name: users, after: ready+30s, requests: {url: 'http://web.default/', rate: 10, for: 50s, timeout: 1m}}"
+	harmless = "{name: harmless, after: ready+35s, kubectl: label deployment web team=a}"
+	restart  = "{name: restart, kubectl: rollout restart deployment/web}"
+	noneLost = `finally: "requests('users').failed == 0"`
+	allReady = `always: "get('Deployment', 'default/web').status.readyReplicas >= 3", from: ready`
+)
+
+func servers(name, spec, pod, container string) string {
+	return fmt.Sprintf("{apiVersion: apps/v1, kind: Deployment, metadata: {name: %[1]s}, spec: {replicas: 3%[2]s, "+
+		"selector: {matchLabels: {app: %[1]s}}, template: {metadata: {labels: {app: %[1]s, v: one}}, spec: {containers: "+
+		"[{name: app, image: '%[1]s:1', ports: [{containerPort: 8080}]%[4]s}]%[3]s}}}}", name, spec, pod, container)
+}
+
+func service(name, more string) string {
+	return fmt.Sprintf("{apiVersion: v1, kind: Service, metadata: {name: %[1]s}, spec: {type: LoadBalancer, "+
+		"selector: {app: %[1]s, v: one}, ports: [{port: 80, targetPort: 8080}]%[2]s}}", name, more)
+}
+
+func applying(name string, manifests ...string) string {
+	return fmt.Sprintf("{name: %s, kubectl: apply -f -, manifest: %q}", name, strings.Join(manifests, "\n---\n"))
+}
+
+func (a application) scenario(t *testing.T) *scenarios.Scenario {
+	t.Helper()
+	manifests := append([]string{servers("web", a.spec, a.pod, a.container), service("web", a.service)}, a.objects...)
+	steps := append([]string{applying("up", manifests...), "{name: ready, kubectl: rollout status deployment/web}"}, a.steps...)
+	text := fmt.Sprintf("apiVersion: fauxkube.dev/v1alpha1\nkind: Scenario\nmetadata: {name: test}\n"+
+		"spec: {cluster: {%s}, steps: [%s], expect: [{name: e, %s}]}", a.cluster, strings.Join(steps, ",\n "), a.expect)
+	all, err := scenarios.Decode("test.yaml", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all[0]
+}
+
+func (a application) fail(t *testing.T, o scenarios.Options) *reports.Report {
+	t.Helper()
+	o.Seed, o.Trail = max(o.Seed, 1), true
+	report, err := scenarios.Run(t.Context(), a.scenario(t), o)
+	if err != nil || report.Held() {
+		t.Fatalf("the run has not failed: %v", err)
+	}
+	if report, err = reports.Parse(report.JSON()); err != nil { // Causes must survive a file.
+		t.Fatal(err)
+	}
+	return report
+}
+
+// printed returns the basis of a run's first cause, followed by the lines that a user sees of it.
+func printed(r *reports.Report) string {
+	cause := r.SheetCause(r.Lead())
+	lines := append([]string{fmt.Sprint(r.Lead().Cause.Basis, ": ", cause.Text)}, cause.Chain...)
+	for _, fact := range cause.Facts {
+		lines = append(lines, fact.Label+": "+fact.Text)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// explained is a failure with a pattern that its cause must match, and one that it must not.
+type explained struct {
+	application
+	says, lacks string
+}
+
+func checkCauses(t *testing.T, all map[string]explained) {
+	t.Parallel()
+	for name, c := range all {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			got, lacks := printed(c.fail(t, scenarios.Options{})), strings.TrimSuffix("harmless|"+c.lacks, "|")
+			if !regexp.MustCompile("(?s)"+c.says).MatchString(got) || regexp.MustCompile(lacks).MatchString(got) {
+				t.Errorf("got\n%s\nwant %s, and not %s", got, c.says, lacks)
+			}
+		})
+	}
+}
+
+func TestExperimentsFindTheStep(t *testing.T) {
+	const (
+		ingress = "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {ingressClassName: nginx, rules: [{host: " +
+			"a.example.com, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}"
+		binding = "{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: ci}, " +
+			"roleRef: {kind: ClusterRole, name: edit}, subjects: [{kind: User, name: ci}]}"
+		tighten = "{name: tighten, kubectl: annotate ingress web nginx.ingress.kubernetes.io/proxy-read-timeout=1}"
+		harden  = "{name: harden, kubectl: label namespace default pod-security.kubernetes.io/enforce=restricted}"
+	)
+	release := applying("release", servers("web", "", "", probe+preStop), service("web", ""))
+	checkCauses(t, map[string]explained{
+		"a time-out, not the image": {application{
+			cluster: "ingress: {}, applications: [{image: web, serviceTime: 2s}]", objects: []string{ingress},
+			steps: []string{strings.Replace(users, "web.default", "a.example.com", 1), harmless, tighten}, expect: noneLost,
+		}, `^experiment: step tighten set \S+read-timeout of ingress default/web to 1\n`, "image"},
+		"a selector, not the pull": {application{
+			container: probe + preStop, expect: noneLost,
+			steps: []string{users, harmless, strings.NewReplacer("v: one", "v: two", "web:1", "web:2").Replace(release)},
+		}, `^experiment: step release changed [^\n]*selector.v of service default/web from one to two`, "image|pull"},
+		"a neighbour, not the traffic": {application{
+			cluster:   "images: {crunch: {usage: {cpu: 4}}}, applications: [{image: web, cpuTime: 20ms}]",
+			container: ", resources: {requests: {cpu: 10m}}", expect: `finally: "requests('users').p99 < duration('300ms')"`,
+			steps: []string{users, harmless, applying("batch", servers("crunch", "", "", ", resources: {requests: {cpu: 3}}"))},
+		}, `^experiment: step batch created deployment default/crunch`, "step users"},
+		"a refused command": {application{
+			objects: []string{binding}, expect: allReady,
+			steps: []string{"{name: audit, kubectl: delete rolebinding ci}", harmless, "{kubectl: scale deployment web --replicas=4 --as ci}"},
+		}, `^experiment: step audit deleted rolebinding default/ci\n`, ""},
+		"two that are needed together": {application{
+			steps:  []string{harden, harmless, "{name: kill, kubectl: delete pods --all}"},
+			expect: `eventually: "ready(get('Deployment', 'default/web'))", after: kill+5s, within: 1m`,
+		}, `^experiment: step harden set [^\n]*; step kill revealed it\n.*PodSecurity`, ""},
+		"two of which each is enough": {application{
+			steps:  []string{users, harmless, "{name: a, kubectl: scale deployment web --replicas=0}", "{name: b, kubectl: delete service web}"},
+			expect: noneLost,
+		}, `confirmed: the failure is gone without step b and without step a together`, ""},
+	})
+}
+
+func TestExperimentsFindTheField(t *testing.T) {
+	const (
+		cronJob = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: '2 * * * *', startingDeadlineSeconds: 20, " +
+			"jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}}"
+		webhook = "{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: inject}, webhooks: " +
+			"[{name: inject.example.com, failurePolicy: Ignore, sideEffects: None, admissionReviewVersions: [v1], " +
+			"objectSelector: {matchLabels: {app: cart}}, clientConfig: {service: {name: web, namespace: default, port: 80}}, " +
+			"rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}"
+		noManager = "{name: cm, at: 80s, chaos: {kind: ControlPlaneChaos, " +
+			"spec: {action: kill, component: controller-manager, mode: all, duration: 80s}}}"
+		down = "{name: down, chaos: {kind: PodChaos, spec: {action: pod-failure, mode: all, selector: {namespaces: [default]}, duration: 1m}}}"
+	)
+	checkCauses(t, map[string]explained{
+		"the grace period, not the hook": {application{
+			cluster: "applications: [{image: web, serviceTime: 20s}]", pod: ", terminationGracePeriodSeconds: 10", container: probe + preStop,
+			steps: []string{users, harmless, restart}, expect: noneLost,
+		}, `^experiment: deployment default/web has terminationGracePeriodSeconds: 10; step restart revealed it\n.*\ntry: set termin`, "preStop"},
+		"a patch of the drill": {application{
+			cluster: "applications: [{image: web, readyAfter: 15s}]", container: preStop, steps: []string{users, harmless, restart}, expect: noneLost,
+		}, `has no readinessProbe; step restart.*\ntry: [^\n]*add a readinessProbe[^\n]*no request was lost instead of \d+, and the run held`, ""},
+		"the zone, before the limit": {application{
+			cluster:   "applications: [{image: web, cpuTime: 80ms, concurrency: 8, queue: 20}]",
+			container: ", resources: {limits: {cpu: 500m}}", service: ", trafficDistribution: PreferSameZone",
+			objects: []string{servers("client", "", ", nodeSelector: {topology.kubernetes.io/zone: a}", "")},
+			steps:   []string{strings.Replace(users, "rate", "from: app=client, rate", 1)}, expect: noneLost,
+		}, `^experiment: service default/web has trafficDistribution: PreferSameZone`, ""},
+		"a missed schedule": {application{
+			objects: []string{cronJob}, steps: []string{harmless, noManager},
+			expect: `eventually: "has(get('CronJob', 'default/report').status.lastSuccessfulTime)", within: 6m`,
+		}, `^experiment: cronjob default/report has startingDeadlineSeconds: 20; step cm revealed it`, ""},
+		"a webhook that was away": {application{
+			cluster: "webhooks: [{name: inject.example.com, patch: [{op: add, path: /spec/containers/-, value: {name: proxy, image: proxy}}]}]",
+			objects: []string{webhook}, steps: []string{down, harmless, applying("cart", servers("cart", "", "", ""))},
+			expect: `always: "list('Pod', 'default', 'app=cart').all(p, p.spec.containers.size() == 2)"`,
+		}, `^experiment: [^\n]*failurePolicy: Ignore; step down revealed it.*\ntry: [^\n]*to its default, Fail`, "without step cart"},
+		"a setting": {application{
+			cluster: "controllerManager: {extraArgs: {node-monitor-grace-period: 5m, kube-api-qps: 30}}",
+			steps:   []string{harmless, "{name: crash, nodes: {crash: [node-0]}}"},
+			expect:  `eventually: "!ready(get('Node', 'node-0'))", after: crash, within: 90s`,
+		}, `^experiment: the scenario has controllerManager.extraArgs.node-monitor-grace-period: 5m\n`, "qps"},
+	})
+}
+
+func TestExperimentsDoNotGuess(t *testing.T) {
+	const longFault = "{name: harmless, chaos: {kind: TimeChaos, spec: {mode: one, selector: {namespaces: [default]}, timeOffset: 1s, " +
+		"duration: 6m}}}"
+	checkCauses(t, map[string]explained{
+		"nothing helps": {application{
+			steps: []string{harmless}, expect: `finally: "has(get('Deployment', 'default/web').spec.paused)"`,
+		}, `cause: not established after \d+ experiments`, "confirmed|try"},
+		"a step that only makes the run longer": {application{
+			cluster: "images: {web: {runFor: 5m}}", steps: []string{longFault}, expect: allReady,
+		}, `exited`, ""},
+		"a race": {application{
+			container: probe, steps: []string{strings.Replace(users, "rate: 10", "rate: 1", 1), harmless, restart}, expect: noneLost,
+		}, `a small delay of the steps removes the failure, and it occurs with [1-7] of 8 seeds`, ""},
+		"free text stays hidden": {application{
+			spec: ", strategy: {type: Recreate}", container: ", env: [{name: PASSWORD, value: swordfish}]", expect: allReady,
+			steps: []string{applying("rotate", servers("web", ", strategy: {type: Recreate}", "", ", args: [--token=marlin]"))},
+		}, `step rotate.*Recreate`, "swordfish|marlin"},
+	})
+}
+
+var recreated = application{spec: ", strategy: {type: Recreate}", steps: []string{harmless, restart}, expect: allReady}
+
+func TestExperimentsRepeatWithAnyNumberOfProcessors(t *testing.T) {
+	causeWith := func(processors int) []byte {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(processors))
+		data, err := json.Marshal(recreated.fail(t, scenarios.Options{}).Lead().Cause)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return data
+	}
+	if one, many := causeWith(1), causeWith(8); !bytes.Equal(one, many) || !bytes.Contains(one, []byte(`"basis":"experiment"`)) {
+		t.Errorf("with one processor:\n%s\nwith eight:\n%s", one, many)
+	}
+}
+
+func TestWithoutExperimentsATrailIsOnlySeen(t *testing.T) {
+	t.Parallel()
+	calls := 0
+	for _, o := range []scenarios.Options{{NoExperiments: true}, {StepEnded: func(string) { calls++ }}} {
+		if got := printed(recreated.fail(t, o)); !strings.HasPrefix(got, "seen: \ncause: not established\nrecorded: step restart") {
+			t.Error(got)
+		}
+	}
+	if calls != 4 {
+		t.Errorf("four steps have called back %d times", calls)
+	}
+}
+
+func TestExperimentsWriteNoFile(t *testing.T) {
+	t.Parallel()
+	a, backup := recreated, filepath.Join(t.TempDir(), "backup.db")
+	a.steps = []string{fmt.Sprintf("{name: save, etcd: {snapshot: %q}}", backup), restart}
+	s := a.scenario(t)
+	s.Folders = []string{filepath.Dir(backup)}
+	run, err := scenarios.Start(s, scenarios.Options{Trail: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := run.Finish(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Remove(backup); err != nil {
+		t.Fatal(err)
+	}
+	run.TraceCauses(t.Context(), report)
+	if _, err := os.Stat(backup); err == nil || report.Lead().Cause.Basis != reports.ByExperiment {
+		t.Errorf("the file was written again, or there was no experiment:\n%s", printed(report))
+	}
+}
+
+func TestSeedsShareTheirExperiments(t *testing.T) {
+	t.Parallel()
+	var shared scenarios.SharedCauses
+	for _, seed := range []uint64{4, 5} {
+		report := recreated.fail(t, scenarios.Options{Seed: seed, NoExperiments: true})
+		shared.Decide(t.Context(), recreated.scenario(t), scenarios.Options{Seed: seed}, report)
+		if c := report.Lead().Cause; c.Basis != reports.ByExperiment || c.Evidence.Seed != 4 {
+			t.Errorf("seed %d has experiments of seed %d:\n%s", seed, c.Evidence.Seed, printed(report))
+		}
+	}
+}
