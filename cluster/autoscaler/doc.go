@@ -10,7 +10,5 @@
 //	actions.go   taints and evictions
 //	handler.go   a node termination handler, which drains spot nodes in clusters without Karpenter
 //
-// The simulation knows resources, node selectors and affinity, taints, host ports, pod affinity, topology spread, and the zones of volumes.
-// It does not know volume limits, extenders or the scheduler's configuration. Pods with resource claims fit nowhere. It does not use the
-// scheduler's plugins, because components share only the API.
+// Package internal/nodefit decides where a pod fits, and lists what that ignores. Pods with resource claims fit nowhere.
 package autoscaler

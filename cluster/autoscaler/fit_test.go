@@ -18,7 +18,7 @@ func testPod(t *testing.T, app, spec string) *Pod {
 	if err := yaml.UnmarshalStrict([]byte("{metadata: {namespace: default, labels: {app: "+app+"}}, spec: {"+spec+"}}"), &pod); err != nil {
 		t.Fatal(err)
 	}
-	return new(State).newPod(&pod)
+	return new(State).ParseVariant(&pod)
 }
 
 // testNode returns a node with two CPUs and room for three pods. Its zone is the first letter of its name.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 )
 
 // Node is a real or planned node with its pods. It is never modified, so that snapshots can share it.
@@ -21,39 +22,28 @@ type Node struct {
 	Upcoming, Leaving bool
 
 	usable bool
-	free   map[corev1.ResourceName]int64
-	// repelling are the pods with anti-affinity.
-	repelling []*Pod
-	// matches caches the number of pods by the identity of a term.
-	matches map[string]int
+	load   nodefit.Load
 }
 
-func newNode(o *corev1.Node, g *fleet.Group) *Node {
-	n := &Node{Node: o, Group: g, free: map[corev1.ResourceName]int64{}}
-	for name, q := range o.Status.Allocatable { //sim:unordered builds another map
-		n.free[name] = amountOf(name, q)
-	}
-	return n
-}
+func newNode(o *corev1.Node, g *fleet.Group) *Node { return &Node{Node: o, Group: g} }
+
+func (n *Node) loaded() nodefit.Node { return nodefit.Node{Node: n.Node, Load: &n.load} }
 
 // With returns a copy of the node with more pods.
 func (n *Node) With(pods ...*Pod) *Node {
-	next := *n
-	next.free, next.Pods, next.matches = maps.Clone(n.free), api.Append(n.Pods, pods...), nil
-	for _, p := range pods {
-		for _, r := range p.requests {
-			next.free[r.name] -= r.amount
-		}
-		if len(p.antiAffinity) > 0 {
-			next.repelling = api.Append(next.repelling, p)
-		}
+	added := make([]*nodefit.Pod, len(pods))
+	for i, p := range pods {
+		added[i] = p.constraints()
 	}
+	next := *n
+	next.Pods = api.Append(n.Pods, pods...)
+	next.load = n.load.With(added...)
 	return &next
 }
 
 // Allocatable returns how much of a resource the node has for pods; CPU is in thousandths.
 func (n *Node) Allocatable(name corev1.ResourceName) int64 {
-	return amountOf(name, n.Status.Allocatable[name])
+	return nodefit.Amount(name, n.Status.Allocatable[name])
 }
 
 // Movable returns the pods that need another node if this one is removed.
@@ -138,9 +128,8 @@ func (s *State) daemons() (pods []*Pod) {
 			maps.Copy(requests, r.Requests)
 			r.Requests = requests
 		}
-		p := s.newPod(&corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec})
-		p.Daemon = true
-		pods = append(pods, p)
+		pod := &corev1.Pod{ObjectMeta: template.ObjectMeta, Spec: template.Spec}
+		pods = append(pods, &Pod{Pod: pod, Daemon: true, parsed: nodefit.WithoutVolumes(s.objects, pod)})
 	}
 	return pods
 }
@@ -152,7 +141,7 @@ func (s *Snapshot) Template(g *fleet.Group, name string) *Node {
 	n := newNode(o, g)
 	n.Upcoming, n.usable = true, true
 	for _, p := range s.daemons {
-		if p.selects(n) && p.tolerates(n) {
+		if p.constraints().Suits(o) {
 			n = n.With(p)
 		}
 	}

@@ -43,7 +43,9 @@ type State struct {
 	// Runs, if not nil, reports whether the autoscaler's program runs. While it does not, the autoscaler does nothing.
 	Runs func() bool
 
-	nodes, daemonSets, budgets, claims, volumes, classes, namespaces *client.Informer
+	nodes, daemonSets, budgets *client.Informer
+	// objects has what the constraints of pods refer to.
+	objects informers
 
 	recorder *client.Recorder
 	recent   map[eventKey]time.Time
@@ -68,8 +70,10 @@ func NewState(env *controller.Env, f *fleet.Fleet, component string) *State {
 	s.recorder = env.Recorder(env.NewClient(component), component)
 	forgetAll := func(api.Object) { clear(s.parsed) }
 	s.Pods = s.watch(api.Pods, func(o api.Object) { delete(s.parsed, o.GetUID()) })
-	s.claims, s.volumes = s.watch(api.PersistentVolumeClaims, forgetAll), s.watch(api.PersistentVolumes, forgetAll)
-	s.classes, s.namespaces = s.watch(api.StorageClasses, forgetAll), s.watch(api.Namespaces, forgetAll)
+	s.objects = informers{}
+	for _, r := range []*api.Resource{api.PersistentVolumeClaims, api.PersistentVolumes, api.StorageClasses, api.Namespaces} {
+		s.objects[r] = s.watch(r, forgetAll)
+	}
 	s.daemonSets, s.budgets = s.watch(api.DaemonSets, func(api.Object) {}), s.watch(api.PodDisruptionBudgets, func(api.Object) {})
 	controller.AddPodIndices(s.Pods)
 	s.nodes = env.Informers.For(api.Nodes, client.Options{})
