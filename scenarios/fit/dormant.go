@@ -55,7 +55,7 @@ func findDormant(store *cluster.Store, u usage) (all []dormant) {
 				r.workload = d.name
 				r.setUsage(u[d.name]...)
 				for _, claim := range slices.DeleteFunc(claims, exists) {
-					r.addVolume(claim, store)
+					r.constraints.AddClaim(store, claim)
 				}
 				d.pods = append(d.pods, r)
 			}
@@ -188,7 +188,7 @@ func (v vacancies) place(pods []*resident) (fitting, rest []*resident) {
 
 // canRunOn reports whether a node suits a dormant pod and has room for it.
 func (r *resident) canRunOn(n node) bool {
-	return n.free.times(r.need) > 0 && (r.Spec.NodeName == "" || r.Spec.NodeName == n.Name) && r.accepts(n.Node)
+	return n.free.times(r.need) > 0 && (r.Spec.NodeName == "" || r.Spec.NodeName == n.Name) && r.constraints.Suits(n.Node)
 }
 
 // reserve makes a pool keep a type and a node that can run a dormant pod, even if other pods take that room today. It returns the cells

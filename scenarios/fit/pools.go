@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
@@ -221,7 +222,7 @@ func losesDaemon(template *corev1.Node) func(*resident) bool {
 	return func(r *resident) bool {
 		pod := api.Shallow(r.Pod)
 		pod.Spec.Affinity = nil // Its controller has replaced that with the name of the node.
-		return !(&resident{Pod: pod, node: r.node}).acceptsInstead(template)
+		return !(&resident{Pod: pod, node: r.node, constraints: nodefit.NewPod(nil, pod)}).acceptsInstead(template)
 	}
 }
 

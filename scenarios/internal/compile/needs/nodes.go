@@ -53,7 +53,8 @@ func (s *Objects) lackingNodes(existing []*corev1.Node, placements func(api.Obje
 			extended = nil
 		}
 		for _, p := range placements(o, spec) {
-			if slices.ContainsFunc(existing, func(n *corev1.Node) bool { return p.allows(n) && hasResources(n, extended) }) {
+			allowed := p.selector()
+			if slices.ContainsFunc(existing, func(n *corev1.Node) bool { return allowed.Matches(n) && hasResources(n, extended) }) {
 				continue
 			}
 			for _, n := range newNodes(p, existing, requests) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 )
 
 // term is what one node must be like. The key metadata.name stands for its name.
@@ -129,45 +130,28 @@ func (s *Objects) byClass(name string) (p placement) {
 	if !ok {
 		return nil
 	}
-	for _, topology := range class.AllowedTopologies {
-		var t term
-		for _, e := range topology.MatchLabelExpressions {
-			t = append(t, oneOf(e.Key, e.Values...))
-		}
-		p = append(p, t)
+	for _, allowed := range nodefit.AllowedBy(class) {
+		p = append(p, allowed.MatchExpressions)
 	}
 	return p
 }
 
-func (p placement) allows(n *corev1.Node) bool {
-	return slices.ContainsFunc(p, func(t term) bool {
-		return !slices.ContainsFunc(t, func(r corev1.NodeSelectorRequirement) bool {
-			value, exists := n.Labels[r.Key]
+// selector returns what matches the nodes that p allows.
+func (p placement) selector() nodefit.Selector {
+	choices := make([]corev1.NodeSelectorTerm, len(p))
+	for i, t := range p {
+		if len(t) == 0 {
+			return nodefit.Selector{}
+		}
+		for _, r := range t {
 			if r.Key == metav1.ObjectNameField {
-				value, exists = n.Name, true
+				choices[i].MatchFields = append(choices[i].MatchFields, r)
+			} else {
+				choices[i].MatchExpressions = append(choices[i].MatchExpressions, r)
 			}
-			return !meets(r, value, exists)
-		})
-	})
-}
-
-// meets reports whether a label meets a requirement.
-func meets(r corev1.NodeSelectorRequirement, value string, exists bool) bool {
-	switch r.Operator {
-	case corev1.NodeSelectorOpIn:
-		return exists && slices.Contains(r.Values, value)
-	case corev1.NodeSelectorOpNotIn:
-		return !exists || !slices.Contains(r.Values, value)
-	case corev1.NodeSelectorOpExists:
-		return exists
-	case corev1.NodeSelectorOpDoesNotExist:
-		return !exists
+		}
 	}
-	number, err := strconv.ParseInt(value, 10, 64)
-	if r.Operator == corev1.NodeSelectorOpGt {
-		return err == nil && number > boundOf(r)
-	}
-	return err == nil && number < boundOf(r)
+	return nodefit.AnyOf(choices...)
 }
 
 // boundOf returns the number of the operators Gt and Lt. The API server refuses any other value.
@@ -180,7 +164,16 @@ func boundOf(r corev1.NodeSelectorRequirement) (bound int64) {
 
 // accepts reports whether a label meets all requirements, which must be about its key.
 func (t term) accepts(value string, exists bool) bool {
-	return !slices.ContainsFunc(t, func(r corev1.NodeSelectorRequirement) bool { return !meets(r, value, exists) })
+	const key = "label" // It stands for both the name and the hostname of a new node.
+	renamed := slices.Clone(t)
+	for i := range renamed {
+		renamed[i].Key = key
+	}
+	var n corev1.Node
+	if exists {
+		n.Labels = map[string]string{key: value}
+	}
+	return placement{renamed}.selector().Matches(&n)
 }
 
 // listed returns the values that the requirements name and accept. They must be about one key.

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
@@ -93,14 +94,33 @@ func TestLabelsAndTaintsKeepASurgeOffANode(t *testing.T) {
 		if c.taint != "" {
 			node.Spec.Taints = []corev1.Taint{{Key: "reserved", Effect: c.taint}}
 		}
-		if got := admits(node, pod(t, c.pod)); got != c.want {
+		if got := canSurge(nodefit.NewNodes(nil, []*corev1.Node{node}, nil), nodefit.NewPod(nil, pod(t, c.pod)), false); got != c.want {
 			t.Errorf("a node with the taint %q admits {%s}: %v, want %v", c.taint, c.pod, got, c.want)
 		}
 	}
 }
 
 func nodeIn(zone string) *corev1.Node {
-	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"zone": zone}}}
+	return &corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"zone": zone}},
+		Status:     corev1.NodeStatus{Allocatable: api.Quantities("cpu", "4", "pods", "110")},
+	}
+}
+
+// surges reports whether a copy of a pod that runs on the first of some nodes fits on any of them.
+func surges(pod *corev1.Pod, roomCanGrow bool, nodes ...*corev1.Node) bool {
+	nodes[0].Name = "first"
+	pod.Spec.NodeName = "first"
+	return canSurge(nodefit.NewNodes(nil, nodes, []*corev1.Pod{pod}), nodefit.NewPod(nil, pod), roomCanGrow)
+}
+
+func TestASurgeNeedsRoomUnlessThatCanGrow(t *testing.T) {
+	large := pod(t, "containers: [{name: c, resources: {requests: {cpu: 3}}}]")
+	for _, roomCanGrow := range []bool{false, true} {
+		if got := surges(large, roomCanGrow, nodeIn("a")); got != roomCanGrow {
+			t.Errorf("room can grow: %v, but a surge is possible: %v", roomCanGrow, got)
+		}
+	}
 }
 
 func TestHostPortsAndAntiAffinityKeepCopiesApart(t *testing.T) {
@@ -122,7 +142,7 @@ func TestHostPortsAndAntiAffinityKeepCopiesApart(t *testing.T) {
 		{name: "a key that nodes lack", pod: avoids("web", "rack"), other: node},
 		{name: "other pods", pod: avoids("db", "zone"), other: node},
 	} {
-		if got := conflict(pod(t, c.pod), node, c.other); got != c.want {
+		if got := !surges(pod(t, c.pod), false, node, c.other); got != c.want {
 			t.Errorf("%s: conflict is %v, want %v", c.name, got, c.want)
 		}
 	}

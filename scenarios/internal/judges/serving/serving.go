@@ -84,7 +84,7 @@ func (j *Judge) changed(known *health.Workload, p *health.Replica) {
 		if known.Desired == 0 || !slices.ContainsFunc(j.Scenario.Spec.KeepServing, func(pattern string) bool { return matches(pattern, known.Ref) }) {
 			return
 		}
-		w = &workload{Workload: known, size: known.Desired}
+		w = &workload{Workload: known, size: known.Desired, roomCanGrow: j.Scenario.DefaultNodes || j.Cluster.Fleet() != nil}
 		j.byRef[known.Ref] = w
 	}
 	if p != nil && p.Serves {

@@ -4,13 +4,10 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
-	scheduling "k8s.io/component-helpers/scheduling/corev1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
-	"k8s.io/klog/v2"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 )
 
 // surgeWouldKeep reports whether maxUnavailable 0 is possible, and would have kept a pod that does not share the node of another replica.
@@ -18,28 +15,42 @@ func (w *workload) surgeWouldKeep(store *cluster.Store, pod *corev1.Pod) bool {
 	if w.Resource != api.Deployments && !api.IsRollout(w.Resource) || w.Desired < w.size || rollOutTakes(w.Object, w.size) == 0 || hasVolumeForOneNode(store, pod) {
 		return false
 	}
-	used := map[string]bool{}
+	var ready []*corev1.Pod
 	for _, p := range w.Replicas {
 		if p.Pod.UID != pod.UID && p.Pod.DeletionTimestamp == nil && api.IsPodReady(p.Pod) {
-			used[p.Pod.Spec.NodeName] = true
+			ready = append(ready, p.Pod)
 		}
 	}
-	if used[pod.Spec.NodeName] {
+	if slices.ContainsFunc(ready, func(other *corev1.Pod) bool { return other.Spec.NodeName == pod.Spec.NodeName }) {
 		return false
 	}
-	used[pod.Spec.NodeName] = true
-	var occupied, admitting []*corev1.Node
-	for _, node := range api.Items[*corev1.Node](store.List(api.Nodes, "", nil)) {
-		if used[node.Name] {
-			occupied = append(occupied, node)
-		}
-		if admits(node, pod) {
-			admitting = append(admitting, node)
-		}
+	nodes := nodefit.NewNodes(store, api.Items[*corev1.Node](store.List(api.Nodes, "", nil)), append(ready, pod))
+	return canSurge(nodes, nodefit.NewPod(store, successorOf(pod, api.PodSpecOf(w.Object))), w.roomCanGrow)
+}
+
+// canSurge reports whether a further pod fits beside the replicas. The nodes have no other pods, since those may end, move or be
+// preempted. Affinity to them is therefore no obstacle.
+func canSurge(nodes nodefit.Nodes, further *nodefit.Pod, roomCanGrow bool) bool {
+	lasts := func(o nodefit.Obstacle) bool {
+		return o.Rule != nodefit.PodAffinity && (!roomCanGrow || o.Rule != nodefit.Resources && o.Rule != nodefit.Spread)
 	}
-	return slices.ContainsFunc(admitting, func(node *corev1.Node) bool {
-		return !slices.ContainsFunc(occupied, func(other *corev1.Node) bool { return conflict(pod, node, other) })
+	fit := nodes.Fit(further)
+	return slices.ContainsFunc(nodes, func(n nodefit.Node) bool { return !slices.ContainsFunc(fit.Obstacles(n), lasts) })
+}
+
+// successorOf returns a pod as the next revision creates it: with the template's resources, with ephemeral volumes of its own, and without
+// the spread constraints that count each revision separately.
+func successorOf(pod *corev1.Pod, template *corev1.PodSpec) *corev1.Pod {
+	next := pod.DeepCopy()
+	spec := &next.Spec
+	for i := range min(len(spec.Containers), len(template.Containers)) {
+		spec.Containers[i].Resources = template.Containers[i].Resources
+	}
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.Ephemeral != nil })
+	spec.TopologySpreadConstraints = slices.DeleteFunc(spec.TopologySpreadConstraints, func(c corev1.TopologySpreadConstraint) bool {
+		return len(c.MatchLabelKeys) > 0
 	})
+	return next
 }
 
 func hasVolumeForOneNode(store *cluster.Store, pod *corev1.Pod) bool {
@@ -52,26 +63,4 @@ func hasVolumeForOneNode(store *cluster.Store, pod *corev1.Pod) bool {
 		}
 	}
 	return false
-}
-
-// admits reports whether the labels and taints of a node allow a pod.
-func admits(node *corev1.Node, pod *corev1.Pod) bool {
-	_, repels := scheduling.FindMatchingUntoleratedTaint(klog.Logger{}, node.Spec.Taints, pod.Spec.Tolerations,
-		func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }, false)
-	allowed, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(node)
-	return allowed && err == nil && !repels
-}
-
-// conflict reports whether a host port or anti-affinity keeps two copies of a pod from running on a and b.
-func conflict(pod *corev1.Pod, a, b *corev1.Node) bool {
-	if a == b && slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
-		return slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.HostPort != 0 })
-	}) {
-		return true
-	}
-	anti := api.Deref(api.Deref(pod.Spec.Affinity, corev1.Affinity{}).PodAntiAffinity, corev1.PodAntiAffinity{})
-	return slices.ContainsFunc(anti.RequiredDuringSchedulingIgnoredDuringExecution, func(t corev1.PodAffinityTerm) bool {
-		domain, has := a.Labels[t.TopologyKey]
-		return has && domain == b.Labels[t.TopologyKey] && api.Selector(t.LabelSelector).Matches(labels.Set(pod.Labels))
-	})
 }

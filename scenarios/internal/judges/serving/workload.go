@@ -26,6 +26,8 @@ type workload struct {
 	fullSize, size int
 	// needed is how many must serve, and evictable how many its budgets let go. Both are 0 until it is judged.
 	needed, evictable int
+	// roomCanGrow says that an autoscaler adds nodes, or that the user has not chosen their size.
+	roomCanGrow bool
 	// rolling says that a roll-out has taken a replica since all last served.
 	rolling bool
 	// drained is the node of the first replica that was evicted since then.
