@@ -105,7 +105,7 @@ func (d *drill) addGap(gap transition.Gap) {
 		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Message: text,
 		Objects: append([]reports.Ref{gap.Service}, gap.Workloads...),
 		Cause: &reports.RootCause{
-			Kind: reports.CauseField, Object: gap.Service, Field: field, Text: why,
+			Kind: reports.CauseField, Object: gap.Service, Field: field, Text: why, Basis: reports.OnlySeen,
 			Origin: &reports.Origin{Kind: reports.OriginField, Object: gap.Service, Field: field, Links: []string{why}, Advice: advice},
 		},
 	})

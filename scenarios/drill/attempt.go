@@ -69,6 +69,7 @@ func (a *attempt) perform(ctx context.Context) error {
 		return err
 	}
 	a.tracker, a.meter = track(a.cluster, a.drill.inventory), a.drill.inventory.clients.Watch(a.cluster)
+	a.tracker.taken = a.Lost
 	a.drill.options.Operators.table().Start(a.cluster)
 	defer func() { a.result.Watched += a.run.Now() - a.drill.begins }()
 	switch a.Kind {
@@ -85,8 +86,12 @@ func (a *attempt) perform(ctx context.Context) error {
 // advance runs the cluster until done returns true.
 func (a *attempt) advance(ctx context.Context, done func() bool) error {
 	for {
-		if err := a.run.RunUntil(ctx, scenarios.At(a.run.Now()+lookEvery)); err != nil || done() {
+		if err := a.run.RunUntil(ctx, scenarios.At(a.run.Now()+lookEvery)); err != nil {
 			return err
+		}
+		a.traceOutages()
+		if done() {
+			return nil
 		}
 	}
 }

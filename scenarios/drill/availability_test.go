@@ -143,7 +143,7 @@ func TestRunAndDrillReportTheSameOutage(t *testing.T) {
 		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "fault", Do: fault, At: format.Duration(surveyed(t, s, Options{Seed: seed}).begins), HasAt: true})
 		s.Spec.Expect, s.Spec.Timeout = nil, format.Duration(time.Hour)
 		s.Spec.Measure = []format.Measure{{Metric: "unavailability_seconds", Min: format.Bound{Set: true, Text: "0"}}}
-		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: seed})
+		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: seed, NoExperiments: true})
 		if err != nil {
 			t.Fatal(err)
 		}

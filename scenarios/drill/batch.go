@@ -143,6 +143,8 @@ func (d *drill) count(planned *trial, r *trialResult) {
 	for _, h := range r.Hits {
 		w, o := d.inventory.workloads[h.Workload], h.Outcome
 		o.watched, o.obstacle, o.avoidable = h.Watched, h.Cause, h.Avoidable
+		o.recorded = h.Recorded
+		o.collateral = h.Collateral
 		o.MajorityLost = o.Lowest < w.Replicas && w.quorum.losesMajority(t.Kind, t.Kind == PoolLoss && d.pools[t.Target].Spot, t.Lost)
 		simulated := o
 		if t.Kind.loses() && !t.Total && !t.ControlPlaneDown { // Otherwise the pods are not evicted, or not all at once.

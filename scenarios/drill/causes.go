@@ -43,6 +43,8 @@ type Cause struct {
 	// weaknesses begin with the one that the texts describe.
 	weaknesses []weakness
 	weight     float64
+	// tried are the workloads for which a change was tried, with any result.
+	tried []*Workload
 	// measured is nil unless there are Fixes.
 	measured *measuredFix
 }
@@ -65,7 +67,7 @@ const (
 	CauseLocalVolume     CauseKind = "local-volume"       // no remaining node reaches a volume
 	CausePinned          CauseKind = "pinned"             // no remaining node satisfies the pods' rules
 	CauseBarePod         CauseKind = "bare-pod"           // a pod has no owner
-	CauseStuck           CauseKind = "stuck"              // replicas do not come back for another reason
+	CauseStuck           CauseKind = "stuck"              // replicas stop or do not come back for another reason
 	CauseNeedsRepair     CauseKind = "needs-repair"       // a change makes replicas wait for their machine
 	CauseBudget          CauseKind = "budget"             // a PodDisruptionBudget blocks drains
 	CauseDoNotDisrupt    CauseKind = "do-not-disrupt"     // an annotation does
@@ -101,7 +103,9 @@ func (w *weakness) explainedBy() []CauseKind {
 	case CauseNoRoom:
 		return []CauseKind{CauseAutoscaler, CausePinned}
 	case CauseStuck:
-		return lasting
+		if !w.isCollateral() {
+			return lasting
+		}
 	case CauseRollOutBlocked:
 		if w.outcome.obstacle.Field == "" && w.outcome.obstacle.Quota == "" {
 			return []CauseKind{CauseStuck, CauseLockOut}
@@ -118,7 +122,7 @@ func (w *weakness) explainedBy() []CauseKind {
 func (w *weakness) rootAmong(own []*weakness) *weakness {
 	for _, kind := range w.explainedBy() {
 		i := slices.IndexFunc(own, func(other *weakness) bool {
-			return other.kind == kind && other.excused == w.excused && (w.warns || !other.warns)
+			return other.kind == kind && !other.isCollateral() && other.excused == w.excused && (w.warns || !other.warns)
 		})
 		if i >= 0 && own[i] != w {
 			return own[i].rootAmong(own)
@@ -216,6 +220,8 @@ func (c *Cause) sumUp() {
 	c.SeenIn, c.Effects, c.Before, c.Acceptance = seenIn(c), detailsOf(c), first.outcome.beforeInWords(), first.verdict
 	if first.code == CodeNotRecovered || first.outcome.obstacle.ControlPlane {
 		c.Reason = first.outcome.Reason
+	} else if first.isCollateral() || first.kind == CauseNoRoom {
+		c.Reason = first.outcome.collateral.Text
 	}
 }
 

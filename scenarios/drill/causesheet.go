@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,7 +38,7 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 		switch c := r.causeOf(f); {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
 		case f.Code == CodeServiceCutOff:
-			facts := []sheet.Fact{{Label: "try", Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
+			facts := []sheet.Fact{{Label: sheet.NotTried, Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
 			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Place: f.Place.String(), Facts: facts})
 		case c == nil:
 			seen := sheet.Fact{Label: "seen", Text: strings.Join(f.Details, "; ")}
@@ -79,7 +78,7 @@ func factsOf(c *Cause) (facts []sheet.Fact) {
 		add("check first", c.Fixes[0].Caveat)
 	}
 	add("no patch", c.NoFix)
-	add("advice, not tried", c.Advice)
+	add(sheet.NotTried, c.Advice)
 	add("needed by", abridge(c.Dependents))
 	add("reported", c.Reason)
 	add("before the change", c.Before)
@@ -135,7 +134,14 @@ func warningOf(c *Cause) string {
 	if len(c.Fixes) > 0 {
 		return c.Text + "; " + changeOf(c)
 	}
-	return strings.TrimSuffix(c.Text+"; "+shortEffect(c)+"; "+cmp.Or(c.NoFix, c.Advice), "; ")
+	text := c.Text + "; " + shortEffect(c)
+	switch {
+	case c.NoFix != "":
+		text += "; " + c.NoFix
+	case c.Advice != "":
+		text += "; " + sheet.NotTried + ": " + c.Advice
+	}
+	return text
 }
 
 // fixSection has every fix with its patch.

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
@@ -101,10 +102,12 @@ func failureNote(f *reports.Finding, code reports.Code, what string) reports.Not
 }
 
 func resetNote(r transition.Reset) reports.Note {
-	const text = "deploying %s takes replicas from its autoscaler; it sets them from %d to %d against %s, %s"
-	subject, advice := nameOf(r.Workload), "so remove spec.replicas"
+	const text = "deploying %s takes replicas from its autoscaler; it sets them from %d to %d against %s%s"
+	subject := nameOf(r.Workload)
+	advice := "; " + sheet.NotTried + ": remove spec.replicas"
 	if r.ToDefault {
-		subject, advice = subject+" once", "because spec.replicas is removed; first let the autoscaler alone own that field"
+		subject += " once"
+		advice = ", because spec.replicas is removed; " + sheet.NotTried + ": first let the autoscaler alone own that field"
 	}
 	return reports.Note{
 		Kind: reports.Remark, Code: codeReplicasReset, Subject: subject, Objects: []reports.Ref{r.Workload, r.Autoscaler},

@@ -80,22 +80,30 @@ func whyLacking(w *Workload, t *Trial, o *Outcome) root {
 		return root{CauseRollOutBlocked, cmp.Or(by.Quota, by.Webhook, by.Field, w.Name)}
 	case w.isBarePod():
 		return root{kind: CauseBarePod}
-	case by.Webhook != "":
-		return root{CauseLockOut, by.Webhook}
-	case by.Autoscaler != "":
-		return root{CauseAutoscaler, by.Autoscaler}
-	case by.Quota != "":
-		return root{CauseQuota, api.Key(w.ref.Namespace, by.Quota)}
-	case by.Claim != "" && !o.Recovered:
-		return root{kind: CauseLocalVolume}
-	case by.NoNode && w.pinnedBy() != "":
-		return root{CausePinned, w.pinnedBy()}
-	case by.Field == requestsField, by.NoNode, o.WithoutRoom > 0:
-		return root{kind: CauseNoRoom}
-	case by.ControlPlane:
-		return root{CauseStuck, "control plane"}
-	case by.Terminating:
-		return root{CauseStuck, "lost nodes"}
+	}
+	return rootOfObstacle(w, t, o)
+}
+
+// rootOfObstacle maps what a run has recorded to the kinds of causes. The first row that applies decides. Without one, the root says
+// only what was seen.
+func rootOfObstacle(w *Workload, t *Trial, o *Outcome) root {
+	by := o.obstacle
+	for _, row := range []struct {
+		applies bool
+		root    root
+	}{
+		{by.Webhook != "", root{CauseLockOut, by.Webhook}},
+		{by.Autoscaler != "", root{CauseAutoscaler, by.Autoscaler}},
+		{by.Quota != "", root{CauseQuota, api.Key(w.ref.Namespace, by.Quota)}},
+		{by.Claim != "" && !o.Recovered, root{kind: CauseLocalVolume}},
+		{by.NoNode && w.pinnedBy() != "", root{CausePinned, w.pinnedBy()}},
+		{by.NoNode || by.Field == requestsField, root{kind: CauseNoRoom}},
+		{by.ControlPlane, root{CauseStuck, "control plane"}},
+		{by.Terminating || t.Total, root{CauseStuck, "lost nodes"}},
+	} {
+		if row.applies {
+			return row.root
+		}
 	}
 	return root{CauseStuck, w.Name}
 }
@@ -109,18 +117,19 @@ func whyDown(w *Workload, t *Trial, o *Outcome) root {
 		return root{kind: CauseRollOutTakesAll}
 	case t.Kind.evicts():
 		return root{kind: CauseEvictedTogether}
-	case t.Kind == RollOut, len(t.Lost) > 0 && w.servingOn(t.Lost) < w.Replicas: // Other pods have taken the room of the rest.
-		return root{kind: CauseNoRoom}
+	case t.Kind == RollOut, len(t.Lost) > 0 && w.servingOn(t.Lost) < w.Replicas: // The trial has spared some replicas.
+		return o.collateral.root()
 	}
 	return root{CauseTogether, placeOf(t.Kind) + " " + t.Target}
 }
 
 // wholeLoss puts a weakness down to the only node, the only zone or a pool of spot instances, if the trial has taken that away.
 func wholeLoss(t *Trial, spot bool, w weakness) (weakness, bool) {
+	lacksNodes := w.kind == CauseNoRoom || w.kind == CausePinned || w.kind == CauseStuck && w.outcome.WithoutRoom > 0
 	switch {
 	case w.warns: // It also lacks replicas, unless it has found another node.
 		return w, false
-	case spot && (t.Total || w.kind == CauseTogether || w.kind == CauseNoRoom || w.kind == CausePinned):
+	case spot && (t.Total || w.kind == CauseTogether || lacksNodes):
 		w.root = root{CauseSpotPool, t.Target}
 	case t.Total && t.Kind == NodeLoss:
 		w.root, w.code = root{CauseSingleNode, t.Target}, CodeSingleNode

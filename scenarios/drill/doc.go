@@ -15,14 +15,17 @@
 //	plan.go, equivalence.go, assumptions.go       which trials follow
 //	batch.go, otherbuild.go                       running them, or reading their results
 //	attempt.go                                    one run: see loss.go, maintenance.go, rollout.go and webhooks.go
-//	tracker.go, hits.go, obstacle.go, room.go     what it did to each workload
+//	tracker.go, hits.go                           what it did to each workload
+//	view.go, obstacle.go, unplaced.go             why replicas are missing, from the causes that the run has traced
+//	collateral.go                                 why replicas stopped that the trial has spared
 //	diagnosis.go, majority.go, dependencies.go    the weaknesses of an outcome
 //	harm.go, accept.go, baseline.go               which of them count
 //	change.go, applying.go                        a change over an old version or a cluster, and what it does by itself
 //	oldtrials.go, oldlimits.go                    the trials of the old version, and what it says about the user's cluster
 //	deployments.go                                going back, and the next deployment
 //	causes.go, sentences.go, findings.go          one finding for each cause
-//	remedies.go, fixes.go                         the changes, and their trials
+//	basis.go                                      how a cause is known
+//	remedies.go, fixes.go, advice.go              the changes and their trials, and what is not tried
 //	result.go, cluster.go, conclusions.go         the result and its JSON format
 //	sheet.go, causesheet.go, ranking.go, page.go  the result for people
 //	worst.go, course.go, coursecharts.go          its worst harm, and its trials over time

@@ -76,7 +76,7 @@ func (d *drill) report(c *Cause) {
 	first := &c.weaknesses[0]
 	f := reports.Finding{
 		Source: reports.SourceObject, Code: first.code, Reason: reports.Reason(c.Trials[0]), Subject: c.Workloads[0], Object: c.Workloads[0],
-		Message: effectOf(first, "it"), Details: []string{c.Text}, Cause: &reports.RootCause{Kind: reports.CauseKind(c.Kind), Subject: c.ID, Text: c.Text},
+		Message: effectOf(first, "it"), Details: []string{c.Text}, Cause: c.rootCause(),
 	}
 	for _, w := range c.weaknesses {
 		if f.Objects = appendNew(f.Objects, w.workload.ref); w.fails() {
@@ -118,7 +118,7 @@ func noteOf(c *Cause, f *reports.Finding) reports.Note {
 
 // advise sets the advice of a cause's workloads, and says if there is no change.
 func (d *drill) advise(c *Cause) {
-	c.Advice = adviceFor(c)
+	c.Advice = adviceFor(c, d.inventory.autoscaled)
 	for _, fix := range c.Fixes {
 		w := d.inventory.workloads[d.inventory.index[fix.Workload]]
 		w.Advice = appendNew(w.Advice, Advice{fix.Field, fix.action() + ". Tried in the " + fix.results()})

@@ -204,8 +204,8 @@ func (r *round) isNew(w *weakness) bool {
 	}
 	return !slices.ContainsFunc(r.before.observed, func(old weakness) bool {
 		sameTrial := old.outcome.Trial == w.outcome.Trial
-		if old.workload.Name != name { // Where room is short, chance decides which pods go without.
-			return sameTrial && old.kind == CauseNoRoom && w.kind == CauseNoRoom
+		if old.workload.Name != name { // Chance decides which pods go without room, or are on a node that becomes NotReady.
+			return sameTrial && old.root == w.root && (w.kind == CauseNoRoom || w.isCollateral())
 		}
 		milder := old.harm.includes(w.harm) || w.harm == HarmDegraded && old.harm == HarmOutage && w.kind == CauseMajority
 		return w.warns && (old.kind == w.kind || sameTrial && !old.warns) || sameTrial && milder && (old.kind == w.kind || w.kind == CauseMajority)
@@ -253,6 +253,7 @@ func (r *round) decide() {
 }
 
 func (r *remedy) reject(why string) {
+	r.cause.tried = appendNew(r.cause.tried, r.weakness.workload)
 	if r.candidates, r.alone = r.candidates[1:], false; len(r.candidates) == 0 {
 		r.cause.NoFix = cmp.Or(r.cause.NoFix, fmt.Sprintf("no change that was tried helps %s: %s", r.weakness.workload.Name, why))
 	}
@@ -276,6 +277,7 @@ func (r *round) measure(m *remedy) {
 	if m.cause.measured == nil {
 		m.cause.measured = &measuredFix{weakness: w, after: r.after.result.courses[courseOf(&worst.Outcome, worst.Workload)]}
 	}
+	m.cause.tried = appendNew(m.cause.tried, w.workload)
 	m.cause.Fixes = append(m.cause.Fixes, Fix{
 		Workload: w.workload.Name, Object: p.Target, Field: p.Field, Text: p.Text, Patch: p.YAML(), Caveat: p.Caveat, Remains: remains,
 		Trial: trial, Before: figureOf(w.kind, w.outcome, w.workload.Replicas), After: figureOf(w.kind, &worst.Outcome, worst.Replicas),

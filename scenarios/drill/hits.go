@@ -3,17 +3,14 @@ package drill
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"sync"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // hits returns the outcomes of the workloads that have lost a pod or requests, and of those that are in also.
 func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool) (hits []hit) {
+	a.traceOutages()
 	t, view, seen := a.tracker, a.view(), a.seenByClients()
 	for i, w := range t.inventory.workloads {
 		t.look(i)
@@ -22,6 +19,7 @@ func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool)
 			continue
 		}
 		h.Workload, h.Watched, h.Trial, h.Target, h.Trials = i, t.now()-t.began, a.Name, target, 1
+		h.Collateral = s.collateral
 		h.Course = a.course(i, h.LostRequests)
 		h.Lowest, h.DownSeconds = s.lowest, s.down.longestUntil(t.now()).Seconds()
 		h.Recovered = (!s.short.open || withNodes && !s.down.open) && (a.Kind != RollOut || !also[i] || a.hasRolledOut(i))
@@ -34,7 +32,8 @@ func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool)
 			h.NotSimulated, h.Reason = true, fmt.Sprintf("the operator of the kind %s is not simulated", w.ref.Kind)
 		case !h.Recovered:
 			h.Never, h.Missing = a.isFinal(wait, i), t.missing(i)
-			if view.explain(&h); a.stranded == nil && a.Kind.loses() {
+			view.explain(&h)
+			if a.stranded == nil && a.Kind.loses() {
 				a.blameLostNode(&h)
 			}
 		case withNodes:
@@ -44,6 +43,7 @@ func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool)
 		default:
 			h.RecoverySeconds = max(s.short.since-t.began, 0).Seconds()
 			h.AfterRepair, h.WithoutRoom, h.Reason, h.Cause = waited, before.WithoutRoom, before.Reason, before.Cause
+			h.Recorded = before.Recorded
 		}
 		hits = append(hits, h)
 	}
@@ -83,48 +83,4 @@ func (a *attempt) seenByClients() map[int]hit {
 		}
 	}
 	return seen
-}
-
-// view explains missing replicas by the state of the cluster at one moment.
-type view struct {
-	tracker   *tracker
-	unsettled func() []reports.Finding
-	room      func() *room
-	tied      []TiedVolume
-}
-
-func (a *attempt) view() view {
-	return view{a.tracker, sync.OnceValue(a.run.Unsettled), sync.OnceValue(func() *room { return newRoom(a.cluster.Store()) }), a.drill.cluster.TiedVolumes}
-}
-
-// explain sets the reason and the obstacle of a hit. It returns the number of pods without a node, and how many of them lack only room.
-func (v view) explain(h *hit) (pending, withoutRoom int) {
-	t := v.tracker
-	w, pods := t.inventory.workloads[h.Workload], t.podsOf(h.Workload)
-	h.explain(v.unsettled(), t.cluster.Store(), w, pods)
-	if h.Cause.Field == requestsField { // The scheduler checks the room before the rules that may exclude a node anyway.
-		h.Cause.Field = ""
-	}
-	for _, pod := range pods {
-		if pod.Spec.NodeName != "" || pod.DeletionTimestamp != nil {
-			continue
-		}
-		pending++
-		found := v.room().obstacleOf(pod)
-		if found.Field == requestsField {
-			withoutRoom++
-		}
-		if found != (obstacle{}) && h.Cause.Field != requestsField {
-			h.Cause = found
-		}
-	}
-	if name := api.PodSpecOf(w.object).NodeName; w.pinnedBy() == "nodeName" && !v.room().isReady(name) {
-		h.Cause = obstacle{NoNode: true}
-	}
-	// A new node would reach the volumes of its zone, but not those of a lost machine.
-	local := slices.ContainsFunc(v.tied, func(volume TiedVolume) bool { return volume.Claim == h.Cause.Claim && volume.Node != "" })
-	if scaler := t.inventory.autoscaler; scaler != nil && pending > 0 && !local && !scaler.isPassive() && scaler.serving(t.record) == 0 {
-		h.Cause.Autoscaler = scaler.Name
-	}
-	return pending, withoutRoom
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
@@ -39,6 +40,8 @@ type inventory struct {
 	reserved map[string]bool
 	// autoscaler is the workload that adds nodes, or nil.
 	autoscaler *Workload
+	// autoscaled says that a node autoscaler runs, in the cluster or outside of it.
+	autoscaled bool
 	// configurations has the object that configures each webhook.
 	configurations map[string]api.Object
 }
@@ -90,9 +93,10 @@ func takeInventory(c *cluster.Cluster, operators *standin.Table, webhooks []scen
 		w.describe(store, nodes)
 	}
 	for _, n := range nodes {
-		inv.reserved[n.Name] = describeNode(c, n).ControlPlane && !tolerates(&corev1.Pod{}, n)
+		inv.reserved[n.Name] = describeNode(c, n).ControlPlane && !nodefit.Tolerates(&corev1.Pod{}, n)
 		inv.ways[n.Name] = repair.WayOf(c, n.Name)
 	}
+	inv.autoscaled = c.Fleet() != nil
 	if ref, inCluster := repair.Autoscaler(c); inCluster {
 		inv.autoscaler = inv.find(ref)
 	}

@@ -41,7 +41,8 @@ func (a *attempt) lose(ctx context.Context) error {
 			}
 		}
 	})
-	if err := a.run.RunUntil(ctx, scenarios.At(a.run.Now()+noticed)); err != nil {
+	until := a.run.Now() + noticed
+	if err := a.advance(ctx, func() bool { return a.run.Now() >= until }); err != nil {
 		return err
 	}
 	a.result.ControlPlaneDown = a.cluster.EtcdLeader() < 0 || !slices.ContainsFunc(a.cluster.APIServerProcesses(), func(p *host.Process) bool { return p.Machine().Up() })
@@ -120,14 +121,16 @@ func (a *attempt) findStranded() {
 			continue
 		}
 		h := hit{Workload: i}
-		switch pending, withoutRoom := view.explain(&h); {
+		switch waiting := view.explain(&h); {
 		case a.Total, h.Cause.Quota != "" && !a.awaitsRecount(&h):
 			h.WithoutRoom = a.tracker.missing(i)
 		case serverless, api.Deref(w.pods[0].Spec.Priority, 0) < 0: // The first get a new node at once, and the others only keep room for other pods.
 		case a.Kind == PoolLoss:
-			h.WithoutRoom = pending
-		default:
-			h.WithoutRoom = withoutRoom
+			h.WithoutRoom = waiting.count
+			view.blameScheduling(&h, waiting)
+		case waiting.withoutRoom > 0: // These pods are the harm, whatever holds the others back.
+			h.WithoutRoom = waiting.withoutRoom
+			view.blameScheduling(&h, waiting)
 		}
 		if h.WithoutRoom == 0 {
 			a.blameLostNode(&h)
@@ -162,8 +165,10 @@ func (a *attempt) blameLostNode(h *hit) {
 	case i < 0:
 	case a.result.ControlPlaneDown:
 		h.Reason, h.Cause = "the control plane is down", obstacle{ControlPlane: true}
+	case h.Cause != obstacle{}: // A component has refused a replacement.
 	case pods[i].DeletionTimestamp == nil:
-		h.Reason, h.Cause = fmt.Sprintf("the pod %s is not evicted from its lost node: it tolerates that, or so many nodes are lost that Kubernetes stops evicting", pods[i].Name), obstacle{}
+		const why = "it tolerates that, or so many nodes are lost that Kubernetes stops evicting"
+		h.Reason = fmt.Sprintf("the pod %s is not evicted from its lost node: %s", pods[i].Name, why)
 	default:
 		h.blameTerminating(pods, a.Lost)
 	}

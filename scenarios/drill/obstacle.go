@@ -55,6 +55,7 @@ func (o *hit) explain(findings []reports.Finding, store *cluster.Store, w *Workl
 	root := f.Cause
 	f = cmp.Or(about(func(other *reports.Finding, ref reports.Ref) bool { return ref == root.Witness && other.Code == f.Code }), f)
 	o.Reason, o.Cause = strings.TrimSuffix(f.Message, "."), obstacle{Field: root.Field}
+	o.Recorded = recordedKind(root)
 	switch root.Kind {
 	case reports.CauseWebhook:
 		o.Cause.Webhook = root.Subject
@@ -63,6 +64,14 @@ func (o *hit) explain(findings []reports.Finding, store *cluster.Store, w *Workl
 	case reports.CauseScheduling:
 		o.Reason = firstSentence(o.Reason) // The rest is about preemption.
 	}
+}
+
+// recordedKind returns the kind of a cause, or "" if the run has traced none.
+func recordedKind(c *reports.RootCause) reports.CauseKind {
+	if c == nil || c.Kind == reports.CauseUntraced {
+		return ""
+	}
+	return c.Kind
 }
 
 // blameTerminating gives the reason for a workload whose only trouble is an evicted pod on one of the lost nodes.

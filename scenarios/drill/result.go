@@ -175,9 +175,11 @@ type Outcome struct {
 	Worse  bool   `json:"worse,omitempty"`
 	Before string `json:"before,omitempty"`
 
-	watched   time.Duration // from the trial's beginning to the end of the run
-	obstacle  obstacle
-	avoidable avoidable
+	watched    time.Duration // from the trial's beginning to the end of the run
+	obstacle   obstacle
+	avoidable  avoidable
+	recorded   reports.CauseKind
+	collateral collateral
 	// fails says that the outcome fails the drill.
 	fails bool
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -92,9 +93,11 @@ func (a *attempt) noteUnmovedVolume(w *Workload, i int) {
 		return
 	}
 	if w.singleNode != "" && a.hasRolledOut(i) && a.tracker.standings[i].lowest > 0 && api.ResourceOf(w.object) == api.Deployments {
+		const text = "the roll-out of %s finished because the new pod came to the node of the old one; " +
+			"no other node can use its volume %s at the same time; " + sheet.NotTried + ": use the strategy Recreate"
 		a.result.Notes = append(a.result.Notes, reports.Note{
 			Kind: reports.Remark, Code: codeSameNode, Subject: w.Name, Objects: []reports.Ref{w.ref},
-			Message: fmt.Sprintf("the roll-out of %s finished because the new pod came to the node of the old one; no other node can use its volume %s at the same time, so use the strategy Recreate", w.Name, w.singleNode),
+			Message: fmt.Sprintf(text, w.Name, w.singleNode),
 		})
 	}
 }

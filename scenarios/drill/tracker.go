@@ -25,6 +25,8 @@ type tracker struct {
 	// workloadOf finds the index of a workload by the UID of one of its pods.
 	workloadOf map[types.UID]int
 	began      time.Duration
+	// taken are the nodes that the trial takes away.
+	taken []string
 	// added are the nodes that have appeared.
 	added []*corev1.Node
 }
@@ -37,6 +39,9 @@ type standing struct {
 	// preempted are the pods that the scheduler has preempted.
 	preempted []types.UID
 	lowest    int
+	// collateral is about the last spared pod that stopped before the first outage. untraced is that pod while its cause is open.
+	collateral collateral
+	untraced   *corev1.Pod
 	// short is open while fewer pods serve than are wanted, and down while none does.
 	short, down spell
 	// serving has each change of the number of pods that serve.
@@ -142,6 +147,9 @@ func (t *tracker) servingChanged(w *health.Workload, p *health.Replica) {
 		s.fresh[p.Pod.UID] = true
 	case !s.fresh[p.Pod.UID]:
 		s.lost = append(s.lost, p.Pod)
+	}
+	if p != nil && !p.Serves {
+		t.noteSpared(&t.standings[i], p.Pod)
 	}
 	t.look(i)
 }

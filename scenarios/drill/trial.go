@@ -82,6 +82,9 @@ type hit struct {
 	Cause     obstacle      `json:"cause"`
 	Avoidable avoidable     `json:"avoidable,omitzero"`
 	Moves     []Move        `json:"moves,omitempty"`
+	// Recorded is the kind of the cause that the run has traced for missing replicas, if there is one.
+	Recorded   reports.CauseKind `json:"recorded,omitempty"`
+	Collateral collateral        `json:"collateral,omitzero"`
 	// Course is nil in the parts of older releases.
 	Course *course `json:"course,omitempty"`
 }

@@ -9,11 +9,11 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
+	"github.com/fauxkube/fauxkube/internal/nodefit"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -47,12 +47,9 @@ func (w *Workload) servingOn(nodes []string) (n int) {
 
 // findReach sets reach, offered and anywhere.
 func (w *Workload) findReach(nodes []*corev1.Node) {
-	required := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *api.PodSpecOf(w.object)})
-	tolerated := slices.DeleteFunc(slices.Clone(nodes), func(n *corev1.Node) bool { return !tolerates(w.pods[0], n) })
-	admitted := slices.DeleteFunc(slices.Clone(tolerated), func(n *corev1.Node) bool {
-		matches, err := required.Match(n)
-		return !matches || err != nil
-	})
+	selects := nodefit.Selects(&corev1.Pod{Spec: *api.PodSpecOf(w.object)})
+	tolerated := slices.DeleteFunc(slices.Clone(nodes), func(n *corev1.Node) bool { return !nodefit.Tolerates(w.pods[0], n) })
+	admitted := slices.DeleteFunc(slices.Clone(tolerated), func(n *corev1.Node) bool { return !selects(n) })
 	w.reach, w.offered, w.anywhere = placesOf(admitted), placesOf(tolerated), len(admitted) == len(tolerated)
 }
 
