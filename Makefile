@@ -153,7 +153,7 @@ lint: api build lint-packages
 # Formatting, vet, the rules of our own (determinism, imports, tidiness) and staticcheck; tests that run rarely included. Then
 # golangci-lint on what is new since the release 8ec1a8b.
 lint-packages: width
-	@unformatted=$$(gofmt -l cmd sim cluster internal workloads scenarios reports 2>/dev/null); \
+	@unformatted=$$(gofmt -l cmd sim cluster workloads scenarios reports 2>/dev/null); \
 	if [ -n "$$unformatted" ]; then echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; fi
 	$(GO) vet -tags long,$(TAGS) $(PACKAGES)
 	GOFLAGS='$(GOFLAGS) -tags=long,$(TAGS)' $(GO) run ./cmd/fauxlint $(PACKAGES)
@@ -367,7 +367,7 @@ list-long:
 
 # The next seven targets, mutants and known-bugs together run every test of the main module.
 long-cluster:
-	$(LONG_TEST) ./sim/... ./cluster/... ./internal/... ./workloads/... ./reports/...
+	$(LONG_TEST) ./sim/... ./cluster/... ./workloads/... ./reports/...
 
 long-commands:
 	$(LONG_TEST) ./cmd/...

@@ -10,5 +10,5 @@
 //	actions.go   taints and evictions
 //	handler.go   a node termination handler, which drains spot nodes in clusters without Karpenter
 //
-// Package internal/nodefit decides where a pod fits, and lists what that ignores. Pods with resource claims fit nowhere.
+// Package cluster/api/nodefit decides where a pod fits, and lists what that ignores. Pods with resource claims fit nowhere.
 package autoscaler

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/internal/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 )
 
 // Fit decides on which nodes a pod fits. It is valid until the snapshot changes.

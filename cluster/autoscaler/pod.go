@@ -5,8 +5,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
 )
 
 // Pod is a pod with its scheduling constraints parsed.

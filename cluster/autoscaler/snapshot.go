@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
 )
 
 // Node is a real or planned node with its pods. It is never modified, so that snapshots can share it.

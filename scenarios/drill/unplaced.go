@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 )
 
 // unplaced describes the pods of a workload that have no node.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 )
 
 // group is the running pods of one workload that have the same requests and may use the same nodes.

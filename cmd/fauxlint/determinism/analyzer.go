@@ -22,7 +22,7 @@ var Analyzer = &analysis.Analyzer{
 const module = "github.com/fauxkube/fauxkube/"
 
 // simulated are the roots of what must be deterministic.
-var simulated = []string{"sim", "cluster", "internal", "workloads", "scenarios"}
+var simulated = []string{"sim", "cluster", "workloads", "scenarios"}
 
 // hostSide are packages below those roots that run beside a simulation and not in it.
 var hostSide = map[string]string{

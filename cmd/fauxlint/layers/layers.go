@@ -1,6 +1,6 @@
 // Package layers checks the import rules: cmd -> scenarios -> {workloads, reports} -> cluster -> sim. Components of
 // the cluster share only the API: cluster/client and what lies below it. Only the API server talks to the store.
-// The groups of scenarios/internal have an order too. The folder internal is for what both components and scenarios use.
+// The groups of scenarios/internal have an order too.
 package layers
 
 import (
@@ -21,11 +21,10 @@ const module = "github.com/fauxkube/fauxkube/"
 // below lists for each top-level folder what it may import besides itself.
 var below = map[string][]string{
 	"sim":       {},
-	"internal":  {"cluster", "sim"},
-	"cluster":   {"internal", "sim"},
+	"cluster":   {"sim"},
 	"workloads": {"cluster", "sim"},
 	"reports":   {"cluster", "sim"},
-	"scenarios": {"workloads", "reports", "cluster", "internal", "sim"},
+	"scenarios": {"workloads", "reports", "cluster", "sim"},
 	"cmd":       {"scenarios", "workloads", "reports", "cluster", "sim"},
 }
 
@@ -130,9 +129,6 @@ func run(pass *analysis.Pass) (any, error) {
 // they put several together.
 func verdict(from, to string, test bool) string {
 	fromTop, toTop := top(from), top(to)
-	if fromTop == "internal" && toTop == "cluster" && !test && !within(to, "cluster/api") {
-		return "components import the folder internal, so it knows only cluster/api"
-	}
 	if fromTop != toTop {
 		for _, allowed := range below[fromTop] {
 			if toTop == allowed {

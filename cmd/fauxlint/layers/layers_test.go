@@ -15,9 +15,6 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{"sim/host", "sim", false, true},
 		{"sim", "cluster/api", false, false},
-		{"cluster/autoscaler", "internal/nodefit", false, true},
-		{"internal/nodefit", "cluster/api/claims", false, true},
-		{"internal/nodefit", "cluster/scheduler", false, false},
 		{"cluster/etcd", "sim/disk", false, true},
 		{"cluster", "scenarios", false, false},
 		{"cluster", "cluster/etcd", false, true},

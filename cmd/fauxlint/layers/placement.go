@@ -15,7 +15,7 @@ var usersOfHelpers = []string{
 func placementVerdict(from, to string, test bool) string {
 	mustAsk := allowed([]string{"cmd", "scenarios", "cluster/autoscaler"}, from) && !slices.Contains(usersOfHelpers, from)
 	if mustAsk && !test && within(to, schedulingHelpers) {
-		return "package internal/nodefit decides where a pod may run"
+		return "package cluster/api/nodefit decides where a pod may run"
 	}
 	return ""
 }

@@ -14,7 +14,7 @@ func TestASecondPlacementRuleIsRefused(t *testing.T) {
 		{"scenarios/drill", "k8s.io/component-helpers/resource", true},
 		{"scenarios/internal/twin", affinity, true},
 		{"cluster/kubelet", affinity, true},
-		{"internal/nodefit", affinity, true},
+		{"cluster/api/nodefit", affinity, true},
 	} {
 		if why := placementVerdict(c.from, c.to, false); (why == "") != c.ok {
 			t.Errorf("%s importing %s: verdict %q, want allowed %v", c.from, c.to, why, c.ok)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 )
 
 // term is what one node must be like. The key metadata.name stands for its name.

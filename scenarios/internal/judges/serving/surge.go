@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 )
 
 // surgeWouldKeep reports whether maxUnavailable 0 is possible, and would have kept a pod that does not share the node of another replica.

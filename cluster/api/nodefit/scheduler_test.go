@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"pgregory.net/rapid"
 
+	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/queue"
-	"github.com/fauxkube/fauxkube/internal/nodefit"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
