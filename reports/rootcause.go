@@ -85,6 +85,10 @@ type CauseKey struct {
 func (c *RootCause) Key() CauseKey {
 	switch o := c.Origin; {
 	case o == nil:
+	case c.Basis == ByExperiment && o.Kind == OriginSetting:
+		return CauseKey{Kind: CauseSetting, Subject: o.Field}
+	case c.Basis == ByExperiment && o.Kind == OriginStep && o.Object.Kind != "Node": // One step can make several mistakes.
+		return CauseKey{Kind: CauseStep, Object: o.Object, Subject: c.Step}
 	case o.Kind == OriginStep, o.Kind == OriginFault:
 		return CauseKey{Kind: CauseKind(o.Kind), Subject: c.Step}
 	case o.Object != (Ref{}) && (c.Kind == CauseState || c.Kind == CauseField || c.Kind == CauseLimit):

@@ -13,7 +13,7 @@ func withFile(t *testing.T, spec, faults string) (*reports.Report, error) {
 	t.Helper()
 	s := decode(t, spec)
 	s.Read = func(string) ([]byte, error) { return []byte(faults), nil }
-	return scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1})
+	return scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, NoExperiments: true})
 }
 
 const webWithClient = `

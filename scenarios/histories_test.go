@@ -71,7 +71,7 @@ func TestReplayedJobsOverTime(t *testing.T) {
 	all[0].Read = func(string) ([]byte, error) {
 		return []byte("submit,duration,gpus\n0,100,8\n20,100,8\n40,100,8\n60,100,16\n"), nil
 	}
-	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

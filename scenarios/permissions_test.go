@@ -37,7 +37,7 @@ func runWithAccounts(t *testing.T, rest string) (*reports.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	return scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	return scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 }
 
 func TestStepsAndExpectationsSeePermissions(t *testing.T) {
@@ -144,7 +144,7 @@ items:
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ func TestRequestsFailWithTheirCauses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ spec:
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

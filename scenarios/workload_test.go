@@ -79,7 +79,7 @@ func TestDeploymentsArriveAndLeave(t *testing.T) {
   - {name: sizes are drawn, always: "list('Pod', 'default').all(p, p.spec.containers[0].resources.requests['cpu'] == 0.05)"}
   - {name: all leave, eventually: "list('Deployment', 'default').size() == 0 && list('Pod', 'default').size() == 0", after: load, within: 3m, stable: 30s}
 `
-	r, err := scenarios.Run(t.Context(), decode(t, spec), scenarios.Options{Seed: 3})
+	r, err := scenarios.Run(t.Context(), decode(t, spec), scenarios.Options{Seed: 3, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,7 +44,7 @@ func run(c generated.Case) (r result) {
 	if err != nil {
 		return result{err: err.Error()}
 	}
-	report, err := scenarios.Run(context.Background(), all[0], scenarios.Options{Seed: c.Seed, Mode: c.Mode})
+	report, err := scenarios.Run(context.Background(), all[0], scenarios.Options{Seed: c.Seed, Mode: c.Mode, NoExperiments: true})
 	if err != nil {
 		return result{err: err.Error()}
 	}

@@ -80,7 +80,7 @@ func TestALossAfterTheRecoveryIsFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := decoded(t, shrunk.File())
-	r, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: shrunk.Seed})
+	r, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: shrunk.Seed, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,7 +33,7 @@ func (s shop) run(t testing.TB) *reports.Report {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1})
+	r, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

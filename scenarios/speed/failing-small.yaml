@@ -6,7 +6,7 @@ spec:
   cluster:
     nodePools: [{name: node, count: 6, zones: [a, b, c], capacity: {cpu: "8", memory: 32Gi}}]
     controllerManager: {extraArgs: {node-monitor-grace-period: 40s, kube-api-qps: 30, kube-api-burst: 40}}
-    images: {shop/web: {size: 200Mi, startup: 2s, readyAfter: 3s, termination: 2s}}
+    images: {registry.example.com/shop: {size: 200Mi, startup: 2s, readyAfter: 3s, termination: 2s}}
   steps:
   - {name: up, kubectl: apply -f ../examples/shop.yaml}
   - {name: ready, kubectl: rollout status deployment/shop}

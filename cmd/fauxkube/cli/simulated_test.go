@@ -98,7 +98,7 @@ func outcomeOf(t *testing.T, example string) string {
 	if err != nil {
 		return err.Error()
 	}
-	report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1})
+	report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, NoExperiments: true})
 	if err != nil {
 		return err.Error()
 	}

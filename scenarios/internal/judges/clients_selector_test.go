@@ -33,7 +33,7 @@ spec: {selector: {matchLabels: {part: %[1]s}}, template: {metadata: {labels: {ap
 			"apiVersion: v1\nkind: Service\nmetadata: {name: ml}\nspec: {selector: {app: ml}, ports: [{port: 80, targetPort: "+c.target+"}]}"), 0o600))
 		s, err := scenarios.FromManifests([]string{file}, scenarios.ManifestOptions{})
 		must(t, err)
-		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1})
+		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, NoExperiments: true})
 		must(t, err)
 		if text := fmt.Sprint(report.Notes); strings.Contains(text, "also selects deployment default/worker,") != c.warns {
 			t.Errorf("%+v: got %s", c, text)

@@ -76,7 +76,7 @@ func TestRunsDoNotDependOnWording(t *testing.T) {
 	compare(t, func(f *facts) {
 		var tally reports.Tally
 		for seed := range uint64(2) {
-			r, err := scenarios.Run(t.Context(), scenario(t, spec), scenarios.Options{Seed: seed})
+			r, err := scenarios.Run(t.Context(), scenario(t, spec), scenarios.Options{Seed: seed, NoExperiments: true})
 			if err != nil || len(r.Objects) == 0 || len(r.NoteValues) == 0 {
 				t.Fatalf("want a report with objects and notes, got %+v, %v", r, err)
 			}

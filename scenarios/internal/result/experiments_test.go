@@ -187,8 +187,8 @@ func TestExperimentsFindTheField(t *testing.T) {
 }
 
 func TestExperimentsDoNotGuess(t *testing.T) {
-	const longFault = "{name: harmless, chaos: {kind: TimeChaos, spec: {mode: one, selector: {namespaces: [default]}, timeOffset: 1s, " +
-		"duration: 6m}}}"
+	const longFault = "{name: harmless, chaos: {kind: StressChaos, spec: {mode: one, selector: {namespaces: [default]}, " +
+		"stressors: {cpu: {workers: 1}}, duration: 6m}}}"
 	checkCauses(t, map[string]explained{
 		"nothing helps": {application{
 			steps: []string{harmless}, expect: `finally: "has(get('Deployment', 'default/web').spec.paused)"`,
@@ -197,7 +197,7 @@ func TestExperimentsDoNotGuess(t *testing.T) {
 			cluster: "images: {web: {runFor: 5m}}", steps: []string{longFault}, expect: allReady,
 		}, `exited`, ""},
 		"a race": {application{
-			container: probe, steps: []string{strings.Replace(users, "rate: 10", "rate: 1", 1), harmless, restart}, expect: noneLost,
+			container: probe, steps: []string{strings.Replace(users, "rate: 10", "every: 1700ms", 1), harmless, restart}, expect: noneLost,
 		}, `a small delay of the steps removes the failure, and it occurs with [1-7] of 8 seeds`, ""},
 		"free text stays hidden": {application{
 			spec: ", strategy: {type: Recreate}", container: ", env: [{name: PASSWORD, value: swordfish}]", expect: allReady,
@@ -238,7 +238,7 @@ func TestWithoutExperimentsATrailIsOnlySeen(t *testing.T) {
 func TestExperimentsWriteNoFile(t *testing.T) {
 	t.Parallel()
 	a, backup := recreated, filepath.Join(t.TempDir(), "backup.db")
-	a.steps = []string{fmt.Sprintf("{name: save, etcd: {snapshot: %q}}", backup), restart}
+	a.steps = []string{fmt.Sprintf("{name: save, etcd: {snapshotSave: %q}}", backup), restart}
 	s := a.scenario(t)
 	s.Folders = []string{filepath.Dir(backup)}
 	run, err := scenarios.Start(s, scenarios.Options{Trail: true})

@@ -23,7 +23,7 @@ spec:
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed})
+	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed, Trail: true, NoExperiments: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -113,7 +113,7 @@ func checkRepositories(t *testing.T, all []repository) {
 				}
 				return
 			}
-			report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1})
+			report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, NoExperiments: true})
 			if err != nil {
 				t.Fatal(err)
 			}

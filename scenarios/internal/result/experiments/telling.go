@@ -75,12 +75,12 @@ func originKind(s *suspects.Suspect, recorded *reports.RootCause) reports.Origin
 	switch o := recorded.Origin; {
 	case s.Step == nil:
 		return reports.OriginSetting
+	case o != nil && o.Kind == reports.OriginLimit && o.Object == s.Object && s.Object != reports.Ref{}:
+		return reports.OriginLimit
 	case !s.IsStanding() && s.Step.IsFault:
 		return reports.OriginFault
 	case !s.IsStanding():
 		return reports.OriginStep
-	case o != nil && o.Kind == reports.OriginLimit && o.Object == s.Object:
-		return reports.OriginLimit
 	}
 	return reports.OriginField
 }

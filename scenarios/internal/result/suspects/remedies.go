@@ -160,7 +160,7 @@ func (w workload) moreReplicas() []*Suspect {
 		return nil
 	}
 	field := w.root().At("spec", "replicas")
-	more := setting(w.document, field, float64(3*replicas.Desired))
+	more := setting(w.document, field, float64(4*replicas.Desired))
 	more.Milder = []*Suspect{setting(w.document, field, float64(2*replicas.Desired))}
 	all := w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), more)
 	if isOverloaded {
