@@ -113,10 +113,11 @@ func run(pass *analysis.Pass) (any, error) {
 		test := strings.HasSuffix(pass.Fset.Position(file.Pos()).Filename, "_test.go")
 		for _, spec := range file.Imports {
 			to, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), module)
+			judge := verdict
 			if !ours {
-				continue
+				judge = placementVerdict
 			}
-			if why := verdict(from, to, test); why != "" {
+			if why := judge(from, to, test); why != "" {
 				pass.Reportf(spec.Pos(), "%s may not import %s: %s", from, to, why)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 )
 
@@ -63,19 +64,33 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 	s.Role, s.Rank = Setting, Unusual
 	switch key := f.Path.Last().Name; {
 	case isAmong(descriptions, f.Path.Keys()):
-		s.Role = Description
+		s.Role = Defect
 		if isOfOneVersion := strings.Contains(shown.name, ":"); !isOfOneVersion && !slices.Contains(defects, key) {
-			s.Rank = Ordinary
+			s.Role, s.Rank = Circumstance, Ordinary
 		}
 	case isAmong([]string{"cluster.nodePools.capacity"}, f.Path.Keys()):
-		s.Rank = Ordinary
+		s.Role, s.Rank = Circumstance, Ordinary
 	case !isAmong(hardware, f.Path.Keys()):
 		s.Advice = "remove " + shown.name + " from the scenario"
+	}
+	if isBehindObstacle(q.Cause, f.Path.Keys()) {
+		s.Role, s.Rank = min(s.Role, Defect), Likely
 	}
 	if overlap(q.Cause.Subject, f.Path.Last().Name) { // It is the setting of the longest wait.
 		s.Rank = Blamed
 	}
 	return s
+}
+
+// isBehindObstacle reports whether a setting can lead to a recorded obstacle. Trails name only the fields of objects.
+func isBehindObstacle(c *reports.RootCause, field string) bool {
+	switch {
+	case c.Kind == reports.CauseScheduling:
+		return field == "cluster.nodePools.taints"
+	case c.Origin != nil && c.Origin.Field == "resources.limits.memory":
+		return overlap("usage.memory", field) || field == "cluster.applications.leak"
+	}
+	return false
 }
 
 // changingSetting returns a suspect without its words.
