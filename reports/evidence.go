@@ -28,8 +28,12 @@ type Evidence struct {
 	Chain   []string `json:"chain,omitempty"`
 	// Confirmed has what the failure needs. Each entry was left out or changed in a run of its own, in which the failure went away.
 	Confirmed []Confirmation `json:"confirmed,omitempty"`
+	// Cleared has the IDs of steps without which the failure remained. It is only set if nothing is confirmed.
+	Cleared []string `json:"cleared,omitempty"`
 	// Fixes are changes with which the run was better.
 	Fixes []TriedFix `json:"fixes,omitempty"`
+	// Shared says that the experiments were made with another seed, and that only the first confirmation was repeated with this one.
+	Shared bool `json:"shared,omitempty"`
 	// Race is nil unless a small delay of the steps removed the failure.
 	Race *Race `json:"race,omitempty"`
 	// Experiments is the number of runs that were looked at for this cause, and Seed is their seed.
@@ -81,7 +85,7 @@ func (r Race) String() string {
 	if r.Seeds < 2 {
 		return text
 	}
-	return fmt.Sprintf("%s, and it occurs with %d of %d seeds", text, r.Failed, r.Seeds)
+	return fmt.Sprintf("%s, and it occurs with %d of the %d seeds that were tried", text, r.Failed, r.Seeds)
 }
 
 // IsEstablished reports whether the cause is more than what was seen. c may be nil.
@@ -110,10 +114,16 @@ func (c *RootCause) Facts() (all []sheet.Fact) {
 	if len(ways) > 0 {
 		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(ways, ", and also ")})
 	}
+	if len(e.Cleared) > 0 && !c.IsEstablished() {
+		all = append(all, sheet.Fact{Label: "ruled out", Text: "the failure remains without step " + strings.Join(e.Cleared, ", or without ")})
+	}
 	if e.Race != nil && c.Basis != ByRace { // Otherwise the summary says it.
 		all = append(all, sheet.Fact{Label: "race", Text: e.Race.String()})
 	}
 	for _, fix := range e.Fixes {
+		if e.Shared {
+			fix.Effect += fmt.Sprintf(" (seed %d)", e.Seed)
+		}
 		all = append(all, sheet.Fact{Label: sheet.Try, Text: fix.String()})
 	}
 	return all
@@ -175,3 +185,6 @@ func (c *RootCause) notEstablished() string {
 		return "not established after " + layout.Count(e.Experiments, "experiment")
 	}
 }
+
+// CodeNotTraced is the code of a note that says why the search for causes is incomplete.
+const CodeNotTraced Code = "not-traced"

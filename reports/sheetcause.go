@@ -10,7 +10,10 @@ import (
 // if the finding says the cause itself.
 func (r *Report) SheetCause(f *Finding) sheet.Finding {
 	out := r.causeInWords(f)
-	out.Facts = append(out.Facts, f.Cause.Facts()...)
+	for _, fact := range f.Cause.Facts() {
+		fact.Text = r.NameSteps(fact.Text)
+		out.Facts = append(out.Facts, fact)
+	}
 	if advice := f.Cause.UntriedAdvice(); advice != "" {
 		out.Facts = append(out.Facts, sheet.Fact{Label: sheet.NotTried, Text: advice})
 	} else if len(f.Cause.evidence().Fixes) == 0 {

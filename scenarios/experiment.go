@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -98,7 +99,7 @@ func (e *experiment) vary(planned *plannedStep) *plannedStep {
 
 func (e *experiment) operationOf(s *plannedStep) operation {
 	if slices.Contains(e.Skips, variation.Skip{Step: s.ID}) {
-		return leftOut{e.lengthOf(s.ID)}
+		return leftOut{e.lengthOf(s.ID), e.Instead}
 	}
 	all, isKubectl := s.operation.(commands)
 	if !isKubectl {
@@ -141,13 +142,26 @@ func (e *experiment) changes() variation.Variation {
 }
 
 // leftOut takes the place and the time of a step.
-type leftOut struct{ length time.Duration }
+type leftOut struct {
+	length time.Duration
+	// instead are kubectl commands.
+	instead []string
+}
 
 func (leftOut) String() string { return "nothing" }
 
-func (leftOut) disturbs() bool { return false }
+func (l leftOut) disturbs() bool { return len(l.instead) > 0 }
 
-func (l leftOut) perform(_ *run, t *sim.Task, _ *step) (string, error) {
+func (l leftOut) perform(r *run, t *sim.Task, s *step) (string, error) {
+	for _, line := range l.instead {
+		c, err := kubectl.Parse(line, kubectl.Files{})
+		if err == nil {
+			_, err = r.runCommand(t, c, &s.progress)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
 	t.Sleep(l.length)
 	return "", nil
 }

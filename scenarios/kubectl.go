@@ -73,7 +73,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		c, err := kubectl.Parse(line, files)
 		if err == nil {
 			used = used || c.ReadsStdin()
-			c, err = p.variation.Command(c)
+			c, err = p.variation.Command(step.ID, c)
 		}
 		if err == nil && c == nil { // An experiment leaves out all of its objects.
 			continue

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -75,6 +76,8 @@ type Options struct {
 	writesNothing bool
 	// experiment is nil unless the run repeats a failed one with a change.
 	experiment *experiment
+	// known, if not nil, gets the conclusions of the experiments for other seeds.
+	known *experiments.Known
 	// Progress is called every few thousand steps of the simulation.
 	Progress func(Progress)
 

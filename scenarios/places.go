@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -49,6 +50,7 @@ func locatorOf(p *plan, hasBegun func(id string) bool) *refs.Locator {
 		return &refs.Locator{Objects: s.Places}
 	}
 	l := &refs.Locator{Objects: reports.Places{}, Parts: placesOfParts(p)}
+	l.Setting = func(field string) reports.Place { return variation.PlaceOfSetting(s, field) }
 	maps.Copy(l.Objects, s.Places)
 	files := manifestFiles{scenario: s, origins: map[string]*kustomize.Origins{}}
 	for _, m := range p.addOns.manifests {

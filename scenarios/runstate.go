@@ -15,6 +15,9 @@ func describeState(r *run) string {
 	if r.options.writesNothing {
 		name += " again, for the causes"
 	}
+	if r.options.experiment != nil {
+		name = "an experiment for the causes"
+	}
 	parts := []string{name}
 	if r.current != nil {
 		parts = append(parts, describeRunningStep(r))

@@ -40,12 +40,17 @@ func kindOfStep(s *step) suspects.StepKind {
 		return suspects.Sends
 	case arrivals, *replayedJobs:
 		return suspects.Arrives
-	case injections, nodeAction, stockChange, addition, restore, poolUpgrade, replacement:
+	case stockChange:
 		return suspects.Disturbs
+	case benchmarkStep: // Its steps depend on each other.
+		return suspects.Looks
 	case commands, recreating:
 		if s.disturbs() {
 			return suspects.Writes
 		}
+	}
+	if s.disturbs() {
+		return suspects.Disturbs
 	}
 	return suspects.Looks
 }

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
@@ -13,9 +14,6 @@ import (
 
 // longestTraced is the number of the kernel's steps, which take about a minute, from which a run is not repeated for its causes.
 const longestTraced = 50_000_000
-
-// codeNotTraced is the code of the note about a bug of Fauxkube that the search for causes has met.
-const codeNotTraced reports.Code = "not-traced"
 
 // TraceCauses follows the findings of a failed run back to their origins, and adds these to its report. s and o must be those of the run.
 // It repeats the run with Options.Trail, and then makes the experiments that Execution.TraceCauses describes.
@@ -59,14 +57,20 @@ func (e *Execution) TraceCauses(ctx context.Context, report *reports.Report) {
 		TraceCauses(ctx, s, o, report)
 		return
 	}
-	repeats := !o.callsBack() && !e.steered && report.Repeating == nil
-	if o.NoExperiments || !repeats || !isTraceable(s, report) || len(experiments.Open(report)) == 0 {
+	if e.steered || !allowsExperiments(s, &o, report) {
 		return
 	}
 	if err := investigate(ctx, e, report); err != nil {
-		report.AddNote(reports.Note{Kind: reports.Skipped, Code: codeNotTraced, Message: "an experiment could not be made: " + err.Error()})
+		message := "an experiment could not be made: " + err.Error()
+		report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotTraced, Message: message})
 	}
+	noteStopped(ctx, report)
 	reportPlaces(e.run, report)
+}
+
+func allowsExperiments(s *Scenario, o *Options, report *reports.Report) bool {
+	repeats := !o.callsBack() && report.Repeating == nil
+	return !o.NoExperiments && repeats && isTraceable(s, report) && len(experiments.Open(report)) > 0
 }
 
 func investigate(ctx context.Context, e *Execution, report *reports.Report) error {
@@ -74,29 +78,48 @@ func investigate(ctx context.Context, e *Execution, report *reports.Report) erro
 	if err != nil {
 		return err
 	}
-	asked, unchanged := questions{run: e.run, tracer: e.tracer(report.Findings())}, experimentAfter(report)
-	o := e.given.options.silent()
-	o.Trail, o.Splits, o.Explain = false, false, nil
+	asked := questions{run: e.run, tracer: e.tracer(report.Findings())}
 	return experiments.Investigate(ctx, &experiments.Case{
 		Scene:    scene,
 		Describe: func(f *reports.Finding) suspects.Failure { return describeFailure(asked, f) },
-		Run: func(ctx context.Context, v variation.Variation, events uint64) (*reports.Report, error) {
-			x := unchanged
-			x.Variation = v
-			return x.run(ctx, e.given.scenario, o, events)
-		},
+		Run:      runnerOf(e.given.scenario, e.given.options, report),
+		Known:    e.given.options.known,
 	})
+}
+
+// runnerOf returns what runs the experiments of a failed run.
+func runnerOf(s *Scenario, o Options, failed *reports.Report) experiments.Runner {
+	o = o.silent()
+	o.Trail, o.Splits, o.Explain = false, false, nil
+	unchanged := experimentAfter(failed)
+	return func(ctx context.Context, v variation.Variation, events uint64) (*reports.Report, error) {
+		x := unchanged
+		x.Variation = v
+		return x.run(ctx, s, o, events)
+	}
+}
+
+// noteStopped says that the experiments of a report were not finished, if the context has ended.
+func noteStopped(ctx context.Context, report *reports.Report) {
+	isNoted := slices.ContainsFunc(report.NoteValues, func(n reports.Note) bool { return n.Code == reports.CodeNotTraced })
+	if ctx.Err() != nil && !isNoted {
+		message := "no cause was confirmed, because the experiments were stopped: " + context.Cause(ctx).Error()
+		report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotTraced, Message: message})
+	}
 }
 
 // SharedCauses makes the experiments for the seeds of one scenario, once for each distinct finding. The zero value is ready for use.
 type SharedCauses struct{ known experiments.Known }
 
 // Decide takes a report whose causes were traced with Options.NoExperiments. If earlier reports had the same findings with the same
-// trails, it gets their causes. Otherwise Decide calls TraceCauses.
+// trails, one experiment checks each of their causes. Otherwise Decide calls TraceCauses.
 func (c *SharedCauses) Decide(ctx context.Context, s *Scenario, o Options, report *reports.Report) {
-	if isTraceable(s, report) && report.Repeating == nil && !o.callsBack() {
-		c.known.Decide(report, func() { TraceCauses(ctx, s, o, report) })
+	if !allowsExperiments(s, &o, report) {
+		return
 	}
+	o.known = &c.known
+	c.known.Decide(ctx, report, runnerOf(s, o, report), func() { TraceCauses(ctx, s, o, report) })
+	noteStopped(ctx, report)
 }
 
 // silent returns the options for a repetition, which writes nothing and tells nobody.

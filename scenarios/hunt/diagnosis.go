@@ -24,7 +24,9 @@ type diagnosis struct {
 func newDiagnosis(report *reports.Report, f *Finding, triggers []story.Event, needed []string) *diagnosis {
 	d := &diagnosis{report: report, finding: *cmp.Or(findingIn(report, f), f.reported())}
 	for _, e := range triggers {
-		if slices.Contains(needed, e.Step) || d.isConfirmed(e) {
+		// The experiments have controls, which the run without the step lacks.
+		isRefuted := slices.Contains(d.evidence().Cleared, e.Step)
+		if slices.Contains(needed, e.Step) && !isRefuted || d.isConfirmed(e) {
 			d.needed = append(d.needed, e)
 		} else {
 			d.unproven = append(d.unproven, e)
@@ -64,7 +66,8 @@ func (d *diagnosis) cause() *reports.RootCause {
 	c := *cmp.Or(d.finding.Cause, &reports.RootCause{Kind: reports.CauseUntraced})
 	c.Evidence = new(d.evidence())
 	others := withoutEventsOf(d.needed, c.Step)
-	if c.Origin != nil && len(others) < len(d.needed) && c.Basis != reports.ByRace {
+	beginsWithStep := c.Origin != nil && (c.Origin.Kind == reports.OriginStep || c.Origin.Kind == reports.OriginFault)
+	if beginsWithStep && len(others) < len(d.needed) && c.Basis != reports.ByRace { // Only the step is proven, and no field on the trail.
 		c.Basis = reports.ByExperiment
 	}
 	if !c.IsEstablished() || c.Basis == reports.ByRace {

@@ -118,9 +118,6 @@ func (q *inquiry) follow(ctx context.Context) error {
 	return err
 }
 
-// codeNotTraced is the code of a report's note about an experiment that could not be made.
-const codeNotTraced reports.Code = "not-traced"
-
 // wholeReport returns the report that the command run gives for the trial. It returns nil if the run with the log says as much.
 func (q *inquiry) wholeReport(ctx context.Context) *reports.Report {
 	if !q.isAboutManifests() || q.floods || !q.experiments && q.finding.Class != Outage {
@@ -134,7 +131,7 @@ func (q *inquiry) wholeReport(ctx context.Context) *reports.Report {
 		return nil
 	}
 	for _, n := range report.AllNotes() {
-		if n.Code == codeNotTraced {
+		if n.Code == reports.CodeNotTraced {
 			q.story.Notes = append(q.story.Notes, n.Message)
 		}
 	}

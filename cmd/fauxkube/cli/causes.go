@@ -11,39 +11,33 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-const codeNotTraced reports.Code = "not-traced"
-
 func addNoExperiments(flags *pflag.FlagSet, off *bool) {
 	flags.BoolVar(off, "no-experiments", false, "do not repeat failed runs with changes to confirm causes and try fixes")
 }
 
-// withExperiments prepares jobs for the search for causes. The only seed of a scenario records its trail and makes its experiments at
-// once. Several seeds share their experiments, which shareExperiments makes when all have ended.
-func withExperiments(jobs []job, wanted bool) {
+// keepTrails lets the only seed of a scenario record its trail, so that a failure needs no second run for that.
+func keepTrails(jobs []job) {
 	seeds := map[*scenarios.Scenario]int{}
 	for i := range jobs {
 		seeds[jobs[i].scenario]++
 	}
 	for i := range jobs {
-		j := &jobs[i]
-		j.options.Trail = seeds[j.scenario] == 1
-		j.options.NoExperiments = !wanted || !j.options.Trail
-		j.sharesExperiments = wanted && !j.options.Trail
+		jobs[i].options.Trail = seeds[jobs[i].scenario] == 1
 	}
 }
 
-// shareExperiments decides the causes of the jobs that share their experiments. ended has nil for a job without a report.
-func shareExperiments(ctx context.Context, jobs []job, ended []*reports.Report) {
-	shared := map[*scenarios.Scenario]*scenarios.SharedCauses{}
+// makeExperiments decides the causes of failed jobs. It is called when all have ended, so that no verdict waits for an experiment.
+// ended has nil for a job without a report.
+func makeExperiments(ctx context.Context, jobs []job, ended []*reports.Report) {
+	var shared scenarios.SharedCauses
 	for i, j := range jobs {
-		if !j.sharesExperiments || ended[i] == nil || ctx.Err() != nil {
-			continue
+		if i > 0 && jobs[i-1].scenario != j.scenario {
+			shared = scenarios.SharedCauses{}
 		}
-		if shared[j.scenario] == nil {
-			shared[j.scenario] = &scenarios.SharedCauses{}
+		if ended[i] != nil && j.options.NoExperiments { // Otherwise the job has made them itself.
+			j.options.NoExperiments = false
+			traceSafely(j, ended[i], func() { shared.Decide(ctx, j.scenario, j.options, ended[i]) })
 		}
-		j.options.NoExperiments = false
-		traceSafely(j, ended[i], func() { shared[j.scenario].Decide(ctx, j.scenario, j.options, ended[i]) })
 	}
 }
 
@@ -56,7 +50,7 @@ func traceSafely(j job, report *reports.Report, trace func()) {
 	})
 	if err != nil {
 		report.AddNote(reports.Note{
-			Kind: reports.Skipped, Code: codeNotTraced, Message: "the origins of the findings are missing: " + err.Error(),
+			Kind: reports.Skipped, Code: reports.CodeNotTraced, Message: "the origins of the findings are missing: " + err.Error(),
 		})
 	}
 }

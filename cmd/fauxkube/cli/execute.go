@@ -20,8 +20,8 @@ type job struct {
 	options scenarios.Options
 	// carryOut takes the run from its start to its report.
 	carryOut func(context.Context, *scenarios.Execution) (*reports.Report, error)
-	// traces says that the causes of a failure are wanted, and sharesExperiments that their experiments are made after the batch.
-	traces, sharesExperiments bool
+	// traces says that the causes of a failure are wanted.
+	traces bool
 }
 
 // newJob prepares a run and the command that repeats it. flags are further flags of that command.
@@ -38,7 +38,7 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 	default:
 		o.GetFlags = append([]string{"--in"}, words...)
 	}
-	o.NoExperiments = true // See withExperiments.
+	o.NoExperiments = true // See makeExperiments.
 	finish := func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }
 	return job{source: s, options: o, carryOut: finish}
 }
@@ -70,16 +70,10 @@ func (a *app) executeAll(ctx context.Context, o batch.Options, jobs []job, done 
 		o.Head = batch.NewHead(a.command.Name(), "", inputsOf(jobs))
 	}
 	a.planRepeating(jobs)
-	ended := make([]*reports.Report, len(jobs))
-	notes, err := batch.Run(ctx, o, jobs, a.simulateInBatch, func(i int, r *reports.Report, err error) error {
+	return batch.Run(ctx, o, jobs, a.simulateInBatch, func(i int, r *reports.Report, err error) error {
 		r, err = jobs[i].withReport(r, err)
-		if jobs[i].sharesExperiments {
-			ended[i] = r
-		}
 		return done(i, r, err)
 	})
-	shareExperiments(ctx, jobs, ended)
-	return notes, err
 }
 
 func (a *app) simulate(ctx context.Context, j job) (*reports.Report, error) {

@@ -195,7 +195,6 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 		runs := nothingRan(append(args, f.inputs()...), err)
 		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
-	withExperiments(jobs, !f.noExperiments)
 	if a.split.Sharding() {
 		return a.executeShard(ctx, f.batch.options(), jobs)
 	}
@@ -335,6 +334,10 @@ func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*rep
 			part = append(part, i)
 		}
 	}
+	keepTrails(jobs)
+	if len(jobs) == 1 && a.split == nil && !f.noExperiments {
+		jobs[0].options.NoExperiments = false
+	}
 	ended := make([]*reports.Report, len(jobs))
 	notes, err = a.executeAll(ctx, o, jobs, func(i int, r *reports.Report, err error) error {
 		ended[i] = r
@@ -342,6 +345,9 @@ func (a *app) runEach(ctx context.Context, jobs []job, f *runFlags) (runs []*rep
 	})
 	if errors.Is(err, context.Cause(ctx)) {
 		err = nil // The reports say so.
+	}
+	if !f.noExperiments {
+		makeExperiments(ctx, jobs, ended)
 	}
 	var left []job
 	for _, i := range part {

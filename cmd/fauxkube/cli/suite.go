@@ -59,7 +59,7 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 			s.groups, s.size = append(s.groups, g), s.size+len(g.jobs)
 		}
 	}
-	withExperiments(s.jobs, !f.noExperiments)
+	keepTrails(s.jobs)
 	return s
 }
 
@@ -72,11 +72,13 @@ var (
 // execute runs the suite. It returns an error only if nothing could run.
 func (s *suite) execute(ctx context.Context) error {
 	s.began = time.Now()
-	ctx, s.cancel = context.WithCancelCause(ctx)
-	defer s.cancel(nil)
-	ctx, stop := s.flags.limit(ctx)
+	limited, stop := s.flags.limit(ctx)
 	defer stop()
+	ctx, s.cancel = context.WithCancelCause(limited)
+	defer s.cancel(nil)
+	ended := make([]*reports.Report, len(s.jobs))
 	notes, err := s.app.executeAll(ctx, s.flags.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {
+		ended[i] = r
 		s.done(ctx, i, r, err)
 		return nil
 	})
@@ -89,6 +91,9 @@ func (s *suite) execute(ctx context.Context) error {
 		s.cancel(err)
 	}
 	s.stopped = context.Cause(ctx)
+	if !s.flags.noExperiments {
+		makeExperiments(limited, s.jobs, ended)
+	}
 	return nil
 }
 

@@ -28,7 +28,7 @@ func flagPurposes() []flagPurpose {
 			kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages`},
 		{"What passes", `accept accept-inactive accept-unchecked accept-unready baseline ignore only ready-when skip-refused
 			skip-unknown-kinds strict threshold`},
-		{"Seeds and repeating", "gomaxprocs mode record replay second-runs seed seeds"},
+		{"Seeds and repeating", "gomaxprocs mode no-experiments record replay second-runs seed seeds"},
 		{"Server", "port speed webhook-host serve:kubeconfig clock:kubeconfig"},
 		{"What to show", `all all-namespaces bodies component controller-output explain field-selector from ignore-not-found label-columns no-headers
 			inevitable object order selector show-events show-labels show-managed-fields sort-by stories to view why`},

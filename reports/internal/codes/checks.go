@@ -179,7 +179,7 @@ var controllers = []Row{
 	{Code: "repeat-unchecked", Meaning: "the run had no second process"},
 	{Code: "recorded", Meaning: "a recording of the run was saved"},
 	{Code: "not-recorded", Meaning: "the recording of the run could not be saved"},
-	{Code: "not-traced", Meaning: "the origins of the findings are missing, because of a bug of Fauxkube"},
+	{Code: "not-traced", Meaning: "the search for causes was stopped, or met a bug of Fauxkube"},
 	{Code: "replayed", Meaning: "a recording stood in for the controller"},
 	{Code: "controller-killed", Kind: Finding, Meaning: "something on the host has killed the process of a real controller"},
 	{Code: "controller-panic", Kind: Finding, Meaning: "a real controller panicked"},

@@ -14,6 +14,8 @@ type Locator struct {
 	Objects reports.Places
 	// Parts has the places of a scenario's steps, expectations and measures.
 	Parts map[Part]reports.Place
+	// Setting returns the place of a field of spec.cluster. It may be nil.
+	Setting func(field string) reports.Place
 	// Store shows who owns an object. It may be nil.
 	Store *cluster.Store
 }
@@ -39,6 +41,7 @@ func (l *Locator) Blame(f *reports.Finding, first ...reports.Ref) {
 			all = append(all, reports.RelatedPlace{Place: place, Text: text})
 		}
 	}
+	add(l.confirmed(f.Cause))
 	for _, ref := range slices.Concat(first, suspects(f)) {
 		written := l.written(ref, mostOwners)
 		add(l.Objects[written], Title(written))
@@ -51,6 +54,18 @@ func (l *Locator) Blame(f *reports.Finding, first ...reports.Ref) {
 	if len(all) > 0 {
 		f.Place, f.Related = all[0].Place, append(f.Related, all[1:]...)
 	}
+}
+
+// confirmed returns the place of an origin that an experiment has confirmed, if that is a step or a setting. c may be nil.
+func (l *Locator) confirmed(c *reports.RootCause) (place reports.Place, text string) {
+	switch {
+	case c == nil || c.Basis != reports.ByExperiment || c.Origin == nil:
+	case c.Origin.Kind == reports.OriginStep, c.Origin.Kind == reports.OriginFault:
+		return l.Parts[Part{Source: reports.SourceStep, ID: c.Step}], "the step with which it began"
+	case c.Origin.Kind == reports.OriginSetting && l.Setting != nil:
+		return l.Setting(c.Origin.Field), "the setting"
+	}
+	return reports.Place{}, ""
 }
 
 // PlaceNote gives a note the place of the first of its objects that has one.

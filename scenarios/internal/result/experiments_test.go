@@ -139,7 +139,7 @@ func TestExperimentsFindTheStep(t *testing.T) {
 		"two of which each is enough": {application{
 			steps:  []string{users, harmless, "{name: a, kubectl: scale deployment web --replicas=0}", "{name: b, kubectl: delete service web}"},
 			expect: noneLost,
-		}, `confirmed: the failure is gone without step b and without step a together`, ""},
+		}, `confirmed: the failure is gone without step a and without step b together`, ""},
 	})
 }
 
@@ -191,19 +191,36 @@ func TestExperimentsDoNotGuess(t *testing.T) {
 		"stressors: {cpu: {workers: 1}}, duration: 6m}}}"
 	checkCauses(t, map[string]explained{
 		"nothing helps": {application{
-			steps: []string{harmless}, expect: `finally: "has(get('Deployment', 'default/web').spec.paused)"`,
-		}, `cause: not established after \d+ experiments`, "confirmed|try"},
+			steps: []string{restart}, expect: `finally: "has(get('Deployment', 'default/web').spec.paused)"`,
+		}, `cause: not established after \d+ experiments.*ruled out: the failure remains without step restart`, "confirmed|try"},
 		"a step that only makes the run longer": {application{
-			cluster: "images: {web: {runFor: 5m}}", steps: []string{longFault}, expect: allReady,
+			cluster: "images: {web: {runFor: 5m, usage: {cpu: 10m}}}", steps: []string{longFault}, expect: allReady,
 		}, `exited`, ""},
-		"a race": {application{
-			container: probe, steps: []string{strings.Replace(users, "rate: 10", "every: 1700ms", 1), harmless, restart}, expect: noneLost,
-		}, `a small delay of the steps removes the failure, and it occurs with [1-7] of 8 seeds`, ""},
 		"free text stays hidden": {application{
 			spec: ", strategy: {type: Recreate}", container: ", env: [{name: PASSWORD, value: swordfish}]", expect: allReady,
 			steps: []string{applying("rotate", servers("web", ", strategy: {type: Recreate}", "", ", args: [--token=marlin]"))},
-		}, `step rotate.*Recreate`, "swordfish|marlin"},
+		}, `Recreate.; step rotate revealed it`, "swordfish|marlin"},
 	})
+}
+
+// One request in five seconds only rarely meets a pod that has just stopped.
+func TestARaceIsNamedWithItsShareOfSeeds(t *testing.T) {
+	t.Parallel()
+	a := application{container: probe, steps: []string{strings.Replace(users, "rate: 10", "rate: 0.2", 1), restart}, expect: noneLost}
+	for seed := range uint64(50) {
+		report, err := scenarios.Run(t.Context(), a.scenario(t), scenarios.Options{Seed: seed, Trail: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if report.Held() {
+			continue
+		}
+		if got := printed(report); !regexp.MustCompile(`race: a small delay .* with [1-7] of the 8 seeds`).MatchString(got) {
+			t.Error(got)
+		}
+		return
+	}
+	t.Error("no seed has lost a request")
 }
 
 var recreated = application{spec: ", strategy: {type: Recreate}", steps: []string{harmless, restart}, expect: allReady}
@@ -268,4 +285,33 @@ func TestSeedsShareTheirExperiments(t *testing.T) {
 			t.Errorf("seed %d has experiments of seed %d:\n%s", seed, c.Evidence.Seed, printed(report))
 		}
 	}
+}
+
+func TestExperimentsTellOriginsFromOccasions(t *testing.T) {
+	const (
+		recreate = ", strategy: {type: Recreate}"
+		rolled   = `eventually: "ready(get('Deployment', 'default/web'))", after: release+5s, within: 1m`
+	)
+	scale := func(name, after string, replicas int) string {
+		return fmt.Sprintf("{name: %s, after: %s, kubectl: scale deployment web --replicas=%d}", name, after, replicas)
+	}
+	sick := strings.Replace(servers("web", "", "", probe), "web:1", "web:2", 1)
+	checkCauses(t, map[string]explained{
+		"a field that only starts a roll-out": {application{
+			spec: recreate, steps: []string{applying("release", servers("web", recreate, "", ", workingDir: /app"))}, expect: allReady,
+		}, `^experiment: deployment default/web has strategy: .type: Recreate.; step release revealed it`, "remove workingDir"},
+		"a sleep that would outlast the outage": {application{
+			container: probe + preStop, steps: []string{users, scale("zero", "users+5s", 0), scale("back", "zero+10s", 3)}, expect: noneLost,
+		}, `^experiment: step zero set replicas of deployment default/web to 0\n`, "preStop"},
+		"a second violation": {application{
+			steps: []string{scale("a", "ready+5s", 2), scale("b", "a+1m", 1)}, expect: allReady,
+		}, `^experiment: step a set replicas`, ""},
+		"a new probe is no mistake": {application{
+			cluster: "images: {'web:2': {failProbes: [readiness]}}", steps: []string{applying("release", sick)}, expect: rolled,
+		}, `step release changed image`, "try:"},
+		"a new limit is raised": {application{
+			cluster: "images: {web: {usage: {memory: 100Mi}}}", expect: rolled,
+			steps: []string{applying("release", servers("web", "", "", ", resources: {limits: {memory: 64Mi}}"))},
+		}, `^experiment: step release added resources.limits.memory: 64Mi.*\ntry: set [^\n]* to 128Mi`, "try: remove"},
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -130,8 +131,12 @@ func (r repository) compare(t *testing.T, report *reports.Report) {
 	}
 	waiting := ""
 	for i, c := range causes {
-		if !strings.Contains(c.Text, r.causes[i]) {
-			t.Errorf("cause %d is %q, want one with %q", i+1, c.Text, r.causes[i])
+		lines := append([]string{c.Text}, c.Chain...)
+		if at := slices.IndexFunc(c.Facts, func(f sheet.Fact) bool { return f.Label == "recorded" }); at >= 0 {
+			lines = append(lines, c.Facts[at].Text)
+		}
+		if !strings.Contains(strings.Join(lines, "; "), r.causes[i]) {
+			t.Errorf("cause %d is %q, want one with %q", i+1, lines, r.causes[i])
 		}
 		for _, fact := range c.Facts {
 			if i == 0 && fact.Label == "waiting for it" {

@@ -34,6 +34,18 @@ func MakeWay(workload api.Object) (all []Patch) {
 	return append(all, rolling(workload, "", map[string]int{"maxUnavailable": 1, "maxSurge": 0})...)
 }
 
+// SurgeFirst makes the rolling update of a Deployment keep each old pod until its replacement is ready.
+func SurgeFirst(workload api.Object) []Patch {
+	d, isDeployment := workload.(*appsv1.Deployment)
+	if !isDeployment || d.Spec.Strategy.RollingUpdate == nil {
+		return nil
+	}
+	if podsOf(d.Spec.Strategy.RollingUpdate.MaxUnavailable, api.Deref(d.Spec.Replicas, 1), false) == 0 {
+		return nil
+	}
+	return rolling(d, "", map[string]int{"maxUnavailable": 0, "maxSurge": 1})
+}
+
 // Recreate makes a Deployment stop all old pods before it starts new ones.
 func Recreate(workload api.Object) []Patch {
 	if api.ResourceOf(workload) != api.Deployments {

@@ -20,7 +20,9 @@ import (
 
 // Variation is a set of changes. The zero value changes nothing.
 type Variation struct {
-	Skips    []Skip
+	Skips []Skip
+	// Instead are kubectl commands that run in place of a step that is left out.
+	Instead  []string
 	Rewrites []Rewrite
 	// Settings change the fields that Settings returns.
 	Settings []Edit
@@ -37,12 +39,18 @@ type Skip struct {
 	Command int
 }
 
-// Rewrite returns the objects that a command reads in place of its own. It must not modify its argument.
-type Rewrite func([]kubectl.Manifest) ([]kubectl.Manifest, error)
+// Rewrite changes the objects that commands read.
+type Rewrite struct {
+	// Apply must not modify its argument.
+	Apply func([]kubectl.Manifest) ([]kubectl.Manifest, error)
+	// Except are the IDs of steps that keep their objects.
+	Except []string
+}
 
 // With returns the variation together with the changes of another one.
 func (v Variation) With(other Variation) Variation {
 	v.Skips = slices.Concat(v.Skips, other.Skips)
+	v.Instead = slices.Concat(v.Instead, other.Instead)
 	v.Rewrites = slices.Concat(v.Rewrites, other.Rewrites)
 	v.Settings = slices.Concat(v.Settings, other.Settings)
 	return v
@@ -53,11 +61,11 @@ func Without(object reports.Ref) Variation {
 	omit := func(all []kubectl.Manifest) ([]kubectl.Manifest, error) {
 		return slices.DeleteFunc(slices.Clone(all), func(m kubectl.Manifest) bool { return refs.Of(m.Object()) == object }), nil
 	}
-	return Variation{Rewrites: []Rewrite{omit}}
+	return Variation{Rewrites: []Rewrite{{Apply: omit}}}
 }
 
-// Editing returns a variation that edits each manifest of an object.
-func Editing(object reports.Ref, e Edit) Variation {
+// Editing returns a variation that edits each manifest of an object, except in some steps.
+func Editing(object reports.Ref, e Edit, except ...string) Variation {
 	edit := func(all []kubectl.Manifest) (_ []kubectl.Manifest, err error) {
 		all = slices.Clone(all)
 		for i, m := range all {
@@ -70,17 +78,20 @@ func Editing(object reports.Ref, e Edit) Variation {
 		}
 		return all, nil
 	}
-	return Variation{Rewrites: []Rewrite{edit}}
+	return Variation{Rewrites: []Rewrite{{Apply: edit, Except: except}}}
 }
 
 // Command returns a command with the manifests of the variation, or nil if it has none left.
-func (v Variation) Command(c *kubectl.Command) (_ *kubectl.Command, err error) {
+func (v Variation) Command(step string, c *kubectl.Command) (_ *kubectl.Command, err error) {
 	objects := c.Manifests()
 	if len(objects) == 0 || len(v.Rewrites) == 0 {
 		return c, nil
 	}
 	for _, rewrite := range v.Rewrites {
-		if objects, err = rewrite(objects); err != nil || len(objects) == 0 {
+		if slices.Contains(rewrite.Except, step) {
+			continue
+		}
+		if objects, err = rewrite.Apply(objects); err != nil || len(objects) == 0 {
 			return nil, err
 		}
 	}

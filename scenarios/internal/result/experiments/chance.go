@@ -35,7 +35,7 @@ func (c controls) race() *reports.Race {
 	return &reports.Race{Failed: failed, Seeds: failed + seeds(c.passing)}
 }
 
-// repetitions returns in how many further worlds a change must have its effect. The record is a second witness for what it blames.
+// repetitions returns in how many further worlds a change must have its effect. What the record blames needs fewer.
 func (c controls) repetitions(isBlamed bool) int {
 	usual := min(len(c.failing), 2)
 	switch {
@@ -46,8 +46,8 @@ func (c controls) repetitions(isBlamed bool) int {
 	case isBlamed, len(c.passing) == 0:
 		return max(usual, 1)
 	}
-	const mostChance = 0.02 // that a harmless change passes each time
-	passes := float64(len(c.passing)) / float64(1+len(c.failing)+len(c.passing))
+	const mostChance = 0.005                                                       // that a harmless change passes each time
+	passes := float64(len(c.passing)+1) / float64(len(c.failing)+len(c.passing)+2) // Laplace's estimate
 	needed := 0
 	for chance := passes; chance > mostChance; chance *= passes {
 		needed++
@@ -92,7 +92,7 @@ func (t *trial) confirms(g group, least effect) bool {
 		t.control(controlsIfNot)
 	}
 	needed := t.controls.repetitions(isBlamed)
-	if needed > len(t.controls.failing) {
+	if max(needed, 1) > len(t.controls.failing) { // Without a control that fails, any change might have had the effect.
 		return false
 	}
 	var again []experiment

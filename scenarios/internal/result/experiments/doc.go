@@ -20,6 +20,7 @@
 //	chance.go       races, and repeated confirmation
 //	trial.go        the experiments of one finding
 //	effect.go       what an experiment has done to a finding
-//	lab.go          the runs and their budget
+//	lab.go          the runs
+//	budget.go       how many there can be
 //	telling.go      the result as a cause
 package experiments

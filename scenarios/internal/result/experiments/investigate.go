@@ -16,12 +16,14 @@ type Case struct {
 	// Describe returns what the run has recorded about a finding.
 	Describe func(*reports.Finding) suspects.Failure
 	Run      Runner
+	// Known, if not nil, gets the conclusions for other seeds.
+	Known *Known
 }
 
 // Investigate makes the experiments, and puts their results into the causes of the report. It changes nothing if the context ends.
 // The error has the bugs of Fauxkube that experiments have met. Such experiments count as not made.
 func Investigate(ctx context.Context, c *Case) error {
-	lab, decided := newLab(ctx, c.Run, c.Report), explain.Decided{}
+	lab, decided := newLab(ctx, c), explain.Decided{}
 	all := c.Report.Findings()
 	for _, f := range Open(c.Report) {
 		if decided.Has(&f) || lab.exhausted && lab.affordable() == 0 || ctx.Err() != nil {
@@ -33,6 +35,7 @@ func Investigate(ctx context.Context, c *Case) error {
 		for i := range all {
 			if !decided.Has(&all[i]) && sharesCause(told, &all[i]) {
 				decided.Set(&all[i], cause)
+				c.Known.add(&all[i], told)
 			}
 		}
 	}

@@ -1,15 +1,18 @@
 package experiments
 
 import (
+	"context"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
 )
 
 // Known has the causes that experiments have found for the seeds of one scenario.
 type Known struct {
-	causes map[symptom]reports.RootCause
+	conclusions map[symptom]telling
 	// investigated counts the seeds that have had experiments.
 	investigated int
 }
@@ -30,37 +33,69 @@ func symptomOf(f *reports.Finding) symptom {
 	return symptom{f.Key(), f.Cause.Key()}
 }
 
-// Decide gives a report the known causes of its findings. If one is new, it calls investigate instead, which must change the report.
-func (k *Known) Decide(report *reports.Report, investigate func()) {
-	isNew := func(f reports.Finding) bool {
-		_, known := k.causes[symptomOf(&f)]
-		return !known
-	}
-	if k.investigated == mostSeeds || !slices.ContainsFunc(Open(report), isNew) {
-		k.share(report)
+// add keeps a conclusion. k may be nil.
+func (k *Known) add(f *reports.Finding, t telling) {
+	if k == nil {
 		return
 	}
-	if k.causes == nil {
-		k.causes = map[symptom]reports.RootCause{}
+	if k.conclusions == nil {
+		k.conclusions = map[symptom]telling{}
 	}
-	before := report.Findings()
-	investigate()
-	k.investigated++
-	for i, f := range report.Findings() {
-		if f.Cause != nil {
-			k.causes[symptomOf(&before[i])] = *f.Cause
-		}
+	k.conclusions[symptomOf(f)] = t
+}
+
+// Decide gives a report the causes of earlier seeds, as far as one run with its own seed confirms each. If that leaves a finding, it
+// calls investigate instead.
+func (k *Known) Decide(ctx context.Context, report *reports.Report, run Runner, investigate func()) {
+	decided, settled := k.recall(newLab(ctx, &Case{Scene: suspects.Scene{Report: report}, Run: run}), report)
+	switch {
+	case ctx.Err() != nil:
+	case !settled && k.investigated < mostSeeds:
+		k.investigated++
+		investigate()
+	case len(decided) > 0:
+		decided.Apply(report)
 	}
 }
 
-func (k *Known) share(report *reports.Report) {
-	decided := explain.Decided{}
+// recall returns the known causes that hold for a report. settled is false if a finding is new, or has another cause.
+func (k *Known) recall(l *lab, report *reports.Report) (decided explain.Decided, settled bool) {
+	decided, settled = explain.Decided{}, true
 	for _, f := range report.Findings() {
-		if cause := k.causes[symptomOf(&f)]; cause.Evidence != nil && cause.Evidence.Experiments > 0 {
-			decided.Set(&f, cause)
+		told, isKnown := k.conclusions[symptomOf(&f)]
+		own := &trial{lab: l, seen: map[experimentKey]bool{}}
+		if isKnown {
+			own.check = check{&f, report, told.trial.inquiry}
+		}
+		switch {
+		case isKnown && len(told.causes) == 0: // The same experiments would be made in vain.
+		case isKnown && (f.Undecided || own.try(told.causes[0])[0] == gone):
+			decided.Set(&f, told.sharedWith(&f))
+		case isOpen(&f):
+			settled = false
 		}
 	}
-	if len(decided) > 0 {
-		decided.Apply(report)
+	return decided, settled
+}
+
+// sharedWith returns the confirmed cause without what belongs to its own seed, such as the victims of faults.
+func (t telling) sharedWith(f *reports.Finding) reports.RootCause {
+	cause := t.cause()
+	e := cause.Evidence
+	e.Shared, e.Confirmed, e.Summary, e.Chain = true, e.Confirmed[:1], t.trial.inquiry.Redact(t.causes[0].facts()), nil
+	if first := t.causes[0][0]; !first.IsStanding() && (first.Role != suspects.Change || len(t.causes[0]) > 1) {
+		e.Summary = "the origin is " + first.Step.Title
 	}
+	if own := f.Cause.Origin; own != nil && t.followsTrail() {
+		e.Chain = slices.DeleteFunc(slices.Clone(own.Links), func(link string) bool { return link == e.Summary })
+	}
+	cause.Origin.Links = append([]string{e.Summary}, e.Chain...)
+	cause.Text = strings.Join(cause.Origin.Links, "; ")
+	if cause.Kind == f.Cause.Kind {
+		cause.Object = f.Cause.Object
+	}
+	if cause.Kind == reports.CauseWait {
+		cause.Text = f.Cause.Text
+	}
+	return cause
 }

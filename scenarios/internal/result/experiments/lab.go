@@ -51,34 +51,11 @@ func (e experiment) key() experimentKey {
 	return experimentKey(fmt.Sprint(e.world, ids))
 }
 
-// The budget, in events of the simulator. The benchmarks failing-small and failing-3k hold a failed run to 20 and to 5 times the cost of a
-// plain one.
-const (
-	// runsIfSmall and runsIfLarge are multiples of the failed run's events. Between the two sizes, the multiple falls with the pods.
-	runsIfSmall, runsIfLarge = 16, 3
-	podsIfSmall              = 500
-	// eventsOfStarts is added for small runs. Starting the program costs as much as 35,000 events, which experiments do not pay.
-	eventsOfStarts = runsIfSmall * 35_000
-	// mostEvents take about two minutes of processor time.
-	mostEvents = 40_000_000
-)
-
-func budgetFor(failed *reports.Report) uint64 {
-	pods := uint64(failed.Cluster.PodsAtEnd)
-	if pods <= podsIfSmall {
-		return min(runsIfSmall*failed.Steps+eventsOfStarts, mostEvents)
-	}
-	return min(max(runsIfSmall*podsIfSmall/pods, runsIfLarge)*expectedEvents(failed), mostEvents)
-}
-
-// expectedEvents is the least that is reserved for an experiment.
-func expectedEvents(failed *reports.Report) uint64 { return failed.Steps + failed.Steps/8 + 1 }
-
 // lab runs experiments within a budget, and each of them once.
 type lab struct {
-	ctx            context.Context
-	runner         Runner
-	left, expected uint64
+	budget
+	ctx    context.Context
+	runner Runner
 	// results has nil for a variation that is not a valid scenario.
 	results map[experimentKey]*reports.Report
 	// exhausted says that an experiment was not made or was stopped.
@@ -87,13 +64,10 @@ type lab struct {
 	bugs error
 }
 
-func newLab(ctx context.Context, runner Runner, failed *reports.Report) *lab {
-	results := map[experimentKey]*reports.Report{experiment{}.key(): failed}
-	return &lab{ctx: ctx, runner: runner, left: budgetFor(failed), expected: expectedEvents(failed), results: results}
+func newLab(ctx context.Context, c *Case) *lab {
+	results := map[experimentKey]*reports.Report{experiment{}.key(): c.Report}
+	return &lab{ctx: ctx, runner: c.Run, budget: budgetFor(c.Report, c.Manifests()), results: results}
 }
-
-// affordable returns how many more experiments the budget allows.
-func (l *lab) affordable() int { return int(l.left / l.expected) }
 
 // run makes experiments side by side. It leaves out the last ones if the budget is too small.
 func (l *lab) run(all ...experiment) {
@@ -104,7 +78,7 @@ func (l *lab) run(all ...experiment) {
 	if len(open) == 0 {
 		return
 	}
-	events := l.left / uint64(len(open))
+	events := l.share(len(open))
 	pool := batch.Pool[experiment, *reports.Report]{Do: func(ctx context.Context, e experiment) (*reports.Report, error) {
 		run := func(func(*sim.Simulation)) (*reports.Report, error) { return l.runner(ctx, e.variation(), events) }
 		return batch.Guard(batch.Label{Run: "an experiment"}, run)
@@ -132,7 +106,7 @@ func (l *lab) record(e experiment, result *reports.Report, err error) error {
 		return nil
 	}
 	l.results[e.key()] = result
-	l.left -= min(result.Steps, l.left)
+	l.charge(result)
 	l.exhausted = l.exhausted || result.Partial != ""
 	return nil
 }

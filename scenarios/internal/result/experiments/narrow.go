@@ -1,6 +1,7 @@
 package experiments
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
@@ -52,27 +53,31 @@ func (t *trial) together(all group) []group {
 		if len(rest) == 0 {
 			break
 		}
-		if t.try(rest)[0] == gone {
+		switch t.try(rest)[0] {
+		case gone:
 			all = rest
-		} else if !t.lab.has(experiment{group: rest}) { // The group may still have a harmless member.
+		case unjudged: // The group may still have a harmless member.
 			return nil
 		}
 	}
 	if !t.confirms(all, gone) {
 		return nil
 	}
-	sorting.Stable(all, func(a, b *suspects.Suspect) int { return compareCauses(group{a}, group{b}) })
+	sorting.Stable(all, func(a, b *suspects.Suspect) int { return cmp.Compare(group{a}.began(), group{b}.began()) })
 	return []group{all}
 }
 
 // narrowed returns the parts of a confirmed suspect that the failure needs, or the suspect itself if none is confirmed.
 func (t *trial) narrowed(g group) (all []group) {
+	if s := g[0]; len(g) == 1 && s.Restart != nil && t.try(group{s.Restart})[0] == remains {
+		return []group{{s.With(suspects.Occasion, s.Rank)}}
+	}
 	if len(g) > 1 || len(g[0].Parts) == 0 {
 		return []group{g}
 	}
 	parts := group(g[0].Parts)
 	if len(parts) == 1 && g[0].Rank == suspects.Blamed && len(g[0].Skips) > 0 { // It is all that the step does.
-		parts[0].Rank = suspects.Blamed
+		parts = group{parts[0].With(parts[0].Role, suspects.Blamed)}
 	}
 	found := t.withoutBreakers(t.neededByRank(parts))
 	if len(found) == 0 && len(parts) <= mostSingly && len(g[0].Skips) > 0 {
@@ -87,9 +92,13 @@ func (t *trial) narrowed(g group) (all []group) {
 	return all
 }
 
-// withoutBreakers leaves out the changes that have only removed the failure by keeping a workload from running.
+// withoutBreakers leaves out the changes that have only removed the failure by keeping a workload or the rest of their step from
+// running.
 func (t *trial) withoutBreakers(all []group) []group {
-	return slices.DeleteFunc(slices.Clone(all), func(g group) bool { return t.breaksWorkload(t.resultOf(g)) })
+	return slices.DeleteFunc(slices.Clone(all), func(g group) bool {
+		result := t.resultOf(g)
+		return t.breaksWorkload(result) || len(g[0].Skips) > 0 && t.breaksStep(result, g[0].Step.ID)
+	})
 }
 
 // withoutPreparations leaves out the steps that have only prepared another needed one, which fails without them.

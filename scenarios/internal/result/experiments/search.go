@@ -30,25 +30,28 @@ type conclusion struct {
 func (s *search) conclude() conclusion {
 	s.trySteps()
 	s.tryStanding()
+	if len(s.cures) == 0 { // In a group, a step that the run needs can have hidden the harmful one.
+		s.tryEach(s.steps)
+	}
 	if len(s.cures) == 0 && !s.finding.Cause.IsEstablished() {
 		s.control(controlsIfNot + 1)
 	}
 	causes := s.causes()
-	return conclusion{causes: causes, fixes: s.fixes(), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
+	return conclusion{causes: causes, fixes: s.fixes(causes), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
 }
 
 func (s *search) trySteps() {
 	s.steps = suspects.OfSteps(s.inquiry)
 	found := s.withoutPreparations(s.neededByRank(s.steps))
 	if len(found) == 0 {
-		found = s.together(slices.Concat(s.with(better, s.steps), s.with(remains, s.steps)))
+		found = s.together(slices.Concat(s.with(better, s.steps), s.with(remains, s.steps), suspects.OfLaterSteps(s.inquiry)))
 	}
 	for _, g := range found {
 		s.cures = append(s.cures, s.narrowed(g)...)
 	}
 }
 
-// tryStanding looks for what the steps have run into. It goes as far down the ranks as the answer so far leaves room for.
+// tryStanding looks for what the steps have run into. The better the answer so far, the fewer suspects it tries.
 func (s *search) tryStanding() {
 	var steps []*suspects.Step
 	for _, suspect := range slices.Concat(s.cures...) {
@@ -58,21 +61,22 @@ func (s *search) tryStanding() {
 	s.tryEach(s.standing.ranked(suspects.Blamed))
 	s.tryEach(s.standing.ranked(suspects.Likely))
 	isRecorded := s.finding.Cause.Basis == reports.ByRefusal
-	if isRecorded && (s.hasCause(suspects.Ceiling) || s.finding.Cause.Kind == reports.CauseMissing) {
+	if isRecorded && (s.hasMistake() || s.finding.Cause.Kind == reports.CauseMissing) {
 		return
 	}
 	s.tryEach(s.standing.ranked(suspects.Unusual))
-	if !s.hasCause(suspects.Ceiling) {
+	if !s.hasMistake() {
 		s.tryLacksTogether()
 	}
-	if !isRecorded && !s.hasCause(suspects.Demand) {
+	if !isRecorded && !s.hasOrigin() {
 		s.tryEach(s.standing.ranked(suspects.Ordinary))
 	}
 }
 
 // tryLacksTogether is for a workload that lacks several protections, such as a probe and a hook.
 func (s *search) tryLacksTogether() {
-	lacks := slices.DeleteFunc(slices.Clone(s.standing), func(x *suspects.Suspect) bool { return x.Role != suspects.Lack || x.Fact == "" })
+	isOther := func(x *suspects.Suspect) bool { return x.Role != suspects.Lack || !x.CanBeCause() }
+	lacks := slices.DeleteFunc(slices.Clone(s.standing), isOther)
 	found := s.together(slices.Concat(s.with(better, lacks), s.with(remains, lacks)))
 	s.cures = append(s.cures, s.withoutBreakers(found)...)
 }
@@ -93,9 +97,26 @@ func (s *search) tryEach(all group) {
 	}
 }
 
+// hasMistake reports whether a change, a field or a setting of the user is confirmed.
+func (s *search) hasMistake() bool { return s.hasCause(suspects.Ceiling) }
+
+// hasOrigin reports whether more is confirmed than ordinary values and operations.
+func (s *search) hasOrigin() bool { return s.hasCause(suspects.Behaviour) }
+
+// addsLittle reports whether a cure only works around a better explanation.
+func (s *search) addsLittle(cure *suspects.Suspect) bool {
+	switch {
+	case cure.Rank == suspects.Blamed:
+		return false
+	case cure.Role == suspects.Lack:
+		return s.hasCause(suspects.Change)
+	}
+	return cure.Role == suspects.Circumstance && s.hasCause(suspects.Defect)
+}
+
 // hasCause reports whether a suspect with a role, or with an earlier one, is confirmed.
 func (s *search) hasCause(role suspects.Role) bool {
-	return slices.ContainsFunc(s.cures, func(g group) bool { return g[0].Fact != "" && g[0].Role <= role })
+	return slices.ContainsFunc(s.cures, func(g group) bool { return g[0].CanBeCause() && g[0].Role <= role })
 }
 
 // with returns the suspects that were tried alone and had an effect.
@@ -103,13 +124,12 @@ func (s *search) with(e effect, all group) group {
 	return slices.DeleteFunc(slices.Clone(all), func(x *suspects.Suspect) bool { return s.effectIn(s.resultOf(group{x})) != e })
 }
 
-// causes returns the cures that name a cause, the origin first. A circumstance is only advice if there is a better explanation.
+// causes returns the cures that name a cause, the origin first.
 func (s *search) causes() (all []group) {
 	sorting.Stable(s.cures, compareCauses)
 	for _, g := range s.cures {
 		repeats := slices.ContainsFunc(all, func(known group) bool { return isAboutTheSame(known[0], g[0]) })
-		addsLittle := g[0].Role == suspects.Circumstance && g[0].Rank != suspects.Blamed && s.hasCause(suspects.Defect)
-		if g[0].Fact != "" && !repeats && !addsLittle {
+		if g[0].CanBeCause() && !repeats && !s.addsLittle(g[0]) {
 			all = append(all, g)
 		}
 	}
@@ -137,14 +157,16 @@ func isAboutTheSame(earlier, later *suspects.Suspect) bool {
 const mostFixes = 2
 
 // fixes returns the changes that can be advised. Those that only lessen the failure count if none removes it.
-func (s *search) fixes() (all []group) {
-	for _, g := range s.cures {
-		repeats := slices.ContainsFunc(all, func(known group) bool { return known[0].Object == g[0].Object && known[0].Field == g[0].Field })
-		if repeats || len(all) == mostFixes {
+func (s *search) fixes(causes []group) (all []group) {
+	var fixed group
+	for _, g := range slices.Concat(causes, s.cures) {
+		hasSameField := func(known *suspects.Suspect) bool { return known.Object == g[0].Object && known.Field == g[0].Field }
+		if slices.ContainsFunc(fixed, hasSameField) || len(all) == mostFixes {
 			continue
 		}
 		if fix := s.mildest(g); fix != nil {
 			all = append(all, fix)
+			fixed = append(fixed, g[0])
 		}
 	}
 	for _, suspect := range s.with(better, s.standing) {
@@ -158,8 +180,8 @@ func (s *search) fixes() (all []group) {
 // mildest returns the smallest form of a cure that can be advised, or nil.
 func (s *search) mildest(cure group) group {
 	for _, milder := range cure[0].Milder {
-		milder.Rank, milder.Field = suspects.Blamed, cure[0].Field // The cure is the second witness.
-		if g := (group{milder}); len(cure) == 1 && s.confirms(g, gone) && s.canAdvise(g) {
+		g := group{milder.With(milder.Role, suspects.Blamed)} // The cure has shown that the field matters.
+		if len(cure) == 1 && s.confirms(g, gone) && s.canAdvise(g) {
 			return g
 		}
 	}
@@ -171,5 +193,6 @@ func (s *search) mildest(cure group) group {
 
 // canAdvise reports whether a user can make a change that was tried, and whether nothing else has failed because of it.
 func (s *search) canAdvise(g group) bool {
-	return !slices.ContainsFunc(g, func(x *suspects.Suspect) bool { return x.Advice == "" }) && len(s.newFindings(s.resultOf(g))) == 0
+	isUnfit := func(x *suspects.Suspect) bool { return !x.CanBeAdvised() }
+	return !slices.ContainsFunc(g, isUnfit) && len(s.newFindings(s.resultOf(g))) == 0
 }

@@ -33,6 +33,7 @@ func (t telling) cause() reports.RootCause {
 	}
 	evidence.Fixes, evidence.Race, evidence.AdviceFailed = t.triedFixes(), race, t.refutesAdvice()
 	evidence.Experiments, evidence.Seed, evidence.OutOfBudget = len(t.trial.seen), t.trial.failed.Seed, t.trial.lab.exhausted
+	evidence.Cleared = t.clearedSteps()
 	cause.Evidence = &evidence
 	if cause.Origin != nil && (evidence.AdviceFailed || len(evidence.Fixes) > 0) {
 		origin := *cause.Origin
@@ -89,6 +90,16 @@ func originKind(s *suspects.Suspect, recorded *reports.RootCause) reports.Origin
 func (t telling) mainStep() *suspects.Step {
 	i := slices.IndexFunc(t.causes, func(g group) bool { return !g[0].IsStanding() })
 	return t.causes[max(i, 0)][0].Step
+}
+
+// clearedSteps returns the IDs of the steps without each of which the failure has remained, if nothing was confirmed.
+func (t telling) clearedSteps() (ids []string) {
+	for _, s := range slices.Backward(t.cleared) {
+		if len(t.causes) == 0 && len(s.Skips) == 1 && s.Skips[0].Command == 0 {
+			ids = append(ids, s.Step.ID)
+		}
+	}
+	return ids
 }
 
 // followsTrail reports whether the experiments have confirmed something that the trail has, and have cleared none of its steps.
@@ -211,8 +222,10 @@ func (t telling) confirmations() (all []reports.Confirmation) {
 
 // mildestOf returns the fix that is a milder form of a cause's change, or else that change.
 func (t telling) mildestOf(cause group) group {
-	if i := slices.IndexFunc(t.fixes, func(fix group) bool { return slices.Contains(cause[0].Milder, fix[0]) }); i >= 0 {
-		return t.fixes[i]
+	for _, fix := range t.fixes {
+		if slices.ContainsFunc(cause[0].Milder, func(milder *suspects.Suspect) bool { return milder.ID == fix[0].ID }) {
+			return fix
+		}
 	}
 	return cause
 }

@@ -30,6 +30,10 @@ func (t *trial) try(all ...group) []effect {
 	for _, g := range all {
 		experiments = append(experiments, experiment{group: g})
 	}
+	if len(t.controls.failing) == 0 { // Nothing could be confirmed without a run for a control.
+		t.lab.reserved = 1
+		defer func() { t.lab.reserved = 0 }()
+	}
 	return t.run(experiments...)
 }
 

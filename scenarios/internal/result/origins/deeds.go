@@ -3,6 +3,8 @@ package origins
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
@@ -27,6 +29,8 @@ type Deed struct {
 	// Text is a redacted sentence that begins with the step.
 	Text string
 	Kind DeedKind
+	// RollsOut says that the same write has changed the template of the object's pods.
+	RollsOut bool
 }
 
 // DeedKind classifies deeds.
@@ -38,7 +42,7 @@ const (
 	Changed                       // a field has got another value
 	Deleted                       // an object other than a pod was deleted
 	Created                       // an object was created
-	Routine                       // a restart, scaling, a cordon, the end of a pod, or an image that behaves like the old one
+	Routine                       // a restart, more replicas, a cordon, the end of a pod, or an image that behaves like the old one
 )
 
 // mostDeeds is how many deeds of a step are returned, and mostWrites how many of its writes are looked at.
@@ -112,13 +116,25 @@ func (f *deedFinder) editsIn(v *past.Version, step *past.Step) (all []Deed) {
 			field := values.ShortPath(values.CommonPath(slices.Concat(e.Added, e.Removed)))
 			d := Deed{Object: refs.Of(f.Top(v.Object, v.At)), Field: field, Kind: Changed}
 			d.Text = f.short(step.Title + " " + values.DescribeEdit(v, e.Added, e.Removed, r.Leaves(f.trees.Shown(v.Object))))
-			if f.isRoutine(e) {
+			d.RollsOut = rollsOut(v)
+			if f.isRoutine(e) && !(e.Setting == "replicas" && shrinks(v)) {
 				d.Kind = Routine
 			}
 			all = append(all, d)
 		}
 	}
 	return all
+}
+
+func rollsOut(v *past.Version) bool {
+	canRestart := slices.Contains([]*api.Resource{api.Deployments, api.StatefulSets, api.DaemonSets}, v.Of.Resource)
+	return canRestart && !equality.Semantic.DeepEqual(api.PodTemplate(v.Old), api.PodTemplate(v.Object))
+}
+
+func shrinks(v *past.Version) bool {
+	before, _ := api.ReplicasOf(v.Old)
+	after, _ := api.ReplicasOf(v.Object)
+	return after.Desired < before.Desired
 }
 
 func (f *deedFinder) isRoutine(e values.SettingEdit) bool {

@@ -70,12 +70,28 @@ func (q *lossQuestions) lost(of Losses) *trails.Trail {
 		return nil
 	}
 	best := slices.MaxFunc(votes, func(a, b *vote) int { return cmp.Compare(a.count, b.count) })
-	text := "requests were lost " + runtime.Moment(best.wait.Moment).Phrase() + " (" + best.wait.Cause + ")"
+	text := shareLike(best.wait, all, total) + "requests were lost " + runtime.Moment(best.wait.Moment).Phrase() + " (" + best.wait.Cause + ")"
 	if 10*best.count < 9*total {
-		text = "most " + text
 		best.trail = best.trail.OnlySeen()
 	}
 	return best.trail.Continued(trails.Link{At: best.wait.At, Text: text}).AboutRequests()
+}
+
+// shareLike returns the word for the share of requests that were lost at the same moment as one, or "" for nearly all.
+func shareLike(one *decision.Wait, all []*decision.Wait, total int64) string {
+	var alike int64
+	for _, w := range all {
+		if w.Moment == one.Moment {
+			alike += w.Count
+		}
+	}
+	switch {
+	case 10*alike >= 9*total:
+		return ""
+	case 2*alike > total:
+		return "most "
+	}
+	return "some "
 }
 
 // lossesOf returns the selected losses, and how many requests they stand for.

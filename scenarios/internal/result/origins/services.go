@@ -184,12 +184,14 @@ func (q *serviceQuestions) stillListed(pod *corev1.Pod, seen, at sim.Time) *trai
 	if pod.DeletionTimestamp == nil || found == nil || found.Root.Kind == reports.CauseNode {
 		return found
 	}
-	found = found.OnlySeen().SuspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds", "replicas")
+	found = found.OnlySeen()
 	if _, pods := q.Family(q.Top(pod, at), at); q.CountServing(pods, at) == 0 {
 		stale.Text = "stopped, and no other replica served"
+		found = found.SuspectingFields(name, "replicas", "strategy")
 		return found.Then(stale).Advising("keep a replica serving: run more of them, and replace one at a time")
 	}
 	stale.Text = "stopped while it still got requests"
+	found = found.SuspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds")
 	if slices.ContainsFunc(pod.Spec.Containers, hasPreStop) || q.LastWhere(name, at, (*past.Version).Deletes).GracePeriod() == 0 {
 		return found.Then(stale)
 	}

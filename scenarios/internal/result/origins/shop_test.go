@@ -119,11 +119,16 @@ func object(apiVersion, kind, name, rest string) string {
 
 func (s *shop) run(t testing.TB, seed uint64) *reports.Report {
 	t.Helper()
+	return s.runWith(t, scenarios.Options{Seed: seed, NoExperiments: true, Trail: true})
+}
+
+func (s *shop) runWith(t testing.TB, o scenarios.Options) *reports.Report {
+	t.Helper()
 	all, err := scenarios.Decode("shop.yaml", []byte(s.String()))
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, s)
 	}
-	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: seed, NoExperiments: true, Trail: true})
+	report, err := scenarios.Run(t.Context(), all[0], o)
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, s)
 	}

@@ -86,7 +86,7 @@ func startupProbe(d *document, liveness variation.Field) []*Suspect {
 func ofPatches(d *document, proposed []patches.Patch) (all []*Suspect) {
 	for _, p := range proposed {
 		all = append(all, &Suspect{
-			Variation: variation.Variation{Rewrites: []variation.Rewrite{p.Rewrite}},
+			Variation: variation.Variation{Rewrites: []variation.Rewrite{{Apply: p.Rewrite}}},
 			Step:      d.step, Object: d.ref, Field: shortKeys(variation.Path{}.Below(strings.Split(p.Field, ".")...)),
 			Without: "if you " + p.Text, Advice: fmt.Sprintf("for %s, %s", refs.Title(d.ref), p.Text), Caveat: p.Caveat, ID: p.YAML(),
 		})

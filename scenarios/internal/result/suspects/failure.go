@@ -130,18 +130,18 @@ func (q *Inquiry) Owner(ref reports.Ref) reports.Ref {
 	return reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace}
 }
 
-// rankOf returns how strongly the trail points to a field, which is "" for a whole object. It is never worse than otherwise.
-func (q *Inquiry) rankOf(object reports.Ref, field string, otherwise Rank) Rank {
+// rankOf returns how strongly the trail points to a field, which is "" for a whole object. usual is its rank without a trail.
+func (q *Inquiry) rankOf(object reports.Ref, field string, usual Rank) Rank {
 	for _, lead := range q.Trail.Leads {
 		switch {
 		case lead.Object != object, field != "" && !overlap(lead.Field, field):
 		case lead.Blamed:
 			return Blamed
 		default:
-			otherwise = min(otherwise, Likely)
+			usual = min(usual, Likely)
 		}
 	}
-	return otherwise
+	return usual
 }
 
 // overlap reports whether one path is a part of another.

@@ -166,16 +166,38 @@ func takingBack(d *document, f variation.Field) *Suspect {
 		s.Without = fmt.Sprintf("with the default %s: %s", name, scalar(usual))
 		s.Advice = fmt.Sprintf("set %s of %s to its default, %s", name, title, scalar(usual))
 	}
-	if isAmong(safeguards, s.Field) {
-		s.Advice = ""
-	}
+	guardRemoval(s)
 	return s
 }
 
-// editing returns a suspect without its words.
+// guardRemoval withdraws the advice to remove a safeguard, and adds the caveat of another field.
+func guardRemoval(s *Suspect) {
+	if isAmong(safeguards, s.Field) || s.Field == "readinessProbe" {
+		s.Advice = ""
+	}
+	field, _, _ := strings.Cut(s.Field, ".")
+	s.Caveat = caveats[field]
+}
+
+// caveats say what a user gives up with a field.
+var caveats = map[string]string{
+	"affinity":                  "the pods can then run on any nodes",
+	"nodeSelector":              "the pods can then run on any nodes",
+	"topologySpreadConstraints": "the pods can then share a node or a zone",
+	"strategy":                  "the old and the new version must be able to run side by side",
+}
+
+// editing returns a suspect without its words. It edits a manifest and the later ones of its object.
 func editing(d *document, e variation.Edit) *Suspect {
+	var before []string
+	for earlier := d.earlier; earlier != nil; earlier = earlier.earlier {
+		if earlier.step != d.step {
+			before = append(before, earlier.step.ID)
+		}
+	}
 	return &Suspect{
-		Variation: variation.Editing(d.ref, e), Step: d.step, Object: d.ref, Field: shortKeys(e.Path), ID: fmt.Sprint(d.ref, e),
+		Variation: variation.Editing(d.ref, e, before...), Step: d.step, Object: d.ref, Field: shortKeys(e.Path),
+		ID: fmt.Sprint(d.ref, e, before),
 	}
 }
 

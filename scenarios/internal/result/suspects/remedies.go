@@ -15,7 +15,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // Remedies returns the changes that suit the symptoms of a failure. steps are those that the failure needs.
@@ -44,7 +43,7 @@ type workload struct {
 func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
 	for _, s := range changes {
 		s.Role, s.Rank, s.Field = Lack, Likely, field
-		if field != "" && w.inquiry.rankOf(w.ref, field, Ordinary) <= Likely { // Both the symptom and the trail point to it.
+		if w.isOnTrail(field) { // Both the symptom and the trail point to it.
 			s.Rank = Blamed
 		}
 		if fact != "" {
@@ -52,6 +51,21 @@ func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
 		}
 	}
 	return changes
+}
+
+const preStop = "lifecycle.preStop"
+
+func (w workload) isOnTrail(field string) bool {
+	return field != "" && w.inquiry.rankOf(w.ref, field, Ordinary) <= Likely
+}
+
+// first returns the workload's first manifest. An edit of that also applies to the later ones.
+func (w workload) first() *document {
+	d := w.document
+	for d.earlier != nil {
+		d = d.earlier
+	}
+	return d
 }
 
 // lostAt reports whether requests that the failure is about were lost at one of some moments.
@@ -69,17 +83,18 @@ func (w workload) anyDeed(is func(origins.Deed) bool) bool {
 
 func (w workload) forStopping() (all []*Suspect) {
 	pod := api.PodSpecOf(w.stored())
-	if w.lostAt(runtime.Terminating, runtime.Gone, runtime.Interrupted) {
-		fact := "has no preStop hook"
-		if slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil }) {
-			fact = "has too short a preStop sleep"
-		}
-		all = w.lacking("lifecycle.preStop", fact, w.sleep()...)
+	hasHook := slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil })
+	switch {
+	case !w.lostAt(runtime.Terminating, runtime.Gone, runtime.Interrupted):
+	case !hasHook:
+		all = w.lacking(preStop, "has no preStop hook", w.sleep()...)
+	case w.isOnTrail(preStop):
+		all = w.lacking(preStop, "has too short a preStop sleep", w.sleep()...)
 	}
 	if w.lostAt(runtime.Interrupted) {
 		const field = "terminationGracePeriodSeconds"
 		seconds := api.Deref(pod.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
-		longer := setting(w.document, w.root().At("spec", "template", "spec", field), float64(max(4*seconds, 60)))
+		longer := setting(w.first(), w.root().At("spec", "template", "spec", field), float64(max(4*seconds, 60)))
 		all = append(w.lacking(field, fmt.Sprintf("has %s: %d", field, seconds), longer), all...)
 	}
 	return all
@@ -87,7 +102,7 @@ func (w workload) forStopping() (all []*Suspect) {
 
 // sleep returns the longer of the catalogue's sleeps, with the shorter one as a milder change.
 func (w workload) sleep() []*Suspect {
-	if w.lostAt(runtime.Interrupted) && !w.lostAt(runtime.Terminating, runtime.Gone) {
+	if !w.isOnTrail(preStop) { // A long sleep could outlast an outage that has another cause.
 		return ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForProxies))
 	}
 	long := ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForBalancers))
@@ -111,24 +126,24 @@ func (w workload) forStarting() []*Suspect {
 }
 
 func (w workload) forRollOuts() []*Suspect {
-	rollsOut := func(d origins.Deed) bool { return d.Object == w.ref && d.Field != "" && d.Field != "replicas" }
+	rollsOut := func(d origins.Deed) bool { return d.Object == w.ref && d.RollsOut }
 	if !slices.ContainsFunc(w.inquiry.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, rollsOut) }) {
 		return nil
 	}
 	if kind := w.inquiry.Cause.Kind; kind == reports.CauseScheduling || kind == reports.CauseQuota {
 		return w.lacking("strategy", "", firstOf(ofPatches(w.document, patches.MakeWay(w.stored())))...)
 	}
-	return w.lacking("strategy", "stops all pods at once in a roll-out", firstOf(ofPatches(w.document, patches.OneByOne(w.stored())))...)
+	if oneByOne := ofPatches(w.document, patches.OneByOne(w.stored())); len(oneByOne) > 0 {
+		return w.lacking("strategy", "stops all pods at once in a roll-out", oneByOne[0])
+	}
+	return w.lacking("strategy", "", ofPatches(w.document, patches.SurgeFirst(w.stored()))...)
 }
 
 func firstOf(all []*Suspect) []*Suspect { return all[:min(len(all), 1)] }
 
 func (w workload) forDrains() []*Suspect {
-	drains := func(c *kubectl.Command) bool {
-		return slices.Contains([]string{"drain", "evict"}, kubectl.Scan(c.Line).Verb)
-	}
 	evicts := func(s *Step) bool {
-		return slices.ContainsFunc(s.Commands, drains) || s.Kind == Disturbs && s.did(origins.Routine)
+		return s.runs("drain", "evict") || s.Kind == Disturbs && s.did(origins.Routine)
 	}
 	protects := func(d *document) bool {
 		b, isBudget := d.Object().(*policyv1.PodDisruptionBudget)
@@ -155,13 +170,20 @@ func (w workload) moreReplicas() []*Suspect {
 	reading := api.Deref(w.inquiry.Report.ReadingOf(&w.inquiry.Finding), reports.Reading{})
 	isOverloaded := w.lostAt(runtime.Overloaded, runtime.Serving) || reading.Topic == reports.TopicSlow
 	isOutage := len(w.inquiry.Traffic) > 0 || w.inquiry.Code == reports.CodeExpectationViolated
-	lostItsOnlyPod := replicas.Desired == 1 && isOutage && slices.ContainsFunc(w.steps, func(s *Step) bool { return s.Kind != Sends })
+	endsPod := func(d origins.Deed) bool {
+		return d.Object == w.ref && d.Field == "" || d.Object.Kind == api.Nodes.Kind
+	}
+	lostItsOnlyPod := replicas.Desired == 1 && isOutage && w.anyDeed(endsPod)
 	if !has || w.Resource() == api.DaemonSets || wasChanged(w.inquiry, w.document, "replicas") || !isOverloaded && !lostItsOnlyPod {
 		return nil
 	}
 	field := w.root().At("spec", "replicas")
-	more := setting(w.document, field, float64(4*replicas.Desired))
-	more.Milder = []*Suspect{setting(w.document, field, float64(2*replicas.Desired))}
+	more := setting(w.first(), field, float64(4*replicas.Desired))
+	more.Milder = []*Suspect{setting(w.first(), field, float64(2*replicas.Desired))}
+	if replicas.Desired == 1 {
+		more.Caveat = "the application must be able to run as several replicas"
+		more.Milder[0].Caveat = more.Caveat
+	}
 	all := w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), more)
 	if isOverloaded {
 		more.Role, more.Rank = Circumstance, Likely

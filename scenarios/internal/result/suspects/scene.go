@@ -53,6 +53,14 @@ func (s *Step) did(kind origins.DeedKind) bool {
 	return slices.ContainsFunc(s.Deeds, func(d origins.Deed) bool { return d.Kind == kind })
 }
 
+// runs reports whether the step has a command with one of some verbs.
+func (s *Step) runs(verbs ...string) bool {
+	return slices.ContainsFunc(s.Commands, func(c *kubectl.Command) bool { return slices.Contains(verbs, kubectl.Scan(c.Line).Verb) })
+}
+
+// Manifests returns how many objects the steps have read.
+func (s *Scene) Manifests() int { return len(s.documents()) }
+
 // document is one manifest of an object.
 type document struct {
 	kubectl.Manifest

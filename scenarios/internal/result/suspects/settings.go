@@ -15,7 +15,7 @@ var (
 		"cluster", "rare", "bugs", "controlPlane", "apiServer", "controllerManager", "scheduler", "etcd", "local", "dns", "extraArgs",
 		"clusterAutoscaler", "karpenter", "clients", "nodePools", "importedPools", "capacity", "autoscaling", "kubeletConfiguration",
 		"kubeProxyConfiguration", "images", "usage", "costs", "network", "ingress", "applications", "calls", "webhooks", "featureGates",
-		"externalHosts",
+		"externalHosts", "iptables", "ipvs", "nftables",
 	}
 	// premises are the fields that say what is simulated at all.
 	premises = []string{
@@ -74,7 +74,10 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 		s.Advice = "remove " + shown.name + " from the scenario"
 	}
 	if isBehindObstacle(q.Cause, f.Path.Keys()) {
-		s.Role, s.Rank = min(s.Role, Defect), Likely
+		s.Rank = Likely
+		if s.Role == Circumstance { // It is named beside any other cause, but does not become the origin.
+			s.Role = Behaviour
+		}
 	}
 	if overlap(q.Cause.Subject, f.Path.Last().Name) { // It is the setting of the longest wait.
 		s.Rank = Blamed
@@ -89,6 +92,9 @@ func isBehindObstacle(c *reports.RootCause, field string) bool {
 		return field == "cluster.nodePools.taints"
 	case c.Origin != nil && c.Origin.Field == "resources.limits.memory":
 		return overlap("usage.memory", field) || field == "cluster.applications.leak"
+	case c.Kind == reports.CauseState && c.Basis == reports.ByRefusal:
+		isField := func(key string) bool { return overlap(key, field) }
+		return slices.ContainsFunc([]string{"exitCode", "runFor", "failProbes", "readyAfter", "maxConnections"}, isField)
 	}
 	return false
 }
@@ -136,9 +142,10 @@ func largerPools(q *Inquiry) (all []*Suspect) {
 			continue
 		}
 		s := changingSetting(q, size.Set(2*nodes))
-		s.Role, s.Rank, s.Advice = Setting, Likely, fmt.Sprintf("give the pool %s %d nodes", pool.Path.Last().Name, 2*nodes)
+		s.Role, s.Rank = Setting, Likely
+		s.Advice = fmt.Sprintf("raise the count of the node pool “%s” to %d", pool.Path.Last().Name, 2*nodes)
 		if isLimit {
-			s.Rank, s.Fact, s.Without = Blamed, "the scenario has "+showSetting(q, size).String(), fmt.Sprintf("with max: %d", 2*nodes)
+			s.Fact, s.Without = "the scenario has "+showSetting(q, size).String(), fmt.Sprintf("with max: %d", 2*nodes)
 			s.Advice = fmt.Sprintf("set %s to %d", s.Field, 2*nodes)
 		}
 		all = append(all, s)

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -58,7 +58,7 @@ func isMeasured(q *Inquiry, s *Step) bool {
 	if slices.ContainsFunc(q.Report.Measures, func(m reports.Measure) bool { return m.ID == q.Subject && m.Step == s.ID }) {
 		return true
 	}
-	addsPods := roleOf(s) >= Demand || slices.ContainsFunc(q.createdBy(s), isWorkload)
+	addsPods := roleOf(s) >= Demand || restartInstead(s) != nil || slices.ContainsFunc(q.createdBy(s), isWorkload)
 	return q.Cause.Kind == reports.CauseWait && addsPods
 }
 
@@ -71,26 +71,25 @@ func roleOf(s *Step) Role {
 	}
 	role := Occasion
 	for _, d := range s.Deeds {
-		role = min(role, roleOfDeed(d))
+		role = min(role, roleOfDeed(s, d))
 	}
 	return role
 }
 
-// roleOfDeed counts a change as an occasion if only the application reads it.
-func roleOfDeed(d origins.Deed) Role {
+func roleOfDeed(s *Step, d origins.Deed) Role {
 	switch {
+	case d.Kind != origins.Routine, d.Field == "unschedulable" && !s.runs("drain"):
+		return Change
 	case d.Field == "replicas":
 		return Demand
-	case d.Kind == origins.Routine, isWorkload(d.Object) && isAmong([]string{"env", "annotations"}, d.Field):
-		return Occasion
 	}
-	return Change
+	return Occasion
 }
 
 // roleOfEdit returns the role of a step's change to one field.
 func roleOfEdit(s *Step, object reports.Ref, field string) Role {
 	if i := slices.IndexFunc(s.Deeds, func(d origins.Deed) bool { return d.Object == object && overlap(d.Field, field) }); i >= 0 {
-		return roleOfDeed(s.Deeds[i])
+		return roleOfDeed(s, s.Deeds[i])
 	}
 	return Change
 }
@@ -123,6 +122,9 @@ func ofStep(q *Inquiry, s *Step) *Suspect {
 		suspect.Object, suspect.Field = deeds[0].Object, deeds[0].Field
 	}
 	if suspect.Role == Change {
+		suspect.Restart = restartInstead(s)
+	}
+	if suspect.Role != Occasion {
 		suspect.Parts = partsOf(q, s)
 	}
 	return suspect
@@ -135,15 +137,29 @@ func mainDeeds(s *Step) []origins.Deed {
 	})
 }
 
-// deedsInWords says what a step has done.
-func deedsInWords(q *Inquiry, s *Step) string {
-	switch deeds := mainDeeds(s); {
-	case len(deeds) == 1 && deeds[0].Field != "taints", len(deeds) > 0 && s.Kind == Disturbs && deeds[0].Kind == origins.Disturbed:
-		return deeds[0].Text
-	case len(deeds) == 2 && roleOf(s) == Change && slices.ContainsFunc(s.Commands, writesManifests):
-		return deeds[0].Text + ", and" + strings.TrimPrefix(deeds[1].Text, s.Title) //wording:allow It only avoids saying the same twice.
+// restartInstead returns Suspect.Restart, or nil if a step has rolled nothing out.
+func restartInstead(s *Step) *Suspect {
+	restart := &Suspect{Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID}}}, ID: "restart in " + s.ID}
+	for _, d := range s.Deeds {
+		line := layout.Command("rollout", "restart", strings.ToLower(d.Object.Kind), d.Object.Name, "-n", d.Object.Namespace)
+		if d.RollsOut && !slices.Contains(restart.Instead, line) {
+			restart.Instead = append(restart.Instead, line)
+		}
 	}
-	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
+	if len(restart.Instead) == 0 {
+		return nil
+	}
+	return restart
+}
+
+// OfLaterSteps returns the steps that have begun after an always or a never was violated, and can have violated it again.
+func OfLaterSteps(q *Inquiry) (all []*Suspect) {
+	for _, s := range q.Steps {
+		if q.Code == reports.CodeExpectationViolated && s.Kind != Looks && !q.isBefore(s) && !isPremise(q, s) {
+			all = append(all, ofStep(q, s))
+		}
+	}
+	return all
 }
 
 // partsOf returns a step's commands, and for one with manifests the objects and fields in which these differ from the earlier ones.
@@ -161,14 +177,14 @@ func partsOf(q *Inquiry, s *Step) (all []*Suspect) {
 }
 
 func ofCommand(q *Inquiry, s *Step, index int) *Suspect {
-	role := Change
-	if slices.Contains([]string{"rollout restart", "drain", "evict", "set env"}, kubectl.Scan(s.Commands[index].Line).Verb) {
+	role := roleOf(s)
+	if slices.Contains([]string{"rollout restart", "drain", "evict"}, kubectl.Scan(s.Commands[index].Line).Verb) {
 		role = Occasion
 	}
 	return &Suspect{
 		Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID, Command: index + 1}}},
 		Role:      role, Rank: Unusual, Step: s,
-		Fact:    fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.Commands[index].Line)),
+		Fact:    commandInWords(q, s, s.Commands[index]),
 		Without: fmt.Sprintf("without command %d of %s", index+1, s.Title),
 		ID:      fmt.Sprint("command ", index, " of ", s.ID),
 	}
@@ -185,38 +201,4 @@ func ofManifests(q *Inquiry, c *kubectl.Command) (all []*Suspect) {
 		}
 	}
 	return all
-}
-
-// ofEdits returns a suspect for each field in which a manifest differs from the one before.
-func ofEdits(q *Inquiry, d *document) (all []*Suspect) {
-	for _, undo := range variation.Undo(d.root(), d.earlier.root().Value) {
-		s := editing(d, undo)
-		s.Role, s.Rank = roleOfEdit(d.step, d.ref, s.Field), q.rankOf(d.ref, s.Field, Unusual)
-		describeUndo(s, d, undo)
-		if s.Role != Change || s.Field == "image" { // They are what the step is for.
-			s.Advice = ""
-		}
-		all = append(all, s)
-	}
-	return all
-}
-
-func describeUndo(s *Suspect, d *document, undo variation.Edit) {
-	now, earlier := d.show(undo.Field), d.earlier.show(variation.Field{Path: undo.Path, Value: undo.To})
-	step, object := d.step.Title, refs.Title(d.ref)
-	switch {
-	case undo.To == nil:
-		s.Fact = fmt.Sprintf("%s added %s to %s", step, now, object)
-		s.Without = "without " + now.name
-		s.Advice = fmt.Sprintf("remove %s from %s", now.name, object)
-		return
-	case undo.Value == nil:
-		s.Fact = fmt.Sprintf("%s removed %s from %s", step, earlier.name, object)
-	case now.value == "" || earlier.value == "":
-		s.Fact = fmt.Sprintf("%s changed %s of %s", step, now.name, object)
-	default:
-		s.Fact = fmt.Sprintf("%s changed %s of %s from %s to %s", step, now.name, object, earlier.value, now.value)
-	}
-	s.Without = "with the earlier " + earlier.name
-	s.Advice = fmt.Sprintf("keep the earlier %s of %s", earlier.name, object)
 }

@@ -3,7 +3,8 @@
 //
 //	scene.go     what the failed run has consisted of
 //	failure.go   what a finding is about, and where its trail points
-//	steps.go     steps, their commands, and the fields that they have changed
+//	steps.go     steps and their commands
+//	edits.go     the fields that a later manifest has changed
 //	fields.go    objects, and fields that an object has always had
 //	settings.go  the scenario's description of the cluster and of the applications
 //	remedies.go  what an object lacks, mostly from the drill's catalogue of patches
@@ -37,6 +38,9 @@ type Suspect struct {
 	Parts []*Suspect
 	// Milder are changes that are better advice than this one, the smallest first.
 	Milder []*Suspect
+	// Restart, if not nil, replaces the step by a restart of the workloads that it has rolled out. If the failure remains with that,
+	// the step has only been an occasion.
+	Restart *Suspect
 	// ID is equal for equal changes.
 	ID string
 
@@ -56,7 +60,8 @@ const (
 	Fault                    // a step has injected a fault
 	Presence                 // an object such as a policy has always existed
 	Defect                   // the scenario describes an image or an application as broken, or one version as different
-	Demand                   // a step has changed the load or the number of replicas
+	Demand                   // a step has added load or replicas
+	Behaviour                // the scenario describes what a program does, and that has met the recorded obstacle
 	Circumstance             // nearly every scenario has such a value, as it has requests of resources
 	Occasion                 // a step has done something ordinary, such as a restart or a drain
 )
@@ -71,6 +76,19 @@ const (
 	Unusual              // most scenarios do not have it
 	Ordinary             // most scenarios have it
 )
+
+// With returns a copy of the suspect that has another role and rank.
+func (s *Suspect) With(role Role, rank Rank) *Suspect {
+	other := *s
+	other.Role, other.Rank = role, rank
+	return &other
+}
+
+// CanBeCause is false for a change that is only advice.
+func (s *Suspect) CanBeCause() bool { return s.Fact != "" }
+
+// CanBeAdvised is false for a change that a user should not make.
+func (s *Suspect) CanBeAdvised() bool { return s.Advice != "" }
 
 // IsStanding reports whether the suspect is a state, and not something that a step has done.
 func (s *Suspect) IsStanding() bool {

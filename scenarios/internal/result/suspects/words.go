@@ -3,6 +3,7 @@ package suspects
 import (
 	"encoding/json"
 	"fmt"
+	"path"
 	"reflect"
 	"slices"
 	"strconv"
@@ -12,6 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // The widths of a command and of a value in a sentence.
@@ -22,6 +25,56 @@ const (
 
 func (s *Scene) short(text string) string {
 	return layout.Shorten(layout.OneLine(s.Redact(text)), longestCommand)
+}
+
+// deedsInWords says what a step has done.
+func deedsInWords(q *Inquiry, s *Step) string {
+	deeds, writing := mainDeeds(s), slices.DeleteFunc(slices.Clone(s.Commands), (*kubectl.Command).OnlyLooks)
+	switch {
+	case len(deeds) == 1 && deeds[0].Field != "taints", len(deeds) > 0 && deeds[0].Kind == origins.Disturbed:
+		return deeds[0].Text
+	case len(writing) == 1:
+		return commandInWords(q, s, writing[0])
+	case len(writing) > 1 && len(deeds) > 0:
+		return joinDeeds(s, deeds)
+	case len(writing) > 1:
+		return s.Title + " ran " + layout.Count(len(writing), "command")
+	}
+	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
+}
+
+// plainVerbs are those whose arguments are no free text.
+var plainVerbs = []string{
+	"cordon", "uncordon", "drain", "evict", "taint", "label", "scale", "autoscale", "delete", "set image", "set resources",
+	"rollout restart", "rollout pause", "rollout resume", "rollout undo",
+}
+
+// commandInWords quotes a command, or says what it has done if it may contain a password.
+func commandInWords(q *Inquiry, s *Step, c *kubectl.Command) string {
+	line := kubectl.Scan(c.Line)
+	if slices.Contains(plainVerbs, line.Verb) {
+		return fmt.Sprintf("%s ran “kubectl %s”", s.Title, q.short(strings.TrimPrefix(c.Line, "kubectl "))) //wording:allow only for display
+	}
+	deeds := slices.DeleteFunc(mainDeeds(s), func(d origins.Deed) bool {
+		isNamed := func(arg kubectl.Part) bool { return path.Base(arg.Value) == d.Object.Name }
+		return len(line.Args) > 0 && !slices.ContainsFunc(line.Args, isNamed)
+	})
+	if len(deeds) == 0 {
+		return fmt.Sprintf("%s ran kubectl %s", s.Title, line.Verb)
+	}
+	return joinDeeds(s, deeds)
+}
+
+// joinDeeds names the first two deeds of a step, and counts the others.
+func joinDeeds(s *Step, all []origins.Deed) string {
+	text := all[0].Text
+	if len(all) > 1 {
+		text += ", and" + strings.TrimPrefix(all[1].Text, s.Title) //wording:allow It only avoids saying the same twice.
+	}
+	if len(all) > 2 {
+		text += ", and made " + layout.Count(len(all)-2, "more change")
+	}
+	return text
 }
 
 // shownField is a field in words. The value is empty if it is long, or if it is free text, which reports hide.
