@@ -41,7 +41,7 @@ func TestAnUnexplainedFailurePointsToTheControllersLog(t *testing.T) {
 		if err := r.WriteTerminal(&text, Screen{Width: 80}); err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(text.String(), "try: log --controller-output") != (controllers != nil) {
+		if strings.Contains(text.String(), "hint: log --controller-output") != (controllers != nil) {
 			t.Errorf("with %d controllers:\n%s", len(controllers), &text)
 		}
 	}
@@ -50,7 +50,7 @@ func TestAnUnexplainedFailurePointsToTheControllersLog(t *testing.T) {
 func TestAFailedWaitPointsToTheControllersLog(t *testing.T) {
 	for _, code := range []Code{CodeStepFailed, CodeStepUnfinished} {
 		f := Finding{Code: code, Reason: ReasonTimedOut}
-		with, without := f.remedy(&Report{Controllers: []Controller{{}}}), f.remedy(&Report{})
+		with, without := (&Report{Controllers: []Controller{{}}}).hint(&f), new(Report).hint(&f)
 		if !strings.Contains(with, "--controller-output") || strings.Contains(without, "--controller-output") {
 			t.Errorf("%s: got %q with a controller, and %q without", code, with, without)
 		}

@@ -85,7 +85,7 @@ func (u units) invalidObject(s *step) *origins.Result {
 			text := fmt.Sprintf("%s in %s is invalid: %s", refs.Title(refs.Of(m.Object())), m.Source(), what)
 			return &origins.Result{Cause: reports.RootCause{
 				Kind: reports.CauseField, Reason: "Invalid", Subject: details.Kind + " " + what, Witness: refs.Of(m.Object()),
-				Text: text, Basis: reports.ByRefusal, Evidence: origins.EvidenceOf(text),
+				Text: text, Basis: reports.ByRefusal, Evidence: origins.EvidenceOf(refs.Title(refs.Of(m.Object()))+" is invalid", what),
 			}}
 		}
 	}

@@ -61,7 +61,7 @@ func TestTheChangedPartIsNamed(t *testing.T) {
 		// want is empty if no part may be named.
 		want string
 	}{
-		{"not the longest", converges(1, 30), converges(11, 30.5), "part: " + limit + " grew from 1 s to 11 s try:"},
+		{"not the longest", converges(1, 30), converges(11, 30.5), "part: " + limit + " grew from 1 s to 11 s hint:"},
 		{"two parts", converges(1, 5), converges(5, 15), "part: pulling images grew from 5 s to 15 s; " + limit + " grew from 1 s to 5 s"},
 		{"an improvement", converges(11, 5), converges(1, 6), "convergence after rollout " + limit + " 11 s 1 s"},
 		{"a percentile", tail(2, 2), tail(8, 9), "part: in the slowest sample, " + limit + " grew from 2 s to 9 s"},

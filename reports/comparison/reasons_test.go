@@ -68,7 +68,7 @@ func TestOnlyADifferenceThatMayMatterAsksForSeeds(t *testing.T) {
 			}
 			return c.value + c.noise*float64(int(r.Seed%3)-1)
 		}))
-		if strings.Contains(text, "try: --seeds") != c.asks || strings.Contains(text, "too small to matter") == c.asks {
+		if strings.Contains(text, "hint: --seeds") != c.asks || strings.Contains(text, "too small to matter") == c.asks {
 			t.Errorf("%+v: %s", c, text)
 		}
 	}

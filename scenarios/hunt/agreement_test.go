@@ -47,6 +47,10 @@ var weaknesses = []func(*weakApplication){
 		a.trial, a.want = drill.RollOut, blame{kind: reports.CauseScheduling, field: decision.RequestsField}
 	},
 	func(a *weakApplication) {
+		a.container = "resources: {requests: {memory: 10Gi}}"
+		a.trial, a.want = drill.NodeLoss, blame{kind: reports.CauseScheduling, field: decision.RequestsField}
+	},
+	func(a *weakApplication) {
 		a.container = "ports: [{containerPort: 80, hostPort: 80}]"
 		a.trial, a.want = drill.RollOut, blame{kind: reports.CauseScheduling, field: decision.PortsField}
 	},
@@ -94,6 +98,9 @@ spec:
 
 // operation returns the step that reveals the weakness.
 func (a *weakApplication) operation() string {
+	if a.trial == drill.NodeLoss {
+		return "  - {at: 1m, nodes: {crash: [node-0]}}\n  - {at: 8m, kubectl: rollout status deployment/" + a.name + ", within: 1m}\n"
+	}
 	if a.trial == drill.Drain {
 		return "  - {at: 1m, kubectl: drain node-0 --timeout=1m}\n"
 	}
@@ -102,6 +109,9 @@ func (a *weakApplication) operation() string {
 
 // isBlamedBy reports whether a cause of a drill names the weakness. A drill has its own kinds, and its IDs end in the object or field.
 func (a *weakApplication) isBlamedBy(c *drill.Cause) bool {
+	if a.trial == drill.NodeLoss {
+		return c.Kind == drill.CauseNoRoom
+	}
 	kind := drill.CauseRollOutBlocked
 	if a.trial == drill.Drain {
 		kind = drill.CauseBudget
@@ -116,6 +126,9 @@ func TestRunDrillAndHuntBlameTheSame(t *testing.T) {
 		noExperiments := rapid.SampledFrom([]bool{true, true, true, false}).Draw(rt, "no experiments") // They double the time.
 		checkBlameOfRun(rt, a, decoded(t, a.scenario()+a.operation()), scenarios.Options{Seed: seed, NoExperiments: noExperiments})
 		checkBlameOfDrill(rt, a, decoded(t, a.scenario()), seed)
+		if a.trial == drill.NodeLoss { // A hunt repairs each node, so it never meets a lasting lack of room.
+			return
+		}
 		checkBlameOfHunt(rt, a, decoded(t, a.scenario()), Options{Folder: t.TempDir(), NoExperiments: noExperiments})
 	})
 }

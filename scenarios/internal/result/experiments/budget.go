@@ -9,8 +9,6 @@ const (
 	podsIfSmall              = 500
 	// eventsOfStart is what the start of the program costs. A plain run pays that, and experiments do not.
 	eventsOfStart = 35_000
-	// eventsOfManifest is what it costs to parse and to apply an object.
-	eventsOfManifest = 1500
 	// mostEvents take about two minutes of processor time.
 	mostEvents = 40_000_000
 )
@@ -24,8 +22,8 @@ type budget struct {
 	reserved int
 }
 
-func budgetFor(failed *reports.Report, manifests int) budget {
-	b := budget{overhead: uint64(manifests) * eventsOfManifest}
+func budgetFor(failed *reports.Report, manifestBytes int) budget {
+	b := budget{overhead: uint64(manifestBytes)} // To parse and apply a byte costs about as much as an event.
 	cost, pods := failed.Steps+b.overhead, uint64(failed.Cluster.PodsAtEnd)
 	b.expected, b.left = cost+cost/8+1, runsIfSmall*(cost+eventsOfStart)
 	if pods > podsIfSmall {

@@ -66,7 +66,7 @@ type lab struct {
 
 func newLab(ctx context.Context, c *Case) *lab {
 	results := map[experimentKey]*reports.Report{experiment{}.key(): c.Report}
-	return &lab{ctx: ctx, runner: c.Run, budget: budgetFor(c.Report, c.Manifests()), results: results}
+	return &lab{ctx: ctx, runner: c.Run, budget: budgetFor(c.Report, c.ManifestBytes()), results: results}
 }
 
 // run makes experiments side by side. It leaves out the last ones if the budget is too small.

@@ -81,7 +81,7 @@ func (t *trial) narrowed(g group) (all []group) {
 	}
 	found := t.withoutBreakers(t.neededByRank(parts))
 	if len(found) == 0 && len(parts) <= mostSingly && len(g[0].Skips) > 0 {
-		found = t.together(parts)
+		found = t.withoutBreakers(t.together(parts))
 	}
 	if len(found) == 0 {
 		return []group{g}

@@ -58,8 +58,14 @@ func (s *Step) runs(verbs ...string) bool {
 	return slices.ContainsFunc(s.Commands, func(c *kubectl.Command) bool { return slices.Contains(verbs, kubectl.Scan(c.Line).Verb) })
 }
 
-// Manifests returns how many objects the steps have read.
-func (s *Scene) Manifests() int { return len(s.documents()) }
+// ManifestBytes returns the size of all objects that the steps have written.
+func (s *Scene) ManifestBytes() (size int) {
+	for _, d := range s.documents() {
+		data, _ := api.Encode(d.Object()) // It was decoded from JSON.
+		size += len(data)
+	}
+	return size
+}
 
 // document is one manifest of an object.
 type document struct {
