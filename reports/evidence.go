@@ -115,7 +115,8 @@ func (c *RootCause) Facts() (all []sheet.Fact) {
 		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(ways, ", and also ")})
 	}
 	if len(e.Cleared) > 0 && !c.IsEstablished() {
-		all = append(all, sheet.Fact{Label: "ruled out", Text: "the failure remains without step " + strings.Join(e.Cleared, ", or without ")})
+		text := "the failure remains without step " + strings.Join(e.Cleared, ", or without ")
+		all = append(all, sheet.Fact{Label: "ruled out", Text: text})
 	}
 	if e.Race != nil && c.Basis != ByRace { // Otherwise the summary says it.
 		all = append(all, sheet.Fact{Label: "race", Text: e.Race.String()})
@@ -152,7 +153,7 @@ func (c *RootCause) adviceForKind() string {
 		return fmt.Sprintf("check the name %s, and what the scenario says about its pulls", c.Subject)
 	case c.Kind == CauseScheduling && c.Field == "schedulerName":
 		return "correct the pods' schedulerName, or add that scheduler to the cluster"
-	case c.Kind == CauseScheduling && c.Field != "":
+	case c.Kind == CauseScheduling && c.Field != "" && c.Origin == nil:
 		return fmt.Sprintf("check the pods' %s, or add nodes that suit them", c.Field)
 	case c.Kind == CauseNode:
 		return "allow the time that it takes to replace pods"

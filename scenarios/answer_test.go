@@ -48,11 +48,12 @@ func TestAnswers(t *testing.T) {
   timeout: 20s`, `^pod default/other-\S+: cannot be scheduled`, `^step cordon .* fits on none`},
 		"the pod of another workload is no cause": {
 			`steps: [` + up + `, ` + stuck + `, {wait: "` + web + `.status.availableReplicas == 3", within: 10s}]`,
-			`^2 replicas .* 3 were wanted$`, `^step up created deployment default/web with replicas: 2$`,
+			`^2 replicas .* 3 were wanted$`, `^not established.*; step up created deployment default/web with replicas: 2$`,
 		},
 		"an unready pod does not explain another field": {
 			`steps: [` + stuck + `, {wait: "` + other + `.spec.replicas == 3", within: 10s}]`,
-			`^spec.replicas of deployment default/other was 1; 3 was wanted$`, `^step other created .* with replicas: 1$`,
+			`^spec.replicas of deployment default/other was 1; 3 was wanted$`,
+			`^not established.*; step other created .* with replicas: 1$`,
 		},
 		"a measure": {
 			`steps: [` + up + `]

@@ -106,7 +106,8 @@ func checkCauses(t *testing.T, all map[string]explained) {
 
 func TestExperimentsFindTheStep(t *testing.T) {
 	const (
-		ingress = "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {ingressClassName: nginx, rules: [{host: " +
+		ingress = "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web}, spec: {ingressClassName: nginx, " +
+			"rules: [{host: " +
 			"a.example.com, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}"
 		binding = "{apiVersion: rbac.authorization.k8s.io/v1, kind: RoleBinding, metadata: {name: ci}, " +
 			"roleRef: {kind: ClusterRole, name: edit}, subjects: [{kind: User, name: ci}]}"
@@ -130,14 +131,16 @@ func TestExperimentsFindTheStep(t *testing.T) {
 		}, `^experiment: step batch created deployment default/crunch`, "step users"},
 		"a refused command": {application{
 			objects: []string{binding}, expect: allReady,
-			steps: []string{"{name: audit, kubectl: delete rolebinding ci}", harmless, "{kubectl: scale deployment web --replicas=4 --as ci}"},
+			steps: []string{"{name: audit, kubectl: delete rolebinding ci}", harmless,
+				"{kubectl: scale deployment web --replicas=4 --as ci}"},
 		}, `^experiment: step audit deleted rolebinding default/ci\n`, ""},
 		"two that are needed together": {application{
 			steps:  []string{harden, harmless, "{name: kill, kubectl: delete pods --all}"},
 			expect: `eventually: "ready(get('Deployment', 'default/web'))", after: kill+5s, within: 1m`,
 		}, `^experiment: step harden set [^\n]*; step kill revealed it\n.*PodSecurity`, ""},
 		"two of which each is enough": {application{
-			steps:  []string{users, harmless, "{name: a, kubectl: scale deployment web --replicas=0}", "{name: b, kubectl: delete service web}"},
+			steps: []string{users, harmless, "{name: a, kubectl: scale deployment web --replicas=0}",
+				"{name: b, kubectl: delete service web}"},
 			expect: noneLost,
 		}, `confirmed: the failure is gone without step a and without step b together`, ""},
 	})
@@ -145,7 +148,8 @@ func TestExperimentsFindTheStep(t *testing.T) {
 
 func TestExperimentsFindTheField(t *testing.T) {
 	const (
-		cronJob = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: '2 * * * *', startingDeadlineSeconds: 20, " +
+		cronJob = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: report}, spec: {schedule: '2 * * * *', " +
+			"startingDeadlineSeconds: 20, " +
 			"jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}}}"
 		webhook = "{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingWebhookConfiguration, metadata: {name: inject}, webhooks: " +
 			"[{name: inject.example.com, failurePolicy: Ignore, sideEffects: None, admissionReviewVersions: [v1], " +
@@ -153,16 +157,21 @@ func TestExperimentsFindTheField(t *testing.T) {
 			"rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]}]}"
 		noManager = "{name: cm, at: 80s, chaos: {kind: ControlPlaneChaos, " +
 			"spec: {action: kill, component: controller-manager, mode: all, duration: 80s}}}"
-		down = "{name: down, chaos: {kind: PodChaos, spec: {action: pod-failure, mode: all, selector: {namespaces: [default]}, duration: 1m}}}"
+		down = "{name: down, chaos: {kind: PodChaos, spec: {action: pod-failure, mode: all, " +
+			"selector: {namespaces: [default]}, duration: 1m}}}"
 	)
 	checkCauses(t, map[string]explained{
 		"the grace period, not the hook": {application{
-			cluster: "applications: [{image: web, serviceTime: 20s}]", pod: ", terminationGracePeriodSeconds: 10", container: probe + preStop,
-			steps: []string{users, harmless, restart}, expect: noneLost,
-		}, `^experiment: deployment default/web has terminationGracePeriodSeconds: 10; step restart revealed it\n.*\ntry: set termin`, "preStop"},
+			cluster: "applications: [{image: web, serviceTime: 20s}]", pod: ", terminationGracePeriodSeconds: 10",
+			container: probe + preStop,
+			steps:     []string{users, harmless, restart}, expect: noneLost,
+		}, `^experiment: deployment default/web has terminationGracePeriodSeconds: 10; step restart revealed it\n.*\ntry: set termin`,
+			"preStop"},
 		"a patch of the drill": {application{
-			cluster: "applications: [{image: web, readyAfter: 15s}]", container: preStop, steps: []string{users, harmless, restart}, expect: noneLost,
-		}, `has no readinessProbe; step restart.*\ntry: [^\n]*add a readinessProbe[^\n]*no request was lost instead of \d+, and the run held`, ""},
+			cluster: "applications: [{image: web, readyAfter: 15s}]", container: preStop, steps: []string{users, harmless, restart},
+			expect: noneLost,
+		}, `has no readinessProbe; step restart.*\ntry: [^\n]*add a readinessProbe[^\n]*no request was lost instead of \d+, ` +
+			`and the run held`, ""},
 		"the zone, before the limit": {application{
 			cluster:   "applications: [{image: web, cpuTime: 80ms, concurrency: 8, queue: 20}]",
 			container: ", resources: {limits: {cpu: 500m}}", service: ", trafficDistribution: PreferSameZone",
@@ -174,7 +183,8 @@ func TestExperimentsFindTheField(t *testing.T) {
 			expect: `eventually: "has(get('CronJob', 'default/report').status.lastSuccessfulTime)", within: 6m`,
 		}, `^experiment: cronjob default/report has startingDeadlineSeconds: 20; step cm revealed it`, ""},
 		"a webhook that was away": {application{
-			cluster: "webhooks: [{name: inject.example.com, patch: [{op: add, path: /spec/containers/-, value: {name: proxy, image: proxy}}]}]",
+			cluster: "webhooks: [{name: inject.example.com, patch: [{op: add, path: /spec/containers/-, value: {name: proxy, " +
+				"image: proxy}}]}]",
 			objects: []string{webhook}, steps: []string{down, harmless, applying("cart", servers("cart", "", "", ""))},
 			expect: `always: "list('Pod', 'default', 'app=cart').all(p, p.spec.containers.size() == 2)"`,
 		}, `^experiment: [^\n]*failurePolicy: Ignore; step down revealed it.*\ntry: [^\n]*to its default, Fail`, "without step cart"},
@@ -221,6 +231,18 @@ func TestARaceIsNamedWithItsShareOfSeeds(t *testing.T) {
 		return
 	}
 	t.Error("no seed has lost a request")
+}
+
+func TestTwoMistakesOfOneStepAreTwoCauses(t *testing.T) {
+	t.Parallel()
+	report := application{
+		cluster: "images: {bad: {pullError: not found}}", objects: []string{servers("cart", "", "", "")},
+		steps:  []string{"{name: x, kubectl: [scale deployment cart --replicas=1, set image deployment/web app=bad]}"},
+		expect: `finally: "get('Deployment', 'default/cart').spec.replicas == 3"`,
+	}.fail(t, scenarios.Options{})
+	if all := report.SheetFindings(report.Findings()); len(all) != 2 || !strings.Contains(all[1].Text, "bad") {
+		t.Errorf("got %+v", all)
+	}
 }
 
 var recreated = application{spec: ", strategy: {type: Recreate}", steps: []string{harmless, restart}, expect: allReady}
@@ -301,8 +323,16 @@ func TestExperimentsTellOriginsFromOccasions(t *testing.T) {
 			spec: recreate, steps: []string{applying("release", servers("web", recreate, "", ", workingDir: /app"))}, expect: allReady,
 		}, `^experiment: deployment default/web has strategy: .type: Recreate.; step release revealed it`, "remove workingDir"},
 		"a sleep that would outlast the outage": {application{
-			container: probe + preStop, steps: []string{users, scale("zero", "users+5s", 0), scale("back", "zero+10s", 3)}, expect: noneLost,
+			container: probe + preStop, steps: []string{users, scale("zero", "users+5s", 0), scale("back", "zero+10s", 3)},
+			expect: noneLost,
 		}, `^experiment: step zero set replicas of deployment default/web to 0\n`, "preStop"},
+		"a field beside the strategy": {application{
+			steps: []string{applying("release", servers("web", recreate, "", ", workingDir: /app"))}, expect: allReady,
+		}, `^experiment: step release added strategy`, "remove workingDir"},
+		"deleted pods, not their usual start": {application{
+			cluster: "applications: [{image: web, readyAfter: 8s}]", container: probe + preStop, expect: noneLost,
+			steps: []string{users, "{name: kill, after: users+5s, kubectl: delete pods --all}"},
+		}, `^experiment: step kill `, "readyAfter"},
 		"a second violation": {application{
 			steps: []string{scale("a", "ready+5s", 2), scale("b", "a+1m", 1)}, expect: allReady,
 		}, `^experiment: step a set replicas`, ""},

@@ -21,7 +21,8 @@ func TestWriteOnlyAdds(t *testing.T) {
 	later := slices.Concat(patches.Sleep(o, 9), patches.AddBudget(o))
 	err := errors.Join(patches.Write(fixes, slices.Concat(sleep5(o), spread(o), patches.AddBudget(o))), patches.Write(fixes, later))
 	before := must(patches.OwnFiles(fixes))
-	if err = errors.Join(err, patches.Write(fixes, later), patches.Write(fixes, nil)); err != nil || len(before) != 5 || !reflect.DeepEqual(before, must(patches.OwnFiles(fixes))) {
+	if err = errors.Join(err, patches.Write(fixes, later), patches.Write(fixes, nil)); err != nil || len(before) != 5 ||
+		!reflect.DeepEqual(before, must(patches.OwnFiles(fixes))) {
 		t.Fatalf("%v: %s", err, before)
 	}
 	if got, want := string(must(kustomize.Build(folders.Disk, folder))), build(t, app, "", slices.Concat(spread(o), later)); got != want {
@@ -59,7 +60,8 @@ func TestPatchesUseOnlyFieldsOfTheClustersVersion(t *testing.T) {
 func TestAChartWithoutNamespacesIsPatched(t *testing.T) {
 	app := web("", containers)
 	s := must(scenarios.FromManifests(nil, scenarios.ManifestOptions{Chart: "web", Namespace: "a", RenderChart: func([]string) ([]byte, error) { return []byte(app), nil }}))
-	if got := build(t, app+withMetadata(app, "namespace: b"), "", must(adapt(s, patches.Recreate(stored(app, "a")[0])))); strings.Count(got, "Recreate") != 1 {
+	got := build(t, app+withMetadata(app, "namespace: b"), "", must(adapt(s, patches.Recreate(stored(app, "a")[0]))))
+	if strings.Count(got, "Recreate") != 1 {
 		t.Error(got)
 	}
 }

@@ -110,7 +110,8 @@ func TestATwinBeginsWithItsPatches(t *testing.T) {
 	before := encoded(model.Objects...)
 	var all []patches.Patch
 	for _, o := range model.Objects {
-		if all = slices.Concat(all, patches.Sleep(o, 17), patches.MakeWay(o), patches.AddBudget(o)); api.ResourceOf(o) == api.PodDisruptionBudgets {
+		all = slices.Concat(all, patches.Sleep(o, 17), patches.MakeWay(o), patches.AddBudget(o))
+		if api.ResourceOf(o) == api.PodDisruptionBudgets {
 			all = append(all, allow(o)...)
 		}
 	}

@@ -73,7 +73,8 @@ func allow(o api.Object) []patches.Patch {
 	return patches.AllowEviction(o.(*policyv1.PodDisruptionBudget))
 }
 func exempt(o api.Object) []patches.Patch {
-	return patches.ExemptOwnPods(o, "b.example.com", &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Labels: labels.Set{"app": "web", "pod-template-hash": "x"}}})
+	return patches.ExemptOwnPods(o, "b.example.com", &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default",
+		Labels: labels.Set{"app": "web", "pod-template-hash": "x"}}})
 }
 
 func put(t *testing.T, path, text string) {
@@ -137,10 +138,12 @@ func TestCandidates(t *testing.T) {
 		{plain, patches.MakeWay, "roll out with maxUnavailable: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
 		{web("strategy: {rollingUpdate: {maxSurge: 1}}, ", containers), patches.Recreate, "roll out with the strategy Recreate"},
 		{plain, patches.OneByOne, ""},
-		{web(recreate, containers), patches.OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
+		{web(recreate, containers), patches.OneByOne,
+			"roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
 		{web(recreate, containers+", volumes: [{name: a, persistentVolumeClaim: {claimName: a}}]"), patches.OneByOne, ""},
 		{web(recreate, onHost("false")), patches.OneByOne, ""},
-		{web(recreate, onHost("true")), patches.OneByOne, "roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
+		{web(recreate, onHost("true")), patches.OneByOne,
+			"roll out with maxUnavailable: 0 and maxSurge: 1; roll out with maxUnavailable: 1 and maxSurge: 0"},
 		{budget, allow, "replace minAvailable with maxUnavailable: 1"},
 		{webhooks, exempt, "add a match condition that exempts new pods with app=web in the namespace default"},
 		{strings.Replace(webhooks, "'default'", "'hash-text-0123456789abcdef'", 1), exempt, ""},
@@ -169,7 +172,8 @@ func several(objects []api.Object) []patches.Patch {
 		return objects[slices.IndexFunc(objects, func(o api.Object) bool { return api.ResourceOf(o) == r })]
 	}
 	d := of(api.Deployments)
-	return slices.Concat(spread(d), patches.Spread(d, zone), sleep5(d), patches.Recreate(d), patches.AddBudget(d), patches.Remove(of(api.PodDisruptionBudgets)))
+	return slices.Concat(spread(d), patches.Spread(d, zone), sleep5(d), patches.Recreate(d), patches.AddBudget(d),
+		patches.Remove(of(api.PodDisruptionBudgets)))
 }
 
 func TestKustomizeGivesWhatWasTried(t *testing.T) {
@@ -186,7 +190,8 @@ func TestKustomizeGivesWhatWasTried(t *testing.T) {
 		all := several(stored(before, namespace))
 		steps := must(apply(s, all)).Spec.Steps
 		want := encoded(stored(steps[len(steps)-1].Manifest, namespace)...)
-		if got := encoded(stored(build(t, c.text, c.overlay, must(adapt(s, all))), namespace)...); got != want || strings.Count(got, "DoNotSchedule") != 2 {
+		if got := encoded(stored(build(t, c.text, c.overlay, must(adapt(s, all))), namespace)...); got != want ||
+			strings.Count(got, "DoNotSchedule") != 2 {
 			t.Errorf("%s: got\n%s\nwant\n%s", name, got, want)
 		}
 	}
@@ -198,13 +203,15 @@ func TestWriteChangesOnlyItsOwnFiles(t *testing.T) {
 		t.Fatal("a new folder is refused or created:", err)
 	}
 	put(t, folder+"/mine.yaml", "mine")
-	if err := errors.Join(patches.Write(folder, sleep5(o)), patches.Write(folder, spread(o))); err != nil || len(must(os.ReadDir(folder))) != 4 {
+	if err := errors.Join(patches.Write(folder, sleep5(o)), patches.Write(folder, spread(o))); err != nil ||
+		len(must(os.ReadDir(folder))) != 4 {
 		t.Fatal(err, must(os.ReadDir(folder)))
 	}
 	path := folder + "/fix-deployment-default-web-spread.yaml"
 	edited := string(must(os.ReadFile(path))) + "# mine\n"
 	put(t, path, edited)
-	if patches.CheckFolder(folder) == nil || patches.Write(folder, nil) == nil || string(must(os.ReadFile(path))) != edited || patches.CheckFolder(path) == nil {
+	if patches.CheckFolder(folder) == nil || patches.Write(folder, nil) == nil || string(must(os.ReadFile(path))) != edited ||
+		patches.CheckFolder(path) == nil {
 		t.Error("an edited file is not protected")
 	}
 }

@@ -148,7 +148,8 @@ func TestChanceRarelyConfirmsAHarmlessStep(t *testing.T) {
 func TestExperimentsStayWithinTheirBudget(t *testing.T) {
 	for _, c := range []struct{ pods, most int }{{10, 21}, {3000, 3}} {
 		m := &model{faults: 100, pods: c.pods, outcome: needing("none")}
-		if e := m.investigate(t.Context(), t, nil).Evidence; !e.OutOfBudget || int(m.runs.Load()) != e.Experiments || e.Experiments > c.most {
+		if e := m.investigate(t.Context(), t, nil).Evidence; !e.OutOfBudget || int(m.runs.Load()) != e.Experiments ||
+			e.Experiments > c.most {
 			t.Errorf("%d pods: %d runs gave %+v", c.pods, m.runs.Load(), e)
 		}
 	}

@@ -126,7 +126,7 @@ func (s *search) with(e effect, all group) group {
 
 // causes returns the cures that name a cause, the origin first.
 func (s *search) causes() (all []group) {
-	sorting.Stable(s.cures, compareCauses)
+	sorting.Stable(s.cures, s.compareCauses)
 	for _, g := range s.cures {
 		repeats := slices.ContainsFunc(all, func(known group) bool { return isAboutTheSame(known[0], g[0]) })
 		if g[0].CanBeCause() && !repeats && !s.addsLittle(g[0]) {
@@ -136,8 +136,15 @@ func (s *search) causes() (all []group) {
 	return all
 }
 
-func compareCauses(a, b group) int {
-	return cmp.Or(cmp.Compare(a[0].Role, b[0].Role), cmp.Compare(a[0].Rank, b[0].Rank), cmp.Compare(a.began(), b.began()))
+// compareCauses orders by role. Within a role, the step with which the trail begins comes first.
+func (s *search) compareCauses(a, b group) int {
+	rank := func(g group) suspects.Rank {
+		if !g[0].IsStanding() && g[0].Step.ID == s.finding.Cause.Step {
+			return suspects.Blamed - 1
+		}
+		return g[0].Rank
+	}
+	return cmp.Or(cmp.Compare(a[0].Role, b[0].Role), cmp.Compare(rank(a), rank(b)), cmp.Compare(a.began(), b.began()))
 }
 
 func (g group) began() float64 {
@@ -168,6 +175,9 @@ func (s *search) fixes(causes []group) (all []group) {
 			all = append(all, fix)
 			fixed = append(fixed, g[0])
 		}
+	}
+	if s.hasCause(suspects.Change) { // To take the change back is better than any partial fix.
+		return all
 	}
 	for _, suspect := range s.with(better, s.standing) {
 		if g := (group{suspect}); len(all) == 0 && s.canAdvise(g) && s.confirms(g, better) {

@@ -56,7 +56,7 @@ func (t telling) confirmedCause(e *reports.Evidence) reports.RootCause {
 	if cause.Kind == reports.CauseSetting {
 		cause.Subject = first.Field
 	}
-	if recorded.Origin != nil && recorded.Basis == reports.ByRefusal && t.followsTrail() {
+	if recorded.Origin != nil && t.followsTrail() {
 		origin.Advice = recorded.Origin.Advice
 	}
 	if cause.Kind != reports.CauseWait { // Its text is the split of the time.

@@ -43,8 +43,10 @@ func (d Decided) Apply(report *reports.Report) {
 
 // establish makes the cause of a finding its explanation.
 func establish(report *reports.Report, f *reports.Finding) {
-	x := reports.Explanation{Source: f.Source, Object: f.Object, Text: f.Cause.Text, Established: true, Focus: report.ExplanationOf(f).Focus}
-	i := slices.IndexFunc(report.Explanations, func(old reports.Explanation) bool { return old.Source == x.Source && old.Object == x.Object })
+	x := reports.Explanation{Source: f.Source, Object: f.Object, Text: f.Cause.Text, Established: true}
+	x.Focus = report.ExplanationOf(f).Focus
+	isSame := func(old reports.Explanation) bool { return old.Source == x.Source && old.Object == x.Object }
+	i := slices.IndexFunc(report.Explanations, isSame)
 	if i >= 0 {
 		report.Explanations[i] = x
 	} else if len(report.Explanations) < 2*maxExplained {

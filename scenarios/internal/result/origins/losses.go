@@ -70,7 +70,8 @@ func (q *lossQuestions) lost(of Losses) *trails.Trail {
 		return nil
 	}
 	best := slices.MaxFunc(votes, func(a, b *vote) int { return cmp.Compare(a.count, b.count) })
-	text := shareLike(best.wait, all, total) + "requests were lost " + runtime.Moment(best.wait.Moment).Phrase() + " (" + best.wait.Cause + ")"
+	when := runtime.Moment(best.wait.Moment).Phrase()
+	text := shareLike(best.wait, all, total) + "requests were lost " + when + " (" + best.wait.Cause + ")"
 	if 10*best.count < 9*total {
 		best.trail = best.trail.OnlySeen()
 	}

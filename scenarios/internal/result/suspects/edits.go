@@ -20,6 +20,10 @@ func ofEdits(q *Inquiry, d *document) (all []*Suspect) {
 		if s.Role != Change || s.Field == "image" || s.Field == "replicas" { // They are what the step is for.
 			s.Advice = ""
 		}
+		if s.Role == Change && isAmong([]string{"spec.template"}, undo.Path.Keys()) && restartInstead(d.step) != nil {
+			s.Restart = editing(d, d.root().At("spec", "template", "metadata", "annotations", "fauxkube.dev/restart").Set("true"))
+			s.Restart.Variation, s.Restart.ID = s.Variation.With(s.Restart.Variation), "restart for "+s.ID
+		}
 		all = append(all, s)
 	}
 	return all

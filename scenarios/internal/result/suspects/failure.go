@@ -71,6 +71,10 @@ func (q *Inquiry) findSubjects() {
 			}
 		}
 	}
+	listsPods := slices.ContainsFunc(q.Reads, func(read expressions.Lookup) bool { return read.Resource == api.Pods })
+	if len(q.subjects) == 0 && listsPods && q.Cause.Basis == reports.ByRefusal && isWorkload(q.Trail.Workload) {
+		q.subjects[q.Trail.Workload] = true
+	}
 	if len(q.subjects) == 0 { // The check names no object, so it is taken to be about the workload with which the scenario begins.
 		q.subjects[q.firstWorkload()] = true
 	}

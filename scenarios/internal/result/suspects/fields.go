@@ -117,7 +117,7 @@ var (
 	// safeguards are the fields that no user should remove to make a run pass.
 	safeguards = []string{
 		"livenessProbe", "startupProbe", "securityContext", "labels", "hard", "resources.requests", "resources.limits.memory", "finalizers",
-		"minAvailable", "maxUnavailable", "limits", "type", "metrics",
+		"minAvailable", "maxUnavailable", "limits", "type", "metrics", "serviceAccountName", "env", "envFrom",
 	}
 )
 
@@ -184,6 +184,8 @@ var caveats = map[string]string{
 	"affinity":                  "the pods can then run on any nodes",
 	"nodeSelector":              "the pods can then run on any nodes",
 	"topologySpreadConstraints": "the pods can then share a node or a zone",
+	"ports":                     "clients can then no longer use that port of the nodes",
+	"minReadySeconds":           "a roll-out then notices fewer pods that fail soon after their start",
 	"strategy":                  "the old and the new version must be able to run side by side",
 }
 

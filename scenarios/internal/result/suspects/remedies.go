@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 )
@@ -24,7 +25,8 @@ func Remedies(q *Inquiry, steps []*Step) (all []*Suspect) {
 			continue
 		}
 		w := workload{document: d, inquiry: q, steps: steps}
-		all = slices.Concat(all, w.forStopping(), w.forStarting(), w.forRollOuts(), w.forDrains(), w.forLostNodes(), w.moreReplicas())
+		all = slices.Concat(all, w.forStopping(), w.forStarting(), w.forRollOuts(), w.forDrains(), w.forLostNodes())
+		all = slices.Concat(all, w.earlierEviction(), w.moreReplicas(), w.wantedReplicas())
 	}
 	if q.Cause.Kind == reports.CauseScheduling && q.Cause.Field == decision.RequestsField || q.Cause.Kind == reports.CauseLimit {
 		all = append(all, largerPools(q)...)
@@ -83,10 +85,10 @@ func (w workload) anyDeed(is func(origins.Deed) bool) bool {
 
 func (w workload) forStopping() (all []*Suspect) {
 	pod := api.PodSpecOf(w.stored())
-	hasHook := slices.ContainsFunc(pod.Containers, func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil })
+	hasHook := func(c corev1.Container) bool { return c.Lifecycle != nil && c.Lifecycle.PreStop != nil }
 	switch {
 	case !w.lostAt(runtime.Terminating, runtime.Gone, runtime.Interrupted):
-	case !hasHook:
+	case !slices.ContainsFunc(pod.Containers, hasHook):
 		all = w.lacking(preStop, "has no preStop hook", w.sleep()...)
 	case w.isOnTrail(preStop):
 		all = w.lacking(preStop, "has too short a preStop sleep", w.sleep()...)
@@ -162,6 +164,36 @@ func (w workload) forLostNodes() []*Suspect {
 	}
 	spread := patches.Spread(w.stored(), corev1.LabelHostname, corev1.LabelTopologyZone)
 	return w.lacking("topologySpreadConstraints", "does not require its pods to be spread", ofPatches(w.document, spread)...)
+}
+
+// earlierEviction shortens the five minutes for which pods stay on a lost node by default.
+func (w workload) earlierEviction() []*Suspect {
+	field := w.root().At("spec", "template", "spec", "tolerations")
+	if w.inquiry.Cause.Kind != reports.CauseNode || w.Resource() != api.Deployments || field.Value != nil {
+		return nil
+	}
+	var tolerations []variation.Value
+	for _, key := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
+		toleration := variation.Tree{"key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 30.0}
+		tolerations = append(tolerations, toleration)
+	}
+	s := editing(w.first(), field.Set(tolerations))
+	s.Advice = fmt.Sprintf("give %s tolerationSeconds: 30 for the taints not-ready and unreachable", refs.Title(w.ref))
+	return w.lacking("tolerations", "", s)
+}
+
+// wantedReplicas is for a check that asks for another number of replicas than the workload was created with.
+func (w workload) wantedReplicas() []*Suspect {
+	origin, reading := w.inquiry.Cause.Origin, w.inquiry.Report.ReadingOf(&w.inquiry.Finding)
+	if origin == nil || origin.Kind != reports.OriginField || origin.Object != w.ref || origin.Field != "replicas" {
+		return nil
+	}
+	if reading == nil || reading.Limit == nil || len(w.inquiry.Traffic) > 0 {
+		return nil
+	}
+	replicas, _ := api.ReplicasOf(w.stored())
+	wanted := setting(w.first(), w.root().At("spec", "replicas"), *reading.Limit)
+	return w.lacking("replicas", fmt.Sprintf("has replicas: %d", replicas.Desired), wanted)
 }
 
 // moreReplicas is a cause for a workload with one replica or too much work. For other failures it would only hide the harm.

@@ -30,6 +30,7 @@ var (
 	hardware = []string{
 		"cluster.costs", "cluster.costTable", "cluster.costScale", "cluster.nodePools.capacity", "cluster.network.sameZone",
 		"cluster.network.crossZone", "cluster.network.crossRegion", "cluster.nodePools.autoscaling.provisioningTime", "rare", "bugs",
+		"cluster.ingress.delay", "cluster.network.policyDelay",
 	}
 )
 

@@ -2,6 +2,7 @@ package suspects
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -58,7 +59,7 @@ func isMeasured(q *Inquiry, s *Step) bool {
 	if slices.ContainsFunc(q.Report.Measures, func(m reports.Measure) bool { return m.ID == q.Subject && m.Step == s.ID }) {
 		return true
 	}
-	addsPods := roleOf(s) >= Demand || restartInstead(s) != nil || slices.ContainsFunc(q.createdBy(s), isWorkload)
+	addsPods := roleOf(s) >= Demand || s.runs("delete") || restartInstead(s) != nil || slices.ContainsFunc(q.createdBy(s), isWorkload)
 	return q.Cause.Kind == reports.CauseWait && addsPods
 }
 
@@ -80,6 +81,8 @@ func roleOfDeed(s *Step, d origins.Deed) Role {
 	switch {
 	case d.Kind != origins.Routine, d.Field == "unschedulable" && !s.runs("drain"):
 		return Change
+	case d.Field == "" && s.runs("delete"):
+		return Fault
 	case d.Field == "replicas":
 		return Demand
 	}
@@ -176,14 +179,27 @@ func partsOf(q *Inquiry, s *Step) (all []*Suspect) {
 	return all
 }
 
+// deedsOf returns the deeds of a step on the objects that one of its commands names.
+func deedsOf(s *Step, c *kubectl.Command) []origins.Deed {
+	line := kubectl.Scan(c.Line)
+	return slices.DeleteFunc(slices.Clone(s.Deeds), func(d origins.Deed) bool {
+		isNamed := func(arg kubectl.Part) bool { return path.Base(arg.Value) == d.Object.Name }
+		return len(line.Args) > 0 && !slices.ContainsFunc(line.Args, isNamed)
+	})
+}
+
 func ofCommand(q *Inquiry, s *Step, index int) *Suspect {
 	role := roleOf(s)
 	if slices.Contains([]string{"rollout restart", "drain", "evict"}, kubectl.Scan(s.Commands[index].Line).Verb) {
 		role = Occasion
 	}
+	var object reports.Ref
+	if deeds := deedsOf(s, s.Commands[index]); len(deeds) > 0 {
+		object = deeds[0].Object
+	}
 	return &Suspect{
 		Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID, Command: index + 1}}},
-		Role:      role, Rank: Unusual, Step: s,
+		Role:      role, Rank: Unusual, Step: s, Object: object,
 		Fact:    commandInWords(q, s, s.Commands[index]),
 		Without: fmt.Sprintf("without command %d of %s", index+1, s.Title),
 		ID:      fmt.Sprint("command ", index, " of ", s.ID),

@@ -38,8 +38,8 @@ type Suspect struct {
 	Parts []*Suspect
 	// Milder are changes that are better advice than this one, the smallest first.
 	Milder []*Suspect
-	// Restart, if not nil, replaces the step by a restart of the workloads that it has rolled out. If the failure remains with that,
-	// the step has only been an occasion.
+	// Restart, if not nil, replaces the change by a restart of the workloads that it has rolled out. If the failure remains with that,
+	// the change has only been an occasion.
 	Restart *Suspect
 	// ID is equal for equal changes.
 	ID string
@@ -57,7 +57,7 @@ const (
 	Lack                     // an object lacks a protection
 	Setting                  // the scenario configures the cluster so
 	Ceiling                  // a container has a limit of resources
-	Fault                    // a step has injected a fault
+	Fault                    // a step has injected a fault or deleted pods
 	Presence                 // an object such as a policy has always existed
 	Defect                   // the scenario describes an image or an application as broken, or one version as different
 	Demand                   // a step has added load or replicas
@@ -88,7 +88,7 @@ func (s *Suspect) With(role Role, rank Rank) *Suspect {
 func (s *Suspect) CanBeCause() bool { return s.Fact != "" }
 
 // CanBeAdvised is false for a change that a user should not make.
-func (s *Suspect) CanBeAdvised() bool { return s.Advice != "" }
+func (s *Suspect) CanBeAdvised() bool { return s.Advice != "" && s.Role != Occasion }
 
 // IsStanding reports whether the suspect is a state, and not something that a step has done.
 func (s *Suspect) IsStanding() bool {

@@ -3,13 +3,13 @@ package suspects
 import (
 	"encoding/json"
 	"fmt"
-	"path"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
@@ -30,6 +30,11 @@ func (s *Scene) short(text string) string {
 // deedsInWords says what a step has done.
 func deedsInWords(q *Inquiry, s *Step) string {
 	deeds, writing := mainDeeds(s), slices.DeleteFunc(slices.Clone(s.Commands), (*kubectl.Command).OnlyLooks)
+	isOffTrail := func(d origins.Deed) bool { return q.rankOf(d.Object, d.Field, Ordinary) > Likely }
+	refused := slices.DeleteFunc(slices.Clone(deeds), isOffTrail)
+	if q.Cause.Basis == reports.ByRefusal && len(refused) == 1 && hasOneObject(deeds) { // The refusal has read only this field.
+		deeds = refused
+	}
 	switch {
 	case len(deeds) == 1 && deeds[0].Field != "taints", len(deeds) > 0 && deeds[0].Kind == origins.Disturbed:
 		return deeds[0].Text
@@ -41,6 +46,10 @@ func deedsInWords(q *Inquiry, s *Step) string {
 		return s.Title + " ran " + layout.Count(len(writing), "command")
 	}
 	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
+}
+
+func hasOneObject(all []origins.Deed) bool {
+	return !slices.ContainsFunc(all, func(d origins.Deed) bool { return d.Object != all[0].Object || d.Kind != origins.Changed })
 }
 
 // plainVerbs are those whose arguments are no free text.
@@ -55,10 +64,7 @@ func commandInWords(q *Inquiry, s *Step, c *kubectl.Command) string {
 	if slices.Contains(plainVerbs, line.Verb) {
 		return fmt.Sprintf("%s ran “kubectl %s”", s.Title, q.short(strings.TrimPrefix(c.Line, "kubectl "))) //wording:allow only for display
 	}
-	deeds := slices.DeleteFunc(mainDeeds(s), func(d origins.Deed) bool {
-		isNamed := func(arg kubectl.Part) bool { return path.Base(arg.Value) == d.Object.Name }
-		return len(line.Args) > 0 && !slices.ContainsFunc(line.Args, isNamed)
-	})
+	deeds := deedsOf(s, c)
 	if len(deeds) == 0 {
 		return fmt.Sprintf("%s ran kubectl %s", s.Title, line.Verb)
 	}
