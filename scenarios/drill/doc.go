@@ -11,6 +11,7 @@
 //
 //	drill.go                                      Run
 //	survey.go, inventory.go, workload.go          the first run, and what it leaves
+//	firstcauses.go                                the causes of a first run that has failed
 //	partly.go                                     a first run in which parts of a repository have failed
 //	plan.go, equivalence.go, assumptions.go       which trials follow
 //	batch.go, otherbuild.go                       running them, or reading their results

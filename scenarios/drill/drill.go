@@ -93,6 +93,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		return nil, err
 	}
 	if d.result.NotReady != nil {
+		traceFirstRun(ctx, d)
 		return d.finish(), nil
 	}
 	if err = d.try(ctx, d.options.change.drillBefore()); o.Batch.Split.Sharding() {

@@ -133,6 +133,21 @@ func TestRunDrillAndHuntBlameTheSame(t *testing.T) {
 	})
 }
 
+func TestADrillAndARunExplainUnreadyManifestsAlike(t *testing.T) {
+	a := &weakApplication{name: "web", replicas: 2, container: "resources: {requests: {cpu: 6}}", trial: drill.RollOut}
+	report, err := scenarios.Run(t.Context(), decoded(t, a.scenario()), scenarios.Options{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := drill.Run(t.Context(), decoded(t, a.scenario()), drill.Options{Seed: 1, TryFixes: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := result.Findings[0].Cause, report.Lead().Cause; got.Text != want.Text || got.Basis != reports.ByExperiment {
+		t.Errorf("the drill has %+v, and the run %+v", got, want)
+	}
+}
+
 func checkBlameOfRun(t *rapid.T, a *weakApplication, s *scenarios.Scenario, o scenarios.Options) {
 	report, err := scenarios.Run(t.Context(), s, o)
 	if err != nil || report.Held() {
