@@ -69,7 +69,7 @@ func (t *trial) together(all group) []group {
 
 // narrowed returns the parts of a confirmed suspect that the failure needs, or the suspect itself if none is confirmed.
 func (t *trial) narrowed(g group) (all []group) {
-	if s := g[0]; len(g) == 1 && s.Restart != nil && t.try(group{s.Restart})[0] == remains {
+	if s := g[0]; len(g) == 1 && t.isOnlyRollOut(s) {
 		return []group{{s.With(suspects.Occasion, s.Rank)}}
 	}
 	if len(g) > 1 || len(g[0].Parts) == 0 {
@@ -90,6 +90,15 @@ func (t *trial) narrowed(g group) (all []group) {
 		all = append(all, t.narrowed(part)...)
 	}
 	return all
+}
+
+// isOnlyRollOut reports whether nothing shows that a change has done more than a restart would have.
+func (t *trial) isOnlyRollOut(s *suspects.Suspect) bool {
+	if s.Restart == nil {
+		return false
+	}
+	effect := t.try(group{s.Restart})[0]
+	return effect == remains || effect == unjudged && s.Step.ID != t.finding.Cause.Step
 }
 
 // withoutBreakers leaves out the changes that have only removed the failure by keeping a workload or the rest of their step from

@@ -1,12 +1,15 @@
 package suspects
 
 import (
+	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 )
 
 var (
@@ -66,7 +69,7 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 	switch key := f.Path.Last().Name; {
 	case isAmong(descriptions, f.Path.Keys()):
 		s.Role = Defect
-		if isOfOneVersion := strings.Contains(shown.name, ":"); !isOfOneVersion && !slices.Contains(defects, key) {
+		if !describesNewImage(q, f) && !slices.Contains(defects, key) {
 			s.Role, s.Rank = Circumstance, Ordinary
 		}
 	case isAmong([]string{"cluster.nodePools.capacity"}, f.Path.Keys()):
@@ -84,6 +87,19 @@ func ofSetting(q *Inquiry, f variation.Field) *Suspect {
 		s.Rank = Blamed
 	}
 	return s
+}
+
+// describesNewImage reports whether a description is for one tag of an image, in a run in which a step has changed to an image that
+// behaves differently.
+func describesNewImage(q *Inquiry, f variation.Field) bool {
+	const depth = 3 // as in cluster.images.NAME
+	if len(f.Path) < depth {
+		return false
+	}
+	image, _ := variation.Get(q.Settings, f.Path[:depth].Below("image")).(string)
+	_, tag, hasTag := strings.Cut(path.Base(cmp.Or(image, f.Path[depth-1].Name)), ":")
+	changesImage := func(d origins.Deed) bool { return d.Kind == origins.Changed && d.Field == "image" }
+	return hasTag && tag != "*" && slices.ContainsFunc(q.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, changesImage) })
 }
 
 // isBehindObstacle reports whether a setting can lead to a recorded obstacle. Trails name only the fields of objects.
