@@ -36,7 +36,7 @@ var pages = []struct {
 	first []string
 }{
 	{name: "run", commands: []command{{1, "run sale.yaml --html PAGE"}}, first: []string{
-		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `deployment default/api .*overloaded`,
+		`Can the shop take`, `[\d.]+ % of the requests succeeded; at least 99.9 % were wanted`, `api has minReplicas.*overloaded`,
 		`Timeline`,
 	}},
 	{name: "run-requests", commands: []command{{0, "run lost-requests --html PAGE"}}, first: []string{`Throughput up to \d+/s`}},

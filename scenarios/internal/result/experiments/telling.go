@@ -193,10 +193,19 @@ func (t telling) consequences() []string {
 		//wording:allow It only chooses the links that are shown.
 		return slices.ContainsFunc(t.trial.inquiry.Steps, func(s *suspects.Step) bool { return strings.HasPrefix(link, s.Title+" ") })
 	})
+	all = slices.DeleteFunc(all, t.isRefuted)
 	if t.followsTrail() || t.trial.finding.Cause.Basis == reports.ByRefusal {
 		return all
 	}
 	return all[max(len(all)-1, 0):]
+}
+
+// isRefuted reports whether a link names a field of the trail that an experiment has changed in vain.
+func (t telling) isRefuted(link string) bool {
+	return t.trial.finding.Cause.Basis == reports.OnlySeen && slices.ContainsFunc(t.cleared, func(s *suspects.Suspect) bool {
+		//wording:allow It only chooses the links that are shown.
+		return s.Role == suspects.Condition && s.Rank <= suspects.Likely && strings.Contains(link, s.Field)
+	})
 }
 
 func (t telling) confirmations() (all []reports.Confirmation) {
