@@ -52,6 +52,9 @@ type inputs struct {
 	origins               []origin
 	// skipped are the objects that were left out because their kind is not served.
 	skipped []skippedObject
+	// unapplied are those that were left out for another reason.
+	unapplied []unappliedObject
+	doubts    []doubt
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
 	// createdFirst are the namespaces that a step creates before the installation.
