@@ -101,7 +101,7 @@ func (c checkout) export(ctx context.Context, name, commit string) (*Version, er
 	if err != nil {
 		return nil, fmt.Errorf("--from: %w", err)
 	}
-	v := &Version{Name: name, base: c.root, root: filepath.Join(temporary, "tree"), temporary: temporary}
+	v := &Version{Name: name, base: c.root, root: filepath.Join(temporary, "tree"), temporary: temporary, commits: map[string]string{}}
 	err = c.write(ctx, v, commit, v.root)
 	for err == nil && len(v.charts) > 0 {
 		err = v.addDependencies(v.charts[0])
@@ -126,6 +126,7 @@ func (c checkout) write(ctx context.Context, v *Version, commit, folder string) 
 	if err != nil {
 		return err
 	}
+	v.commits[c.root] = commit
 	v.untracked = append(v.untracked, ignored...)
 	return c.complete(ctx, v, index, folder)
 }
@@ -174,14 +175,8 @@ func (v *Version) relink(path string, entry []string) error {
 }
 
 // ignored returns the absolute paths of the files and folders that git ignores.
-func (c checkout) ignored(ctx context.Context) (all []string, err error) {
-	paths, err := c.git(ctx, nil, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
-	for path := range strings.SplitSeq(paths, "\x00") {
-		if path != "" {
-			all = append(all, filepath.Join(c.root, path))
-		}
-	}
-	return all, err
+func (c checkout) ignored(ctx context.Context) ([]string, error) {
+	return c.paths(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 }
 
 // Ignored returns the absolute paths of the files and folders that git ignores in the checkout of the current folder, if there is one.

@@ -21,6 +21,8 @@ type Version struct {
 	isPart bool
 	// untracked are the files and folders of base that git ignores. Both versions use them.
 	untracked []string
+	// commits has the old commit of the checkout and of each submodule that was written, by their present folders.
+	commits map[string]string
 	// charts are the present paths of the old version's charts that may still lack their dependencies.
 	charts []string
 	// temporary is the folder that Close removes, or empty.
