@@ -25,6 +25,8 @@ type Change struct {
 	Scenario *format.Scenario
 	// Changed are the objects that are new or differ from the old version, and Removed those that the change deletes.
 	Changed, Removed []reports.Ref
+	// Moved are the objects that the change moves from or to another target of a project. They are not among Removed.
+	Moved []reports.Ref
 	// Unready are the objects that do not work here in the old version, and therefore need not work in the new one.
 	Unready []reports.Ref
 	// KeepReplicas are the workloads whose tool does not write their number of replicas, although the steps do.
