@@ -20,7 +20,7 @@ var errDecided = errors.New("a trial has failed")
 // trials, so that they do not depend on which run ends first, and so that the baseline is complete when it is needed.
 func (d *drill) try(ctx context.Context, before *drill) error {
 	if len(d.plan) == 0 {
-		if !d.hasOldVersion() { // Otherwise the change was tried.
+		if d.needsTrials() {
 			d.nothingTried()
 		}
 		return nil
@@ -87,7 +87,7 @@ func (d *drill) nothingTried() {
 func (d *drill) requireNodeLoss() {
 	const why = "no ready node runs a workload that could move to another"
 	switch {
-	case !d.lacksNodeLoss || d.result.Trials == 0 || d.hasFailed() || d.hasOldVersion():
+	case !d.lacksNodeLoss || d.result.Trials == 0 || d.hasFailed() || !d.needsTrials():
 	case d.options.Batch.Shard.Of > 1:
 		d.result.leaveOut(nodeLoss, why)
 	default:

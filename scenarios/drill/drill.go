@@ -133,6 +133,8 @@ type drill struct {
 	plan      []trial
 	// lacksNodeLoss is true if there is no node whose loss could be tried, and the options have not excluded that kind of trial.
 	lacksNodeLoss bool
+	// completedJob is true if a Job has completed in the first run, and hasIdle if a workload has no ready pod at its end.
+	completedJob, hasIdle bool
 	// baseline is nil unless the drill is compared with another one.
 	baseline *baseline
 

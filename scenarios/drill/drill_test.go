@@ -146,9 +146,9 @@ func TestWhatIsTried(t *testing.T) {
 	}{
 		{"a Deployment in kube-system", inSystem, []string{"deployment/kube-system/web", nodeLoss, zoneLoss, leaderLoss, drain, rollOut}, false},
 		{"a DaemonSet in kube-system", agent,
-			[]string{"not decided", "1 trial on 3 nodes", "daemonset/kube-system/agent  roll-out          2 of 3"}, true},
+			[]string{"held", "1 trial on 3 nodes", "daemonset/kube-system/agent  roll-out          2 of 3"}, false},
 		{"only a Job", "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}}}",
-			[]string{"nothing was tried", "job/a: pods that run to completion"}, true},
+			[]string{"held", "job/a: pods that run to completion"}, false},
 		{"only a Pod that ends", "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {restartPolicy: Never, containers: [{name: c, image: a, command: [sleep, '5']}]}}",
 			[]string{"nothing was tried", "pod/a: pods that run to completion"}, true},
 		{"an Ingress without its Service", deployment("replicas: 2", "", probe) + ingress, []string{"the application became ready, but", "ingress default/web", "Service default/web does not exist"}, true},

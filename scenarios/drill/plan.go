@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim/sorting"
@@ -57,6 +58,18 @@ func (d planner) planTrials() {
 	}
 }
 
+// needsTrials is false if the first run is a test by itself: it deploys a change, or only Jobs and pods that never move to another node.
+func (d *drill) needsTrials() bool {
+	if d.isImported() {
+		return true
+	}
+	if manifests.VersionsOf(d.scenario).IsChange() || d.hasOldVersion() {
+		return false
+	}
+	canMove := slices.ContainsFunc(d.result.Workloads, func(w *Workload) bool { return !w.belongsToNodes() })
+	return canMove || d.hasIdle || len(d.result.Workloads) == 0 && !d.completedJob
+}
+
 // noteUntried names the workloads about which the trials say little or nothing.
 func (d planner) noteUntried() {
 	r, inv := d.result, d.inventory
@@ -77,6 +90,7 @@ func (d planner) noteUntried() {
 	}
 	r.leaveOutAll(finite, "", runToCompletion)
 	idle = append(idle, inv.named(func(w *Workload) bool { return w.Replicas == 0 && !w.finite && !refs.IsStub(w.object) })...)
+	d.hasIdle = len(idle) > 0
 	r.leaveOutAll(idle, "", "no pod was ready before the trials")
 	r.leaveOutAll(inv.named((*Workload).belongsToNodes), "loss and drain of nodes for ", boundToNodes)
 	if !d.isImported() {

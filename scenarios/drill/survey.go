@@ -76,6 +76,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	}
 	d.begins = pause
 	run.Cluster().Store().OnCommit(func(c cluster.Commit) {
+		d.completedJob = d.completedJob || slices.ContainsFunc(c.Changes, completesJob)
 		if slices.ContainsFunc(c.Changes, isRearrangement) {
 			d.begins = run.Now() + pause
 		}
@@ -122,6 +123,10 @@ func withoutStandbys(t *cluster.Topology) {
 	if c := &t.ControlPlane; isExternal(*c) && c.APIServers+c.EtcdMembers == 0 {
 		c.APIServers, c.EtcdMembers = 1, 1
 	}
+}
+
+func completesJob(c cluster.Change) bool {
+	return c.Resource == api.Jobs && c.New != nil && api.Jobs.IsReady(c.New)
 }
 
 // isRearrangement reports whether a change alters what a trial would find. Jobs come and go all the time, and do not count.

@@ -114,6 +114,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if o.follows() {
 		r.roots = &roots{}
 	}
+	paths, o = o.withoutDeleted(paths)
 	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
@@ -161,13 +162,13 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	}
 	s.AddNote(r.orderNotes()...)
 	names := slices.DeleteFunc(slices.Concat([]string{o.Chart}, o.Kustomizations, r.files), func(name string) bool { return name == "" })
-	if len(r.sync.around(r.plain))+len(r.chart.objects) == 0 {
+	if r.isEmpty() && !o.mayBeEmpty() {
 		return nil, r.nothingToApply(paths, names, notes)
 	}
 	if len(r.units) > 0 && !o.generates() {
 		names = r.paths // The first file of a folder would name only one of its units.
 	}
-	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, names[0]))
+	s.Metadata.Name = NameOf(cmp.Or(r.chart.name, cmp.Or(names...)))
 	return &r.inputs, kubectl.Count(new(limits.Totals), r.all())
 }
 

@@ -58,6 +58,9 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 			s.WithoutNamespace[refOf(m.Object())] = true
 		}
 	}
+	if in.isEmpty() {
+		return in.installNothing(s, run)
+	}
 	if in.sync != nil {
 		return in.installSynced(s, o, run)
 	}
@@ -76,7 +79,11 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	}
 	i := &installer{scenario: s, run: run, created: map[string]bool{}}
 	i.writeGiven(in.plain, &in.chart, o)
-	i.addSkipped(&s.Spec.Steps[len(s.Spec.Steps)-1], in.skipped, o)
+	if len(in.plain)+len(in.chart.objects) == 0 { // There are only hooks.
+		i.applyNothing()
+	} else {
+		i.addSkipped(&s.Spec.Steps[len(s.Spec.Steps)-1], in.skipped, o)
+	}
 	i.remove(in.removed)
 	i.runHooks(in.chart.postEvent(), in.chart.after)
 	return i.err

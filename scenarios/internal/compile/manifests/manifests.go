@@ -77,8 +77,13 @@ type Options struct {
 	Retry bool
 	// Programs are images that run built programs. Custom objects in files of their own are applied once these are ready.
 	Programs []string
+	// AllowEmpty accepts manifests without a workload or without any object, as the scenario of a change always does. It also takes a
+	// file, kustomization or chart that does not exist to be deleted.
+	AllowEmpty bool
 
-	variant variant
+	// ofChange says that the manifests are one of the two versions of a change.
+	ofChange bool
+	variant  variant
 }
 
 // generates reports whether kustomize or helm writes some of the manifests.

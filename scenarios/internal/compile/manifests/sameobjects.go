@@ -14,6 +14,7 @@ import (
 
 // SameObjects reports whether both versions can be read and have the same objects and stubs.
 func SameObjects(files []string, o Options, run Runner, old OldVersion) bool {
+	o.ofChange = true
 	present, err := readContents(files, o, run)
 	if kinds := appendUndefined(nil, err); len(kinds) > 0 { // Their objects are compared as documents.
 		o.AcceptInactive = slices.Concat(o.AcceptInactive, kinds)

@@ -53,6 +53,9 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	y.orderByNeeds(tasks)
 	tasks, _ = inOrder(y.lanes) // orderByNeeds closes no cycle.
 	last := lastWriting(tasks)
+	if last == nil && o.mayBeEmpty() {
+		return in.installNothing(s, run)
+	}
 	if last == nil {
 		return errors.New("the manifests have no object to apply")
 	}

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/api/types"
-
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -48,7 +46,13 @@ func (r *reader) buildGiven(folder string, o Options, w *kustomize.Warnings) ([]
 	if err == nil || !o.follows() {
 		return data, err
 	}
-	data, leftOut, restErr := w.BuildAvailable(r.scenario.Read, folder, types.LoadRestrictionsRootOnly)
+	data, leftOut, restErr := gitops.BuildRoot(*o.GitOps, r.scenario.Read, w, folder)
+	if len(leftOut) == 0 && restErr == nil && (len(data) > 0 || o.mayBeEmpty()) {
+		return data, nil
+	}
+	if errors.As(restErr, new(gitops.UnrestrictedError)) {
+		return nil, restErr
+	}
 	_, hasUnits := gitops.Without(folders.File{Data: data}, o.AcceptInactive)
 	allowed := slices.Contains(o.GitOps.Skip, gitops.Remote)
 	if len(leftOut) == 0 || !hasUnits && !allowed {

@@ -15,6 +15,9 @@ import (
 // requireWorkload returns an error if no pod would start because everything that may stand for a workload is left out. On an existing
 // cluster, a change without workloads is a test too, so only objects that are known to be workloads count there.
 func (in *inputs) requireWorkload(o Options, onExisting bool) error {
+	if o.mayBeEmpty() {
+		return nil
+	}
 	var first error
 	for _, m := range in.all() {
 		if api.PodSpecOf(m.Object()) != nil {

@@ -78,6 +78,7 @@ func (from source) versions() (*Versions, error) {
 // ChangeScenario is like Scenario, but the result also knows an old version. On a cluster that has workloads, these are the old
 // version, and its files only say what the change deletes. An old version that cannot be read is left out, with a note.
 func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (*format.Scenario, error) {
+	o.ofChange = true
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
 	before, k, unreadable := readOld(past)

@@ -1,0 +1,72 @@
+package manifests
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// This file has what is needed for a version without objects.
+
+// IsChange reports whether the manifests are a change, also if the old version is not used. v may be nil.
+func (v *Versions) IsChange() bool { return v != nil && v.options.ofChange }
+
+func (o Options) mayBeEmpty() bool { return o.AllowEmpty || o.ofChange }
+
+// withoutDeleted leaves out the inputs of which nothing is left, as far as the options allow that.
+func (o Options) withoutDeleted(files []string) ([]string, Options) {
+	if !o.mayBeEmpty() {
+		return files, o
+	}
+	if o.Read == nil {
+		o.Read = folders.Disk
+	}
+	o.Kustomizations = slices.DeleteFunc(slices.Clone(o.Kustomizations), o.isDeleted)
+	o.Values = slices.DeleteFunc(slices.Clone(o.Values), o.isDeleted)
+	if o.Chart != "" && o.isDeleted(o.Chart) {
+		o.Chart = ""
+	}
+	return slices.DeleteFunc(slices.Clone(files), func(path string) bool { return o.isDeleted(path) || o.isEmptied(path) }), o
+}
+
+func (o Options) isDeleted(path string) bool {
+	if !o.AllowEmpty || path == "-" {
+		return false
+	}
+	_, err := o.Read(path)
+	_, isFolder := folders.List(o.Read, path)
+	return errors.Is(err, fs.ErrNotExist) && !isFolder
+}
+
+// isEmptied reports whether a path is a folder without manifests. One with subfolders may only lack -R.
+func (o Options) isEmptied(path string) bool {
+	names, isFolder := folders.List(o.Read, path)
+	return isFolder && !slices.ContainsFunc(names, func(name string) bool {
+		if strings.HasSuffix(name, "/") {
+			return (o.Recursive || !o.AllowEmpty) && !o.isEmptied(filepath.Join(path, name))
+		}
+		return slices.Contains([]string{".json", ".yaml", ".yml"}, filepath.Ext(name))
+	})
+}
+
+func (in *inputs) isEmpty() bool {
+	runsHook := slices.ContainsFunc(slices.Concat(in.chart.before, in.chart.after), hook.runs)
+	return len(in.sync.around(in.plain))+len(in.chart.objects) == 0 && !runsHook
+}
+
+// installNothing adds the steps of a version that only deletes what an earlier one had.
+func (in *inputs) installNothing(s *format.Scenario, run Runner) error {
+	i := &installer{scenario: s, run: run, created: map[string]bool{}}
+	i.applyNothing()
+	i.remove(in.allRemoved())
+	return i.err
+}
+
+// applyNothing adds the step with the role Apply, which later steps and expectations refer to.
+func (i *installer) applyNothing() { i.addTask(&task{step: stepFor(roles.Apply, i.run.Wait("true"))}) }

@@ -1,0 +1,100 @@
+package gitops
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
+)
+
+// UnrestrictedError says that a kustomization fails although its tool lets it read files outside of its folder.
+type UnrestrictedError struct{ error }
+
+func (e UnrestrictedError) Unwrap() error { return e.error }
+
+// BuildRoot builds what is available of a kustomization that the user has given. It may read all files of its checkout if Flux
+// builds it, or if the settings of Argo CD allow that.
+func BuildRoot(o Options, read folders.Read, w *kustomize.Warnings, folder string) (data []byte, leftOut []string, err error) {
+	data, leftOut, err = w.BuildAvailable(read, folder, types.LoadRestrictionsRootOnly)
+	if err == nil && len(leftOut) == 0 { // Otherwise a patch may have been omitted only because of the restriction.
+		return data, nil, nil
+	}
+	f := &follower{Environment: Environment{Options: o, Read: read}}
+	checkout, _ := f.checkout(&Unit{Object: newObject(folder, nil)})
+	if checkout == "" {
+		return data, leftOut, err
+	}
+	r := givenRoot{&tree{root: checkout, disk: read}, folder}
+	whole, lacking, wholeErr := w.BuildAvailable(r.checkout.read, folder, types.LoadRestrictionsNone)
+	isSame := err == nil && bytes.Equal(data, whole)
+	switch {
+	case isSame, !r.isFreedBy(whole) && !r.isFreedByCheckout():
+		return data, leftOut, err
+	case wholeErr != nil:
+		return nil, lacking, UnrestrictedError{wholeErr}
+	}
+	return whole, lacking, nil
+}
+
+// givenRoot is a kustomization that no unit has led to.
+type givenRoot struct {
+	checkout *tree
+	folder   string
+}
+
+// isFreedBy reports whether a file lifts the restriction. The settings of Argo CD may be a ConfigMap, a patch or a chart's values.
+func (r givenRoot) isFreedBy(data []byte) bool {
+	if bytes.Contains(data, []byte("kustomize.buildOptions")) && hasOption(data, types.LoadRestrictionsNone.String()) {
+		return true
+	}
+	if !bytes.Contains(data, []byte("fluxcd.")) {
+		return false
+	}
+	objects, _ := Parse(folders.File{Data: data}, true) // A broken file names nothing.
+	return slices.ContainsFunc(objects, r.isNamedBy)
+}
+
+// hasOption looks for a word outside of comments.
+func hasOption(data []byte, word string) bool {
+	for line := range strings.Lines(string(data)) {
+		text, _, _ := strings.Cut(line, "#")
+		if strings.Contains(text, word) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r givenRoot) isNamedBy(o Object) bool {
+	path := o.text("spec", "sync", "path") + o.text("spec", "values", "instance", "sync", "path") // A FluxInstance, or its chart.
+	if o.GetKind() == Kustomization {
+		path = "./" + o.text("spec", "path")
+	}
+	if !o.ofTool(nil) || path == "" {
+		return false
+	}
+	named := r.checkout.path(path)
+	includesAll := o.GetName() == bootstrap && r.checkout.kustomizationIn(named) == ""
+	return named == filepath.Clean(r.folder) || includesAll && slices.Contains(r.checkout.above(r.folder), named)
+}
+
+func (r givenRoot) isFreedByCheckout() (found bool) {
+	if recorder, ok := inputs.CurrentGuard().(useRecorder); ok {
+		resume := recorder.Pause()
+		defer resume()
+	}
+	_ = r.checkout.walk(r.checkout.root, "", func(name string, _ bool) (bool, error) { // What cannot be read allows nothing.
+		if !found && slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(name)) {
+			data, _ := r.checkout.read(r.checkout.path(name))
+			found = r.isFreedBy(data)
+		}
+		return !found && !strings.HasPrefix(filepath.Base(name), "."), nil
+	})
+	return found
+}
