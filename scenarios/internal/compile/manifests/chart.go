@@ -155,6 +155,7 @@ func (r *reader) decodeChart(path string, data []byte) {
 	c := &r.chart
 	r.scenario.Source = append(r.scenario.Source, format.Text(data)...)
 	c.defined = r.definedSoFar()
+	defer r.placeMistakesInChart(len(r.problems), path)
 	r.decodeDocuments(path, chartDocuments(data))
 	r.removed = append(r.removed, c.removed...)
 	if len(c.notRun) > 0 {
@@ -209,6 +210,7 @@ func (r *reader) decodeDocuments(path string, documents []chartDocument) {
 func (r *reader) decodeDocument(path string, d chartDocument) (objects []kubectl.Manifest, isHook bool) {
 	c := &r.chart
 	c.name = d.chart
+	defer r.placeMistakesAt(len(r.problems), d.place)
 	var h head
 	_ = yaml.Unmarshal(d.text, &h) // Decoding the objects reports what is wrong.
 	events, isHook := h.list(helmHook)

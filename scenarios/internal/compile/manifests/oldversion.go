@@ -21,6 +21,7 @@ type OldVersion struct {
 
 // inputs returns the files and options with which the old version is read. They keep the present paths, and lack those that are new.
 func (v OldVersion) inputs(files []string, o Options) ([]string, Options) {
+	check := oldInputCheck(files, o)
 	if own := v.Options; own != nil {
 		files, o.Recursive, o.Kustomizations, o.GitOps = v.Files, own.Recursive, own.Kustomizations, own.GitOps
 		o.Chart, o.Values, o.Release, o.Helm = own.Chart, own.Values, own.Release, own.Helm
@@ -42,6 +43,9 @@ func (v OldVersion) inputs(files []string, o Options) ([]string, Options) {
 		o.Chart = ""
 	}
 	o.Helm, o.GitOps = v.renderer(o.Helm), v.sources(o.GitOps)
+	if o.GitOps != nil {
+		o.GitOps = gitops.WithInputCheck(*o.GitOps, check)
+	}
 	return withoutNew(files), o
 }
 

@@ -100,6 +100,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision,
 	})
 	for _, u := range r.units {
+		r.doubtLackedInputs(u)
 		for _, object := range u.Objects {
 			file, _ := object.Text()
 			kubectl.ExpectDefinitions(file.Data, r.resources)
@@ -184,7 +185,9 @@ func textOf(u *gitops.Unit) (text []byte) {
 func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 	for _, object := range u.Objects {
 		file, generated := object.Text()
+		first := len(r.problems)
 		decoded := r.decode(file, false, generated)
+		r.placeMistakesAt(first, object.Place)
 		r.setPlace(cmp.Or(object.Place, u.Place), decoded...)
 		if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
 			r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))

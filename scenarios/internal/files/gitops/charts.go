@@ -3,6 +3,7 @@ package gitops
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"io"
@@ -50,7 +51,9 @@ func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, e
 		}
 		return nil, absentError{u.Problem("spec", "there is no chart %s", c.Path)}
 	}
-	f.checkVersion(u, file, r.version)
+	if err := f.checkVersion(u, file, r.version); err != nil {
+		return nil, err
+	}
 	if version, err := semver.NewVersion(file.Version); err == nil && r.build != "" {
 		edited, _ := version.SetMetadata(r.build) // The metadata is valid.
 		c.Version = edited.String()
@@ -96,6 +99,7 @@ func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) e
 	var seen []string
 	for _, entry := range entries {
 		seen = append(seen, readChartFile(t, filepath.Join(c.Path, "charts", entry)).Name)
+		_ = f.useChart(u, seen[len(seen)-1], "") // What is at hand is never refused.
 	}
 	for _, d := range file.Dependencies {
 		if slices.Contains(seen, d.Name) || d.Repository == "" {
@@ -106,6 +110,9 @@ func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) e
 		switch {
 		case errors.Is(err, errSkipped):
 			c.Without = append(c.Without, d.Name)
+			if err := f.useChart(u, d.Name, cmp.Or(d.Version, "*")); err != nil {
+				return err
+			}
 		case err != nil:
 			return err
 		default:
@@ -127,20 +134,24 @@ func (f *follower) findDependency(u *Unit, t *tree, chart string, d dependency) 
 	if err != nil {
 		return "", err
 	}
-	f.checkVersion(u, readChartFile(t, t.root), d.Version)
+	if err := f.checkVersion(u, readChartFile(t, t.root), d.Version); err != nil {
+		return "", err
+	}
 	return t.confine(t.root)
 }
 
-// checkVersion warns if the local copy of a chart is not the one that is asked for.
-func (f *follower) checkVersion(u *Unit, file chartFile, wanted string) {
+// checkVersion warns if the local copy of a chart is not the one that is asked for. It returns the result of useChart.
+func (f *follower) checkVersion(u *Unit, file chartFile, wanted string) error {
 	constraint, err := semver.NewConstraint(strings.ReplaceAll(wanted, "_", "+")) // A tag has _ in place of +.
 	if err != nil || wanted == "" || wanted == "*" {
-		return
+		return f.useChart(u, file.Name, "")
 	}
 	if version, err := semver.NewVersion(file.Version); err == nil && !constraint.Check(version) {
 		f.warn(CodeNotFollowed, "the local copy of a chart has another version than the one that is deployed",
 			file.Name+" "+file.Version+" in place of "+wanted+" for "+u.String())
+		return f.useChart(u, file.Name, wanted)
 	}
+	return f.useChart(u, file.Name, "")
 }
 
 // readChartFile describes a folder or an archive. It returns nothing for a broken chart, which helm reports.

@@ -35,6 +35,11 @@ type Options struct {
 	Checkout func() (root string, remotes []string)
 	// CheckoutOf, if not nil, replaces Checkout for manifests from several checkouts. It gets the file or folder of a given object.
 	CheckoutOf func(path string) (root string, remotes []string)
+	// Revision, if not nil, returns a folder with the files that the checkout in root has at a tag, commit or branch. It returns root
+	// for the branch that the work tree stands for, and "" for a revision that is not at hand.
+	Revision func(root, revision string) (folder string)
+	// allowsInput may be nil. See WithInputCheck.
+	allowsInput func(unit Reference, input Input) bool
 	// Render returns what helm template --include-crds prints.
 	Render func(Chart) ([]byte, error)
 }
@@ -100,6 +105,8 @@ type Unit struct {
 	HealthChecks []Reference
 	// Configures are the tools' own objects that it applies. Reads are its sources, and the ConfigMaps and Secrets that it must have.
 	Configures, Reads []Reference
+	// Lacks are the inputs of which it does not get the version that it asks for.
+	Lacks []Input
 	// SyncOptions are those of an Application.
 	SyncOptions []string
 	// Release is the name of a HelmRelease's release.
@@ -129,6 +136,7 @@ type reading struct {
 	// revision is the one that the checkout stands for. otherRevision says that its files may differ.
 	revision      string
 	otherRevision bool
+	pins          []pin
 	// assumesLocal says that an ApplicationSet assumes the default name for Argo CD's own cluster.
 	assumesLocal                  bool
 	validated, replaced, expanded bool
@@ -284,7 +292,7 @@ func (f *follower) pass(s stage) (progress bool) {
 		if errors.As(err, new(missingError)) && s < giveUp {
 			continue
 		}
-		f.finish(u, objects, err)
+		f.finish(u, objects, u.placePinned(objects, err))
 		progress = true
 		if s != wait && (s != giveUp || len(objects) > 0) {
 			break

@@ -55,7 +55,10 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 			if is(given) {
 				t := &tree{root: filepath.Clean(f.Sources[given]), disk: f.Read}
 				root, err := t.locate(t.path(key.below))
-				return &tree{root: root, disk: f.Read}, err
+				if err != nil {
+					return nil, err
+				}
+				return f.atRevision(u, s, root)
 			}
 		}
 	}
@@ -66,7 +69,7 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 			if s.isPushed { // Such an artifact is often made of a subfolder.
 				root = cmp.Or(f.folderWith(u.root(), u.root().text("spec", "path")), root)
 			}
-			return &tree{root: root, disk: f.Read}, nil
+			return f.atRevision(u, s, root)
 		}
 	}
 	switch {
@@ -92,7 +95,7 @@ func (f *follower) checkout(u *Unit) (root string, remotes []string) {
 // compareRevision warns if the checkout stands for a branch or tag that is neither the usual one nor its own.
 func (f *follower) compareRevision(u *Unit, s source, root string) {
 	revision := strings.TrimPrefix(s.revision, "refs/heads/")
-	if slices.Contains([]string{"", "HEAD", "main", "master"}, revision) {
+	if f.folderOfRevision(s, root) != "" {
 		return
 	}
 	head, _ := f.Read(filepath.Join(root, ".git", "HEAD")) // A linked worktree has none.
