@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
@@ -222,16 +220,8 @@ func (c *change) markKnown(notes []reports.Note) {
 	}
 }
 
-// extent says how large the change is. It is empty for a change of an imported cluster. c may be nil.
-func (c *Change) extent() string {
-	switch {
-	case c == nil || c.From == "":
-		return ""
-	case len(c.Removed) > 0:
-		return fmt.Sprintf("%s changed and %d removed, then ", layout.Count(len(c.Changed), "object"), len(c.Removed))
-	}
-	return layout.Count(len(c.Changed), "object") + " changed, then "
-}
+// hasOldVersion is false for a change of an imported cluster. c may be nil.
+func (c *Change) hasOldVersion() bool { return c != nil && c.From != "" }
 
 func (c *change) describe() *Change {
 	described := &Change{Changed: c.Changed, Removed: c.Removed}

@@ -73,12 +73,16 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if result != nil {
 		result.unfinished = err != nil
 		result.judgeDefects(&o, s.Spec.AcceptUnready)
+		result.settleRows()
 		result.setPlaces()
 	}
 	return result, err
 }
 
 func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error) {
+	if result := withoutRun(s, o); result != nil {
+		return result, nil
+	}
 	d, err := begin(ctx, s, o)
 	if err != nil {
 		return nil, err

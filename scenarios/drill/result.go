@@ -48,6 +48,8 @@ type Result struct {
 	Cluster *Cluster `json:"cluster,omitempty"`
 	// Change is nil unless the drill has deployed a change over an old version or an imported cluster.
 	Change *Change `json:"change,omitempty"`
+	// Diff is nil unless the manifests are compared with an old version of their files.
+	Diff *Diff `json:"diff,omitempty"`
 
 	// places are those of the scenario.
 	places reports.Places

@@ -10,7 +10,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
 // WriteTerminal prints the result's sheet.
@@ -20,9 +19,17 @@ func (r *Result) WriteTerminal(w io.Writer, screen reports.Screen) error {
 
 // Sheet returns the result for people. Page adds the drawings.
 func (r *Result) Sheet() *sheet.Sheet {
+	build := r.trialsSheet
 	if r.NotReady != nil {
-		return r.notReadySheet()
+		build = r.notReadySheet
 	}
+	s := build()
+	r.addRows(s)
+	return s
+}
+
+// trialsSheet is the sheet of a drill whose first run has succeeded.
+func (r *Result) trialsSheet() *sheet.Sheet {
 	v := newOverview(r)
 	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.sheetFindings(), Extent: r.extent()}
 	s.Reason = v.reason()
@@ -141,7 +148,7 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 	case r.changed:
 		why = "the change never became ready"
 	}
-	if r.Change.extent() != "" { // The run's own sheet has all that the old version has done too.
+	if r.Change.hasOldVersion() { // The run's own sheet has all that the old version has done too.
 		s.Subject, s.Sections, s.Notes = r.name, slices.DeleteFunc(s.Sections, isTableInTerminal), nil
 		reports.AddNotesOfVerdict(s, r.Findings, r.Notes...)
 	}
@@ -170,17 +177,21 @@ func (r *Result) withMarkedNotes(run *reports.Report) *reports.Report {
 func (v *overview) reason() string {
 	r := v.result
 	switch {
-	case r.Trials == 0 && r.Change.extent() == "":
+	case r.Trials == 0 && !r.Change.hasOldVersion():
 		return "nothing was tried"
 	case r.Failed():
 		return r.whyFailed()
 	case r.partial || r.Cluster != nil && r.Cluster.LeftOut > 0:
 		return "not all trials were run, and none of those that were has failed"
+	case r.Diff != nil && r.Diff.JudgesNothing():
+		return whyNothingIsJudged(r.Diff)
 	case r.hasNote(func(n reports.Note) bool { return n.IsDefect() && !r.repeatsACause(n) }):
 		return "nothing fails"
 	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
 		return "all that the change makes worse is accepted"
-	case r.hasNote(func(n reports.Note) bool { return n.Code == manifests.CodeChangeNotJudged }):
+	case r.Diff != nil && r.Diff.Reservation() != "":
+		return "nothing fails, but " + r.Diff.Reservation()
+	case r.hasNote(func(n reports.Note) bool { return n.Code == CodeChangeNotJudged }):
 		return "nothing fails, but a part of the change cannot be judged"
 	case v.Compared && len(r.worstOutcomes()) > 0:
 		return "nothing fails"
@@ -236,13 +247,16 @@ func (r *Result) whyFailed() string {
 }
 
 func (r *Result) extent() string {
+	if r.Nodes == 0 && r.Diff != nil {
+		return "nothing was simulated"
+	}
 	c, hosts, zones := cmp.Or(r.Cluster, &Cluster{}), 0, map[string]bool{}
 	for _, n := range c.Nodes {
 		if zones[n.Zone] = true; n.ControlPlane {
 			hosts++
 		}
 	}
-	text := r.Change.extent() + layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
+	text := layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
 	if hosts > 0 {
 		text += " and " + layout.Count(hosts, "control-plane host")
 	}

@@ -67,6 +67,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if _, err := runUntilDeployment(ctx, run, d.scenario); err != nil {
 		return 0, err
 	}
+	finishRows := d.watchRows(run)
 	var applying *tracker
 	var between *transition.Record
 	var dangling []transition.Dangling
@@ -88,6 +89,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if lastRest(d.scenario) != "" { // A change need not move any pod.
 		d.begins = max(d.begins, endOfSteps(report)+pause)
 	}
+	finishRows()
 	ready := d.isReady(run.Cluster(), report)
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
 		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))

@@ -18,6 +18,7 @@ type fromFlag struct {
 	// options and files are those of the old version, if the project's file had other ones then.
 	options *scenarios.ManifestOptions
 	files   []string
+	edits   []scenarios.FileEdit
 }
 
 func (f *fromFlag) add(flags *pflag.FlagSet) {
@@ -39,6 +40,7 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 	f.version, err = revision.Open(a.ctx, f.name, origins)
 	if err == nil {
 		a.oldTrees = []string{f.version.Root()}
+		f.edits, err = editsSince(a.ctx, f.version)
 	}
 	return err
 }
@@ -55,5 +57,5 @@ func (f *fromFlag) scenario(files []string, o scenarios.ManifestOptions) (*scena
 
 // old returns the version that open has found.
 func (f *fromFlag) old() scenarios.OldVersion {
-	return scenarios.OldVersion{Name: f.name, Path: f.version.Path, Options: f.options, Files: f.files}
+	return scenarios.OldVersion{Name: f.name, Path: f.version.Path, Options: f.options, Files: f.files, Edits: f.edits}
 }

@@ -6,11 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -126,19 +125,18 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		outcomes = append(outcomes, o)
 	}
 	var old *project.Project
-	var unlisted []reports.Note
 	if d.changes != nil {
 		old = d.changes.old
-	}
-	if d.changes != nil && len(problems) == 0 { // A target with a mistake has not read all its files.
-		unlisted = d.project.Unlisted(d.flags.from.version.Added(filepath.Dir(d.project.File), project.MayBeTarget), read)
 	}
 	if ctx.Err() != nil {
 		problems = []error{errInterrupted}
 	}
-	result := project.NewResult(d.project, old, d.flags.from.name, outcomes)
-	result.Notes = append(result.Notes, unlisted...)
-	return result, errors.Join(problems...)
+	from := &d.flags.from
+	isRead := func(path string) bool {
+		return read[outfile.Resolved(path)] || read[outfile.Resolved(from.version.Path(path))]
+	}
+	edits := project.Edits{Files: from.edits, IsRead: isRead}
+	return project.NewResult(d.project, old, from.name, outcomes, edits), errors.Join(problems...)
 }
 
 // drillTarget returns an outcome even if there is an error.

@@ -177,7 +177,7 @@ func TestAnEntryForAllTargetsIsUnusedOnlyIfNoneUsesIt(t *testing.T) {
 		{other: outcomeWith("b"), want: 0},
 		{other: &Outcome{Name: "b", Unchanged: true}, want: 0},
 	} {
-		r := NewResult(p, nil, "", []*Outcome{outcomeWith("a", unused), test.other})
+		r := NewResult(p, nil, "", []*Outcome{outcomeWith("a", unused), test.other}, Edits{})
 		if got := len(r.Targets[0].Drill.Notes); got != test.want {
 			t.Errorf("beside %+v: %d notes, want %d", test.other, got, test.want)
 		}
@@ -190,7 +190,7 @@ func TestAChangeThatHoldsHasFiveLinesAndCountsTheOtherWarnings(t *testing.T) {
 	for _, code := range []reports.Code{"accept-unused", "file-skipped", "by-chance", "pod-lost"} {
 		notes = append(notes, reports.Note{Code: code, Message: string(code)})
 	}
-	r := NewResult(p, nil, "main", []*Outcome{outcomeWith("a", notes...)})
+	r := NewResult(p, nil, "main", []*Outcome{outcomeWith("a", notes...)}, Edits{})
 	whole, _ := r.Sheet(false)
 	var text strings.Builder
 	_ = r.Brief(whole, sheet.Screen{}).WriteTerminal(&text, sheet.Screen{})

@@ -23,6 +23,10 @@ type Result struct {
 	From    string         `json:"from,omitempty"`
 	Targets []*Outcome     `json:"targets"`
 	Notes   []reports.Note `json:"notes,omitempty"`
+	// Diff has the rows of all targets, and of all changed files. It is nil without an old version.
+	Diff *drill.Diff `json:"diff,omitempty"`
+	// Findings are those that belong to no target.
+	Findings []*reports.Tallied `json:"findings,omitempty"`
 
 	leveling Leveling
 }
@@ -43,9 +47,12 @@ type Outcome struct {
 }
 
 // NewResult joins the outcomes of the targets, which are in the order of the file, and applies the levels. old may be nil.
-func NewResult(p, old *Project, from string, outcomes []*Outcome) *Result {
+func NewResult(p, old *Project, from string, outcomes []*Outcome, edits Edits) *Result {
 	r := &Result{Version: ResultVersion, File: p.File, From: from, Targets: outcomes}
 	r.keepUnused(p)
+	if from != "" {
+		r.addRows(p, edits)
+	}
 	for i, o := range outcomes {
 		o.levels = p.LevelsOf(&p.Targets[i])
 		if o.Drill != nil {
@@ -53,7 +60,7 @@ func NewResult(p, old *Project, from string, outcomes []*Outcome) *Result {
 		}
 		o.Verdict = (&reports.Summary{Tallies: []*reports.Tally{r.tally(o)}}).Verdict()
 	}
-	r.Notes = append(removedTargets(p, old, from), r.leveling.Lowered()...)
+	r.Notes = slices.Concat(removedTargets(p, old, from), r.Notes, r.leveling.Lowered())
 	r.Verdict = r.AddTo(&reports.Summary{}).Verdict()
 	return r
 }
@@ -98,6 +105,9 @@ func removedTargets(p, old *Project, from string) (notes []reports.Note) {
 func (r *Result) AddTo(s *reports.Summary) *reports.Summary {
 	for _, o := range r.Targets {
 		s.Tallies = append(s.Tallies, r.tally(o))
+	}
+	if len(r.Findings) > 0 {
+		s.Tallies = append(s.Tallies, &reports.Tally{Name: r.File, Findings: r.Findings})
 	}
 	s.Notes = append(s.Notes, r.Notes...)
 	return s

@@ -36,6 +36,13 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 		hint := "to accept a weakness or to add stubs, use the fields accept and stubs of " + r.File + "; see help project"
 		s.Next = []sheet.Fact{{Label: "hint", Text: hint}}
 	}
+	for _, f := range r.Findings {
+		s.Findings = append(s.Findings, sheet.Finding{Text: f.Message, Place: f.Place.String(), Details: f.Details})
+	}
+	if r.Diff != nil {
+		r.Diff.Summarize(s)
+		s.Sections = append(s.Sections, r.Diff.FileSection())
+	}
 	return s, err
 }
 
@@ -86,8 +93,14 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 }
 
 func (r *Result) reason(parts []part) string {
+	if len(r.Findings) > 0 && (len(parts) == 0 || parts[0].Verdict == reports.Held) {
+		return "changed files are not judged"
+	}
 	if len(parts) == 0 && slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeUnlisted }) {
 		return "nothing was drilled, because what is new is in no target"
+	}
+	if reason := r.reservation(parts); reason != "" {
+		return reason
 	}
 	if len(parts) == 0 {
 		return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
@@ -108,6 +121,19 @@ func (r *Result) reason(parts []part) string {
 	alike := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return p.Verdict != worst.Verdict })
 	share := fmt.Sprintf("%d of %s %s", len(alike), layout.Count(len(parts), noun), worst.Verdict)
 	return fmt.Sprintf("%s; in %s, %s", share, worst.Name, worst.sheet.Reason)
+}
+
+// reservation is the reason of a change that holds but is not wholly judged. It is empty if the only changed target says the same.
+func (r *Result) reservation(parts []part) string {
+	switch {
+	case r.Diff == nil || r.Verdict != reports.Held || len(parts) == 1 && len(r.Diff.FileNotes()) == 0:
+		return ""
+	case r.Diff.JudgesNothing() && (len(parts) > 0 || r.Diff.Reservation() != ""):
+		return "nothing of the change can be judged"
+	case r.Diff.Reservation() != "":
+		return "nothing fails, but " + r.Diff.Reservation()
+	}
+	return ""
 }
 
 func (p part) hasAccepted() bool {
@@ -184,7 +210,7 @@ func notesOf(parts []part) (all []sheet.Note) {
 func (r *Result) table(parts []part) sheet.Section {
 	var rows [][]string
 	for _, p := range parts {
-		rows = append(rows, []string{p.Name, string(p.Verdict), p.sheet.Heading()})
+		rows = append(rows, []string{p.Name, p.word(), p.sheet.Heading()})
 	}
 	for _, o := range r.Targets {
 		if o.Unchanged {
@@ -202,6 +228,13 @@ func (r *Result) table(parts []part) sheet.Section {
 		s.Shown = sheet.Verbose
 	}
 	return s
+}
+
+func (p part) word() string {
+	if p.Verdict == reports.Held && p.sheet.Status == sheet.Done {
+		return string(sheet.Done)
+	}
+	return string(p.Verdict)
 }
 
 // addSections adds the target's own sections, folded. The script of a page can serve only one map of a cluster.
@@ -241,6 +274,7 @@ func (r *Result) Brief(whole *sheet.Sheet, screen sheet.Screen) *sheet.Sheet {
 }
 
 func (r *Result) insistsOn(code string) bool {
+	code, _, _ = strings.Cut(code, " ") // A sheet may add a text that keeps warnings apart.
 	needed := []reports.Code{codeRemoved, codeUnlisted, "change-not-judged", "old-version-unused"}
 	isAskedFor := slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
 	return isAskedFor || slices.Contains(needed, reports.Code(code))

@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-// MayBeTarget reports whether a file is a kustomization, a chart's Chart.yaml, or values beside one.
-func MayBeTarget(path string) bool {
+// mayBeTarget reports whether a file is a kustomization, a chart's Chart.yaml, or values beside one.
+func mayBeTarget(path string) bool {
 	name := filepath.Base(path)
 	if strings.HasPrefix(name, "values") && name != "values.yaml" && slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(name)) {
 		_, err := os.Stat(filepath.Join(filepath.Dir(path), "Chart.yaml"))
@@ -21,13 +21,15 @@ func MayBeTarget(path string) bool {
 	return name == "Chart.yaml" || slices.Contains(konfig.RecognizedKustomizationFileNames(), name)
 }
 
-// Unlisted returns a note for each added file that no target names or has read. read has absolute paths.
-func (p *Project) Unlisted(added []string, read map[string]bool) (notes []reports.Note) {
-	for _, file := range added {
-		absolute, _ := filepath.Abs(file) // The project's file has been found from the current folder.
-		resolved, _ := filepath.EvalSymlinks(absolute)
+// unlisted returns a note for each added file that may be a target, and that no target names or has read.
+func (p *Project) unlisted(edits Edits) (notes []reports.Note) {
+	for _, e := range edits.Files {
+		file := e.Path
+		if e.Old != nil || e.Present == nil || !mayBeTarget(file) {
+			continue
+		}
 		isBesideChart := func(t Target) bool { return t.Chart != "" && p.Path(t.Chart) == filepath.Dir(file) } // All its files are read.
-		isRead := (read[absolute] || read[resolved]) && !slices.ContainsFunc(p.Targets, isBesideChart)
+		isRead := edits.IsRead(file) && !slices.ContainsFunc(p.Targets, isBesideChart)
 		if isRead || slices.ContainsFunc(p.Targets, func(t Target) bool { return p.namesForHelm(&t, file) }) {
 			continue
 		}

@@ -16,9 +16,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
-// CodeChangeNotJudged is the code of the note about changed objects on which a run says nothing.
-const CodeChangeNotJudged reports.Code = "change-not-judged"
-
 // Change is a scenario in which a version is deployed over another one. The deployment begins after its last step with the role Rest,
 // or else at once.
 type Change struct {
@@ -35,6 +32,10 @@ type Change struct {
 	WithoutReplicas []reports.Ref
 	// Back returns the change that follows this one and undoes it, or nil if that cannot be tried. For rest, see Versions.Change.
 	Back func(rest time.Duration) (*Change, error)
+
+	// deployed is the present version as an upgrade has it. doubts are those of both deployments.
+	deployed *inputs
+	doubts   []doubt
 }
 
 // sequence is a scenario with one deployment after another.
@@ -55,8 +56,10 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	}
 	c := forward.change()
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
-	c.Unready, c.Scenario.Places = v.known.unready, v.placesOfChange(c.Scenario.Places, c.Changed)
-	c.Scenario.AddNote(slices.Concat(v.notJudged(c), old.in.lossesBy(forward.last.in))...)
+	c.Unready, c.deployed = v.known.unready, forward.last.in
+	c.doubts = slices.Concat(forward.last.in.doubts, old.in.doubts)
+	c.Scenario.Places = placesOfChange(c.Scenario.Places, v.Rows(c))
+	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)
 	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)
 	c.Back = func(rest time.Duration) (*Change, error) {
@@ -270,37 +273,4 @@ func changedObjects(old, present *inputs) (all []reports.Ref) {
 
 func unitRef(u *gitops.Unit) reports.Ref {
 	return reports.Ref{Group: u.GroupVersionKind().Group, Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: u.GetName()}
-}
-
-// notJudged names the changed objects about which no run can say anything.
-func (v *Versions) notJudged(c *Change) []reports.Note {
-	n := reports.Note{Kind: reports.Skipped, Code: CodeChangeNotJudged}
-	var names []string
-	var needed []reports.Ref
-	for _, o := range objectsIn(v.present.in.all()) {
-		if slices.Contains(v.known.unready, refOf(o)) {
-			needed = append(needed, needsOf(o)...)
-		}
-	}
-	for _, ref := range c.Changed {
-		isSkipped := slices.ContainsFunc(v.present.in.sync.skippedUnits(), func(u *gitops.Unit) bool { return unitRef(u) == ref })
-		switch {
-		case isSkipped:
-			names = append(names, ref.String()+" (its source is skipped)")
-		case slices.Contains(v.known.inactive, ref.Kind):
-			names = append(names, ref.String()+" (its kind is not simulated)")
-		case slices.Contains(v.known.unready, ref):
-			names = append(names, ref.String()+" (the old one does not work here either)")
-		case slices.Contains(needed, ref):
-			names = append(names, ref.String()+" (an object that needs it does not work here in the old version either)")
-		default:
-			continue
-		}
-		n.Objects = append(n.Objects, ref)
-	}
-	if len(names) == 0 {
-		return nil
-	}
-	n.Message = "changed, but not judged: " + format.Abridge(names)
-	return []reports.Note{n}
 }

@@ -145,6 +145,7 @@ func (r *reader) readChart(o Options) {
 	if data, err := r.render(o); err != nil {
 		r.problems = append(r.problems, err)
 	} else {
+		r.given.generated = append(r.given.generated, folders.File{Path: o.Chart, Data: data})
 		r.decodeChart(o.Chart, data)
 		r.noteHashes(o.Chart, data)
 	}

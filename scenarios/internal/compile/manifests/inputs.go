@@ -62,6 +62,7 @@ type inputs struct {
 	writers      writers
 	// platform is no part of all.
 	platform platform
+	given    givenInputs
 }
 
 type skippedObject struct {
@@ -115,6 +116,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		r.roots = &roots{}
 	}
 	paths, o = o.withoutDeleted(paths)
+	o.Read = r.given.recording(o)
 	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
@@ -135,6 +137,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	if o.generates() {
 		r.namespaces = []string{o.Namespace}
 	}
+	r.finishGiven(sources)
 	if err := r.readUnits(sources, o, cluster); err != nil {
 		return nil, errors.Join(append(r.problems, err)...)
 	}

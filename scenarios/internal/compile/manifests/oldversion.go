@@ -3,6 +3,7 @@ package manifests
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
@@ -17,6 +18,8 @@ type OldVersion struct {
 	// Only the fields that say what is deployed, and in which namespace, are used.
 	Options *Options
 	Files   []string
+	// Edits are the files that differ from that version. If it is nil, only the files that the options lead to are compared.
+	Edits []diff.Edit
 }
 
 // inputs returns the files and options with which the old version is read. They keep the present paths, and lack those that are new.

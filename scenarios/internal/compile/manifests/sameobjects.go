@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -15,16 +16,16 @@ import (
 // SameObjects reports whether both versions can be read and have the same objects and stubs.
 func SameObjects(files []string, o Options, run Runner, old OldVersion) bool {
 	o.ofChange = true
-	present, err := readContents(files, o, run)
+	present, err := readContents(files, o, run, old.Edits)
 	if kinds := appendUndefined(nil, err); len(kinds) > 0 { // Their objects are compared as documents.
 		o.AcceptInactive = slices.Concat(o.AcceptInactive, kinds)
-		present, err = readContents(files, o, run)
+		present, err = readContents(files, o, run, old.Edits)
 	}
 	if err != nil {
 		return false
 	}
 	files, o = old.inputs(files, o)
-	earlier, err := readContents(files, o, run)
+	earlier, err := readContents(files, o, run, old.Edits)
 	return err == nil && reflect.DeepEqual(present, earlier)
 }
 
@@ -34,7 +35,7 @@ type contents struct {
 	err     error
 }
 
-func readContents(files []string, o Options, run Runner) (map[string][]string, error) {
+func readContents(files []string, o Options, run Runner, edits []diff.Edit) (map[string][]string, error) {
 	var rendered RenderedChart
 	if render := o.Helm; render != nil {
 		o.Helm = func(r ChartRequest) (_ RenderedChart, err error) {
@@ -51,6 +52,9 @@ func readContents(files []string, o Options, run Runner) (map[string][]string, e
 	if err != nil {
 		return nil, err
 	}
+	if in.editsSkipped(edits) {
+		return nil, errors.New("what is skipped may differ")
+	}
 	c := &contents{objects: map[string][]string{}}
 	c.addInputs(in)
 	documents, err := gitops.Parse(folders.File{Data: rendered.Manifests}, true) // They include the hooks of upgrades and rollbacks.
@@ -64,11 +68,17 @@ func (c *contents) addInputs(in *inputs) {
 	for _, object := range in.skipped {
 		c.add("skipped", object.raw)
 	}
+	for _, object := range in.unapplied {
+		c.addDocuments("unapplied", object.Object)
+	}
+	if in.given.isPartial || len(in.sync.skippedUnits()) > 0 { // Objects of unknown kinds are then left out.
+		c.addDocuments("given", in.given.objects()...)
+	}
+	c.addDocuments("tool", gitops.ToolObjects(in.units())...)
 	if in.sync == nil {
 		return
 	}
 	for _, u := range in.sync.units {
-		c.addDocuments("unit", u.Object)
 		c.addDocuments(u.String(), u.Objects...)
 	}
 }

@@ -27,6 +27,8 @@ type Versions struct {
 	// From is the name of the old version, or empty.
 	From  string
 	known known
+	// earlier is nil unless the manifests are compared with an old version.
+	earlier *earlier
 }
 
 // source is what a version is read from.
@@ -77,11 +79,16 @@ func (from source) versions() (*Versions, error) {
 
 // ChangeScenario is like Scenario, but the result also knows an old version. On a cluster that has workloads, these are the old
 // version, and its files only say what the change deletes. An old version that cannot be read is left out, with a note.
-func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (*format.Scenario, error) {
+func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (s *format.Scenario, err error) {
 	o.ofChange = true
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
 	before, k, unreadable := readOld(past)
+	defer func() {
+		if err == nil {
+			compareWith(s, old, before)
+		}
+	}()
 	if unreadable != nil {
 		return present.without(old, unreadable, onWorkloads)
 	}
@@ -96,7 +103,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 		return nil, err
 	}
 	v.source, v.old, v.From, v.known = present, &past, old.Name, k
-	s := v.present.scenario
+	s = v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))
 	s.AddNote(before.in.refusedInputNotes()...)
 	s.Source = fmt.Appendf(s.Source, "\n# from\n%s", before.scenario.Source)

@@ -43,6 +43,7 @@ func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, e
 	if t.copies != nil {
 		return nil, f.leaveOut(u, "charts of an ArtifactGenerator", false)
 	}
+	u.Files.Add(c.Path)
 	names, isFolder := folders.List(t.read, c.Path)
 	file := readChartFile(t, c.Path)
 	if !isFolder && file.Name == "" {
@@ -117,6 +118,7 @@ func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) e
 			return err
 		default:
 			c.Subcharts = append(c.Subcharts, path)
+			u.Files.Add(path)
 		}
 	}
 	return nil

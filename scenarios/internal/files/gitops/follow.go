@@ -123,6 +123,8 @@ type Unit struct {
 	ServerSide bool
 	// UpgradeServerSide is spec.upgrade.serverSideApply of a HelmRelease.
 	UpgradeServerSide string
+	// Files are those that its objects are made from.
+	Files folders.Record
 
 	reading
 }
@@ -133,6 +135,8 @@ type reading struct {
 	dependencies  []Reference
 	variablesFrom []dataReference
 	server        string
+	// uses is Reads with the given objects.
+	uses []Reference
 	// revision is the one that the checkout stands for. otherRevision says that its files may differ.
 	revision      string
 	otherRevision bool
@@ -157,6 +161,7 @@ func (u *Unit) root() *Unit {
 
 // read records that a unit needs an object, unless the user's files have it from the start.
 func (f *follower) read(u *Unit, ref Reference) {
+	u.uses = append(u.uses, ref)
 	if !slices.Contains(u.Reads, ref) && !slices.Contains(f.given, ref) {
 		u.Reads = append(u.Reads, ref)
 	}
@@ -192,6 +197,8 @@ type follower struct {
 	// given are the objects of the tools in the user's files.
 	given []Reference
 	stage stage
+	// expanding is the unit whose files are being read, or nil.
+	expanding *Unit
 	// assumed are objects that are taken to exist, and searched has the result of referable for each folder.
 	assumed  map[Reference]bool
 	searched map[string][]Object
@@ -249,6 +256,7 @@ func readAll(given []Object, e Environment, withheld map[Reference][]string) (*f
 		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
 		searched: map[string][]Object{}, needs: map[string]need{}, withheld: withheld,
 	}
+	f.Read = f.recording(e.Read)
 	f.Sources = labels.Merge(e.Sources, nil)
 	f.Capabilities.Expected = slices.Clone(e.Capabilities.Expected)
 	f.add(nil, given)
@@ -331,6 +339,8 @@ func (f *follower) excuseAbsence(u *Unit) error {
 }
 
 func (f *follower) expand(u *Unit) ([]Object, error) {
+	end := f.recordFor(u)
+	defer end()
 	if f.skips(u.Reference()) {
 		u.hidden = u.GetKind() != HelmRelease
 		return nil, f.skip(u, u.GetName())

@@ -114,6 +114,8 @@ func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 	if root == "" {
 		return nil
 	}
+	end := f.recordFor(nil)
+	defer end()
 	if recorder, ok := inputs.CurrentGuard().(useRecorder); ok {
 		resume := recorder.Pause()
 		defer resume()

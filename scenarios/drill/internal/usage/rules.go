@@ -1,0 +1,128 @@
+package usage
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/apiserver"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+const noUser = "no simulated pod depends on it"
+
+// Judge gives a reason to each open row on which the run has not depended, and marks the workloads that were restarted.
+func (r *Record) Judge(rows *manifests.Rows) {
+	for _, row := range rows.Objects {
+		row.Restarted = r.started[row.Ref] && r.stopped[row.Ref]
+	}
+	for _, row := range rows.Open {
+		secret, isOfAddOn := rows.Secrets[row.Ref]
+		switch o := r.object(row.Ref); {
+		case o == nil:
+			row.NotJudged = "the run did not create it"
+		case isOfAddOn && row.Action == diff.Changed:
+			row.NotJudged = "only the name and the keys of its Secret are simulated"
+		case isOfAddOn:
+			row.NotJudged = unless(r.used[secret], noUser)
+		case api.PodSpecOf(o) != nil || api.IsRollout(api.ResourceOf(o)):
+			row.NotJudged = r.ofWorkload(row)
+		case diff.HasOnlySettings(row) && !r.changesNamedKey(row):
+			row.NotJudged = diff.ForApplication
+		default:
+			row.NotJudged = r.ofOther(o)
+		}
+	}
+}
+
+func unless(isUsed bool, reason string) string {
+	if isUsed {
+		return ""
+	}
+	return reason
+}
+
+func (r *Record) ofWorkload(row *diff.Object) string {
+	inTemplate := func(f diff.Field) bool { return strings.Contains(f.Path, "spec.template.") && !isEmpty(f) }
+	isSchedule := func(f diff.Field) bool { return f.Path == "spec.schedule" || f.Path == "spec.timeZone" }
+	switch {
+	case !r.used[row.Ref]:
+		return "none of its pods has run"
+	case slices.ContainsFunc(row.Fields, inTemplate):
+		return unless(r.started[row.Ref], "no pod has run with its new template")
+	case diff.HasOnlySettings(row):
+		return diff.ForApplication
+	case len(row.Fields) == 1 && isSchedule(row.Fields[0]):
+		return "it is run once, whatever its schedule"
+	}
+	return ""
+}
+
+// isEmpty reports whether a field has no content in both versions.
+func isEmpty(f diff.Field) bool { return strings.Trim(f.Old+f.New, `{}[]"`) == "" }
+
+// changesNamedKey reports whether a Secret or a ConfigMap gains or loses a key that a pod names.
+func (r *Record) changesNamedKey(row *diff.Object) bool {
+	return slices.ContainsFunc(row.Fields, func(f diff.Field) bool {
+		return (f.Old == "" || f.New == "") && slices.Contains(r.keys[row.Ref], f.Setting)
+	})
+}
+
+func (r *Record) ofOther(o api.Object) string {
+	if target, least := needs.ScaleTarget(o); least > 0 {
+		return unless(r.used[target], "no pod of its target has run")
+	}
+	if backends := backendsOf(o); len(backends) > 0 {
+		return unless(slices.ContainsFunc(backends, func(ref reports.Ref) bool { return r.used[ref] }), "it leads to no simulated pod")
+	}
+	switch o := o.(type) {
+	case *corev1.ResourceQuota, *corev1.LimitRange:
+		return unless(r.used[refs.To(api.Namespaces, o.GetNamespace())], noUser)
+	case *policyv1.PodDisruptionBudget:
+		return unless(r.selectsPod(o), "it selects no simulated pod")
+	case *apiextensionsv1.CustomResourceDefinition:
+		return unless(r.hasObjectsOf(o), "there is no object of its kind")
+	case *networkingv1.NetworkPolicy:
+		return "the connections of the application are not known"
+	case *rbacv1.Role, *rbacv1.RoleBinding, *rbacv1.ClusterRole, *rbacv1.ClusterRoleBinding:
+		return "the programs that need permissions do not run"
+	case *api.Custom:
+		return unless(r.used[refs.Of(o)], "the effect of its kind is not tested")
+	}
+	isOwn := func(result apiserver.PolicyResult) bool { return result.Policy.GetUID() == o.GetUID() }
+	return unless(r.used[refs.Of(o)] || slices.ContainsFunc(r.cluster.PolicyResults(), isOwn), noUser)
+}
+
+func backendsOf(o api.Object) (all []reports.Ref) {
+	for _, n := range needsOf(o) {
+		if api.ResourceOf(n.Object) == api.Services {
+			all = append(all, refs.Of(n.Object))
+		}
+	}
+	return all
+}
+
+func (r *Record) selectsPod(b *policyv1.PodDisruptionBudget) bool {
+	selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector)
+	return err == nil && slices.ContainsFunc(r.pods, func(pod *corev1.Pod) bool {
+		return pod.Namespace == b.Namespace && selector.Matches(labels.Set(pod.Labels))
+	})
+}
+
+func (r *Record) hasObjectsOf(d *apiextensionsv1.CustomResourceDefinition) bool {
+	store := r.cluster.Store()
+	kind, _, _ := refs.Get(store, reports.Ref{Group: d.Spec.Group, Kind: d.Spec.Names.Kind})
+	return kind != nil && store.Count(kind) > 0
+}

@@ -1,0 +1,103 @@
+package drill
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/usage"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+)
+
+type (
+	// Diff has a row for each object and each file that differs from the old version. A row is judged, or says why it is not.
+	Diff = diff.Diff
+	// ChangedObject is the row of an object.
+	ChangedObject = diff.Object
+	// ChangedField is a field of a ChangedObject.
+	ChangedField = diff.Field
+	// ChangedFile is the row of a file.
+	ChangedFile = diff.File
+)
+
+// CodeChangeNotJudged is the code of the notes about the rows of a Diff that are not judged.
+const CodeChangeNotJudged = diff.CodeNotJudged
+
+// withoutRun returns the result of a change that only concerns skipped sources, and nil for all others.
+func withoutRun(s *scenarios.Scenario, o Options) *Result {
+	rows, notes := manifests.VersionsOf(s).WithoutRun()
+	if rows == nil || o.Batch.Split != nil {
+		return nil
+	}
+	r := &Result{
+		Version: Version, name: s.Metadata.Name, repeat: o.Repeat, places: s.Places,
+		Findings: []*reports.Tallied{}, Notes: notes, Diff: rows.Diff, Change: &Change{From: rows.From},
+	}
+	for _, row := range rows.Objects {
+		r.Change.Changed = append(r.Change.Changed, row.Ref)
+	}
+	return r
+}
+
+// watchRows follows the first run of a change. The function that it returns gives the result its rows.
+func (d *drill) watchRows(run *scenarios.Execution) (finish func()) {
+	var rows *manifests.Rows
+	switch c := d.options.change; {
+	case c == nil:
+		rows = manifests.VersionsOf(d.scenario).Rows(nil)
+	case c.versions == nil:
+		rows = manifests.VersionsOf(d.scenario).Rows(c.Change)
+	default:
+		rows = c.versions.Rows(c.Change)
+	}
+	if rows == nil {
+		return func() {}
+	}
+	used := usage.Watch(run.Cluster())
+	return func() {
+		used.Judge(rows)
+		d.result.Diff = rows.Diff
+	}
+}
+
+// settleRows counts the objects of findings as judged, and adds notes about the rows that are not.
+func (r *Result) settleRows() {
+	if r.Diff == nil {
+		return
+	}
+	for _, f := range r.Findings {
+		for _, row := range r.Diff.Objects {
+			if !f.Undecided && f.Code != reports.CodeInactive && isAbout(&f.Finding, row) {
+				row.NotJudged = ""
+			}
+		}
+	}
+	diff.Resolve(r.Diff)
+	if r.NotReady == nil { // Otherwise the reason for most rows is that the deployment has failed.
+		r.Notes = slices.Concat(r.Notes, diff.ObjectNotes(r.Diff), r.Diff.FileNotes())
+	}
+}
+
+func isAbout(f *reports.Finding, row *diff.Object) bool {
+	isMissing := slices.ContainsFunc(f.Missing, func(m reports.Missing) bool { return m.Object == row.Ref })
+	return isMissing || slices.Contains(f.Objects, row.Ref) || f.Cause != nil && f.Cause.Object == row.Ref
+}
+
+// addRows adds the account of a change to its sheet.
+func (r *Result) addRows(s *sheet.Sheet) {
+	if r.Diff == nil {
+		return
+	}
+	r.Diff.Summarize(s)
+	s.Sections = append([]sheet.Section{diff.ObjectSection(r.Diff), r.Diff.FileSection()}, s.Sections...)
+}
+
+// whyNothingIsJudged is the reason for the status done.
+func whyNothingIsJudged(d *Diff) string {
+	if len(d.Objects) == 0 && d.Reservation() == "" {
+		return "no object differs from " + d.From
+	}
+	return "nothing of the change can be judged"
+}

@@ -1,0 +1,184 @@
+package diff
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+)
+
+// mapping is a JSON object.
+type mapping = map[string]any
+
+// Document is an object as one version has it.
+type Document struct {
+	Ref     reports.Ref
+	Place   reports.Place
+	Content mapping
+}
+
+// Compare returns the rows of the documents that differ. Those that only the old version has are Dropped.
+func Compare(old, present []Document) (rows []*Object) {
+	before, after := contentsOf(old), contentsOf(present)
+	secrets := secretsIn(slices.Concat(old, present))
+	for _, d := range present {
+		was, existed := before[d.Ref]
+		c := comparison{ref: d.Ref, secrets: secrets}
+		if !existed {
+			rows = append(rows, &Object{Ref: d.Ref, Action: Added, Place: d.Place})
+			continue
+		}
+		c.compare(path{}, was, d.Content)
+		if len(c.fields) > 0 {
+			rows = append(rows, &Object{Ref: d.Ref, Action: Changed, Place: d.Place, Fields: c.fields})
+		}
+	}
+	for _, d := range old {
+		if _, remains := after[d.Ref]; !remains {
+			rows = append(rows, &Object{Ref: d.Ref, Action: Dropped, Place: d.Place})
+		}
+	}
+	return rows
+}
+
+func contentsOf(all []Document) map[reports.Ref]mapping {
+	contents := map[reports.Ref]mapping{}
+	for _, d := range all {
+		contents[d.Ref] = d.Content
+	}
+	return contents
+}
+
+// secretsIn returns the values of Secrets. Charts and variables can put them into any field.
+func secretsIn(all []Document) *freetext.Secrets {
+	secrets := &freetext.Secrets{}
+	for _, d := range all {
+		secrets.AddName(d.Ref.Name)
+		if d.Ref.Kind != api.Secrets.Kind {
+			continue
+		}
+		plain, _, _ := unstructured.NestedStringMap(d.Content, "stringData")
+		for _, key := range api.SortedKeys(plain) {
+			secrets.Add(key, plain[key])
+		}
+		encoded, _, _ := unstructured.NestedStringMap(d.Content, "data")
+		for _, key := range api.SortedKeys(encoded) {
+			value, _ := base64.StdEncoding.DecodeString(encoded[key]) // Nothing can use a value that is not base64.
+			secrets.Add(key, string(value))
+		}
+	}
+	return secrets
+}
+
+// comparison collects the fields in which two versions of an object differ.
+type comparison struct {
+	ref     reports.Ref
+	secrets *freetext.Secrets
+	fields  []Field
+}
+
+// compare takes values of JSON. A nil one is absent.
+func (c *comparison) compare(at path, old, present any) {
+	if reflect.DeepEqual(old, present) {
+		return
+	}
+	found := len(c.fields)
+	oldMap, wasMap := old.(mapping)
+	presentMap, isMap := present.(mapping)
+	oldList, wasList := mappingsIn(old)
+	presentList, isList := mappingsIn(present)
+	switch {
+	case (wasMap || old == nil) && (isMap || present == nil):
+		for _, key := range keysOf(oldMap, presentMap) {
+			c.compare(at.key(key), oldMap[key], presentMap[key])
+		}
+	case (wasList || old == nil) && (isList || present == nil):
+		c.compareLists(at, oldList, presentList)
+	}
+	if len(c.fields) == found && encode(old) != encode(present) {
+		c.add(at, old, present)
+	}
+}
+
+// compareLists pairs elements by their names, if all have one, and otherwise by their positions.
+func (c *comparison) compareLists(at path, old, present []mapping) {
+	before, after := byName(old), byName(present)
+	if len(before) < len(old) || len(after) < len(present) {
+		before, after = byPosition(old), byPosition(present)
+	}
+	for _, key := range keysOf(before, after) {
+		c.compare(at.element(key), before[key], after[key])
+	}
+}
+
+func mappingsIn(value any) (all []mapping, ok bool) {
+	list, isList := value.([]any)
+	for _, element := range list {
+		if m, isMap := element.(mapping); isMap {
+			all = append(all, m)
+		}
+	}
+	return all, isList && len(all) == len(list)
+}
+
+func byName(list []mapping) mapping {
+	elements := mapping{}
+	for _, m := range list {
+		if name, _ := m["name"].(string); name != "" {
+			elements[name] = m
+		}
+	}
+	return elements
+}
+
+func byPosition(list []mapping) mapping {
+	elements := mapping{}
+	for i, m := range list {
+		elements[strconv.Itoa(i)] = m
+	}
+	return elements
+}
+
+func keysOf(a, b mapping) []string {
+	both := mapping{}
+	maps.Copy(both, a)
+	maps.Copy(both, b)
+	return api.SortedKeys(both)
+}
+
+func encode(value any) string {
+	data, _ := json.Marshal(value) // It was decoded from JSON.
+	return string(data)
+}
+
+// path leads to a field.
+type path struct {
+	// shown is like spec.containers[web].image, and general like spec.containers[].image.
+	shown, general string
+	// last is the last key, and within the name of the last element of a list.
+	last, within string
+}
+
+func (p path) key(name string) path {
+	step := "." + name
+	if strings.ContainsAny(name, "./") {
+		step = "[" + name + "]"
+	} else if p.shown == "" {
+		step = name
+	}
+	return path{shown: p.shown + step, general: p.general + step, last: name, within: p.within}
+}
+
+func (p path) element(name string) path {
+	return path{shown: fmt.Sprintf("%s[%s]", p.shown, name), general: p.general + "[]", last: p.last, within: name}
+}

@@ -1,0 +1,91 @@
+package diff
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+)
+
+// Field is a field whose value differs between the versions.
+type Field struct {
+	Path string `json:"path"`
+	// Old and New are empty where the field is absent. Texts that may be secret are masked.
+	Old string `json:"old,omitempty"`
+	New string `json:"new,omitempty"`
+	// Setting is empty unless only an application reads the value. It is then a short name, such as that of a variable.
+	Setting string `json:"setting,omitempty"`
+}
+
+var (
+	isVariable   = regexp.MustCompile(`ontainers\[\]\.env\[\]\.(name|value)$`).MatchString
+	isArgument   = regexp.MustCompile(`(ontainers\[\]\.(args|command|workingDir)|\.exec\.command|\.httpGet\.path)$`).MatchString
+	isData       = regexp.MustCompile(`^(data|stringData|binaryData)\b`).MatchString
+	isAnnotation = regexp.MustCompile(`^metadata\.annotations[.\[]`).MatchString
+	// isVersion matches the fields of Flux and Argo CD that name the version of a source.
+	isVersion = regexp.MustCompile(`^spec\.(chart\.spec\.(chart|version)|ref\.\w+|source(s\[\])?\.(chart|targetRevision))$`).MatchString
+	// isVersionLabel matches the labels that charts change on all their objects.
+	isVersionLabel = regexp.MustCompile(`^metadata\.labels(\.chart|\[helm\.sh/chart\]|\[app\.kubernetes\.io/version\])$`).MatchString
+)
+
+func (c *comparison) add(at path, old, present any) {
+	f := Field{Path: c.secrets.Redact(at.shown), Old: c.show(at, old), New: c.show(at, present)}
+	isFreeText := f.Old == freetext.Mask || f.New == freetext.Mask
+	switch {
+	case isVariable(at.general):
+		f.Setting = c.secrets.Redact(at.within)
+	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText:
+		f.Setting = c.secrets.Redact(at.last)
+	}
+	c.fields = append(c.fields, f)
+}
+
+// show returns a value of JSON as a report may have it.
+func (c *comparison) show(at path, value any) string {
+	var text string
+	switch value := value.(type) {
+	case nil:
+		return ""
+	case mapping:
+		if len(value) == 0 {
+			return "{}"
+		}
+		return "{…}"
+	case []any:
+		var elements []string
+		for _, element := range value {
+			elements = append(elements, c.show(at.element(""), element))
+		}
+		return "[" + strings.Join(slices.Compact(elements), ", ") + "]"
+	case string:
+		text = value
+	}
+	if text == "" {
+		text = encode(value)
+	}
+	if isData(at.general) || !isVersion(at.general) && freetext.IsFree(c.ref.Group, c.ref.Kind, at.general, text) {
+		return freetext.Mask
+	}
+	return c.secrets.Redact(text)
+}
+
+// HasOnlySettings reports whether the simulation reads none of the changed values of an object.
+func HasOnlySettings(o *Object) bool {
+	isRead := func(f Field) bool { return f.Setting == "" && !isVersionLabel(f.Path) }
+	return len(settingsOf(o)) > 0 && !slices.ContainsFunc(o.Fields, isRead)
+}
+
+// hasOnlyVersionLabels reports whether an object has changed only because its chart has a new version.
+func hasOnlyVersionLabels(o *Object) bool {
+	return len(o.Fields) > 0 && !slices.ContainsFunc(o.Fields, func(f Field) bool { return !isVersionLabel(f.Path) })
+}
+
+func settingsOf(o *Object) (names []string) {
+	for _, f := range o.Fields {
+		if f.Setting != "" && !slices.Contains(names, f.Setting) {
+			names = append(names, f.Setting)
+		}
+	}
+	return names
+}

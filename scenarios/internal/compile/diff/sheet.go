@@ -1,0 +1,181 @@
+package diff
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// CodeNotJudged is the code of the notes about rows that are not judged.
+const CodeNotJudged reports.Code = "change-not-judged"
+
+// MarshalJSON adds the counts.
+func (d *Diff) MarshalJSON() ([]byte, error) {
+	type plain Diff
+	return json.Marshal(struct {
+		Counts Counts `json:"counts"`
+		*plain
+	}{Count(d), (*plain)(d)})
+}
+
+// ObjectNotes returns a note for each reason why objects are not judged.
+func ObjectNotes(d *Diff) (notes []reports.Note) {
+	rest := slices.DeleteFunc(unjudged(d.Objects), hasOnlyVersionLabels)
+	for len(rest) > 0 {
+		first := rest[0]
+		isAlike := func(o *Object) bool { return o.NotJudged == first.NotJudged }
+		n := note(namesOf(rest, isAlike), first.NotJudged, first.Place)
+		for _, o := range rest {
+			if isAlike(o) {
+				n.Objects = append(n.Objects, o.Ref)
+			}
+		}
+		notes = append(notes, n)
+		rest = slices.DeleteFunc(rest, isAlike)
+	}
+	return notes
+}
+
+// FileNotes returns a note for each reason why files are not judged. It leaves out the files for which rows of objects stand.
+func (d *Diff) FileNotes() (notes []reports.Note) {
+	var reasons []string
+	paths := map[string][]string{}
+	for _, f := range d.Files {
+		if f.NotJudged != "" && !HasObjects(f) {
+			reasons = appendNew(reasons, f.NotJudged)
+			paths[f.NotJudged] = append(paths[f.NotJudged], f.Path)
+		}
+	}
+	for _, reason := range reasons {
+		notes = append(notes, note(paths[reason], reason, reports.Place{File: paths[reason][0], Line: 1}))
+	}
+	return notes
+}
+
+func note(names []string, reason string, place reports.Place) reports.Note {
+	message := fmt.Sprintf("changed, but not judged: %s (%s)", format.Abridge(names), reason)
+	return reports.Note{Kind: reports.Skipped, Code: CodeNotJudged, Subject: reason, Place: place, Message: message}
+}
+
+func appendNew(all []string, text string) []string {
+	if slices.Contains(all, text) {
+		return all
+	}
+	return append(all, text)
+}
+
+func namesOf(all []*Object, is func(*Object) bool) (names []string) {
+	for _, o := range all {
+		if is(o) {
+			names = appendNew(names, o.Ref.String())
+		}
+	}
+	return names
+}
+
+// Reservation says what a result that holds does not cover. It may be empty.
+func (d *Diff) Reservation() string {
+	switch {
+	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
+		return "a part of the change cannot be judged"
+	case len(settings(d)) > 0:
+		return "the application's new settings are not tested"
+	}
+	return ""
+}
+
+func settings(d *Diff) (all []string) {
+	for _, o := range d.Objects {
+		if names := settingsOf(o); len(names) > 0 && (isJudged(o) || o.NotJudged == ForApplication) {
+			all = appendNew(all, fmt.Sprintf("%s (%s)", o.Ref, format.Abridge(names)))
+		}
+	}
+	return all
+}
+
+// Summarize adds the counts and the names of deleted and restarted objects to a sheet. If nothing is judged, the sheet no longer holds.
+func (d *Diff) Summarize(s *sheet.Sheet) {
+	var facts []sheet.Fact
+	add := func(label string, names []string) {
+		if len(names) > 0 {
+			facts = append(facts, sheet.Fact{Label: label, Text: format.Abridge(names)})
+		}
+	}
+	add("deleted", namesOf(d.Objects, func(o *Object) bool { return o.Action == Deleted }))
+	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
+	add("values that only the application reads", settings(d))
+	s.Next = append(facts, s.Next...)
+	s.Extent = strings.Trim(extent(d)+"; "+s.Extent, "; ")
+	if s.Status == sheet.Held && d.JudgesNothing() {
+		s.Status = sheet.Done
+	}
+	for i := range s.Notes {
+		if n := &s.Notes[i]; n.Code == string(CodeNotJudged) { // A terminal would shorten the warnings of one code to the first.
+			n.Code += " " + n.Text
+		}
+	}
+}
+
+func extent(d *Diff) string {
+	c := Count(d)
+	var parts []string
+	if len(d.Objects) > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", c.ObjectsJudged, layout.Count(len(d.Objects), "changed object")))
+	}
+	if len(d.Files) > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", c.FilesJudged, layout.Count(len(d.Files), "file")))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "judged " + strings.Join(parts, " and ")
+}
+
+// ObjectSection lists the objects with their changed fields.
+func ObjectSection(d *Diff) sheet.Section {
+	s := sheet.Section{Title: "Changed objects", Shown: sheet.Verbose}
+	for _, o := range d.Objects {
+		action := string(o.Action)
+		if o.Restarted {
+			action += " and restarted"
+		}
+		s.Lines = append(s.Lines, sheet.Line{Text: fmt.Sprintf("%s: %s; %s", o.Ref, action, state(o.NotJudged)), Details: fieldLines(o)})
+	}
+	return s
+}
+
+// mostFields limits the fields of an object in a sheet, since a definition can have thousands. JSON has all.
+const mostFields = 30
+
+func fieldLines(o *Object) (lines []string) {
+	for _, f := range o.Fields[:min(len(o.Fields), mostFields)] {
+		lines = append(lines, fmt.Sprintf("%s: %s → %s", f.Path, cmp.Or(f.Old, "(not set)"), cmp.Or(f.New, "(not set)")))
+	}
+	if rest := len(o.Fields) - mostFields; rest > 0 {
+		lines = append(lines, "and "+layout.Count(rest, "more field"))
+	}
+	return lines
+}
+
+// FileSection lists the files.
+func (d *Diff) FileSection() sheet.Section {
+	s := sheet.Section{Title: "Changed files", Shown: sheet.Folded}
+	for _, f := range d.Files {
+		s.Lines = append(s.Lines, sheet.Line{Text: f.Path + ": " + state(f.NotJudged)})
+	}
+	return s
+}
+
+func state(reason string) string {
+	if reason == "" {
+		return "judged"
+	}
+	return "not judged, because " + reason
+}

@@ -1,0 +1,135 @@
+package manifests
+
+import (
+	"bytes"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// addFiles adds the rows of the changed files that a version has read. patches has the places where kustomizations may edit an object.
+func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports.Place) {
+	written := map[string][]reports.Ref{}
+	for _, d := range slices.Concat(r.old.all, r.present.all) {
+		file := folders.Resolve(d.Place.File)
+		written[file] = append(written[file], d.Ref)
+	}
+	origins := map[*diff.Object][]diff.Edit{}
+	for _, e := range edits {
+		for _, o := range r.addFile(e, written[folders.Resolve(e.Path)]) {
+			origins[o] = append(origins[o], e)
+		}
+	}
+	for _, o := range r.Objects {
+		o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), origins[o])
+	}
+	for _, o := range r.Objects {
+		_, configured := r.unitsOf(o.Ref)
+		for _, other := range diff.Rows(r.Diff, configured...) {
+			if len(origins[o]) > 0 && len(origins[other]) == 0 { // The values or patches of its unit have changed.
+				other.Place = o.Place
+				origins[other] = origins[o]
+			}
+		}
+	}
+}
+
+// addFile returns the rows that a file may have changed. written are the objects that are written in it.
+func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
+	path := folders.Resolve(e.Path)
+	readers := slices.DeleteFunc(slices.Concat(r.present.groups, r.old.groups), func(g group) bool { return !g.files.Has(path) })
+	alone := e.Row(true)
+	if alone == nil || len(readers)+len(written) == 0 {
+		return nil
+	}
+	rows := diff.Rows(r.Diff, written...)
+	if alone.NotJudged != "" && (len(written) == 0 || diff.IsKustomization(path)) {
+		for _, g := range readers {
+			rows = append(rows, diff.Rows(r.Diff, g.objects...)...)
+		}
+		if slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped }) {
+			r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
+			return rows
+		}
+	}
+	if len(rows) > 0 {
+		alone = diff.NewFile(e.Path, rows)
+	}
+	r.Files = append(r.Files, alone)
+	return rows
+}
+
+const partSkipped = "it may configure a chart or a base that is skipped"
+
+// changedPlace returns the first of an object's places that is in a changed file, or else the edit that is most likely to matter.
+func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
+	edits = slices.DeleteFunc(slices.Clone(edits), func(e diff.Edit) bool { return e.Present == nil })
+	for _, place := range places {
+		if slices.ContainsFunc(edits, func(e diff.Edit) bool { return folders.Resolve(e.Path) == folders.Resolve(place.File) }) {
+			return place
+		}
+	}
+	if len(edits) == 0 {
+		return places[0]
+	}
+	last := edits[len(edits)-1] // Values sort after Chart.yaml, whose version changes along with everything.
+	return reports.Place{File: last.Path, Line: diff.Line(last)}
+}
+
+// editsSkipped reports whether a file has changed that may configure something which is left out.
+func (in *inputs) editsSkipped(edits []diff.Edit) bool {
+	var files folders.Record
+	if in.given.isPartial {
+		files = slices.Clone(in.given.files)
+	}
+	for _, u := range in.sync.skippedUnits() {
+		files = append(files, u.Files...)
+	}
+	files = files.Resolved()
+	return slices.ContainsFunc(edits, func(e diff.Edit) bool {
+		return files.Has(folders.Resolve(e.Path)) && e.Row(true) != nil && !diff.HasSameData(e)
+	})
+}
+
+// findEdits compares the files that the given inputs have read, for a caller that does not know which have changed.
+func (v *Versions) findEdits(old OldVersion) (all []diff.Edit) {
+	read, paths := v.present.scenario.Read, slices.Clone(v.present.in.given.files)
+	if v.options.Chart != "" {
+		paths = append(paths, filepath.Join(v.options.Chart, "values.yaml"))
+	}
+	slices.Sort(paths)
+	for _, path := range slices.Compact(paths) {
+		e := diff.Edit{Path: path}
+		e.Old, _ = read(old.Path(path)) // It is nil for a new file.
+		e.Present, _ = read(path)
+		if !bytes.Equal(e.Old, e.Present) {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// addUnread adds the rows of the files below the given folders that no version has read.
+func (r *comparer) addUnread(edits []diff.Edit, given folders.Record) {
+	for _, e := range edits {
+		hasRow := slices.ContainsFunc(r.Files, func(f *diff.File) bool { return f.Path == e.Path })
+		if row := e.Row(false); row != nil && !hasRow && given.Has(folders.Resolve(e.Path)) {
+			r.Files = append(r.Files, row)
+		}
+	}
+}
+
+// placesOfChange returns places in which each changed object has that of its row.
+func placesOfChange(places reports.Places, rows *Rows) reports.Places {
+	places = maps.Clone(places)
+	for _, o := range rows.Objects {
+		if places[o.Ref].File != "" && o.Place.File != "" {
+			places[o.Ref] = o.Place
+		}
+	}
+	return places
+}

@@ -1,0 +1,192 @@
+package manifests
+
+import (
+	"cmp"
+	"reflect"
+	"regexp"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+)
+
+const sourceSkipped = "its source is skipped"
+
+// earlier is the version that the rows of a change compare with.
+type earlier struct {
+	name string
+	// deployment is the zero value if that version has none of the manifests.
+	deployment
+	edits []diff.Edit
+}
+
+// Rows are those of a change, with all that is known about them before a run.
+type Rows struct {
+	*diff.Diff
+	// Open are the rows of objects that steps write or delete, and that are judged if the run depends on them.
+	Open []*diff.Object
+	// Secrets has the Secret that an object of an add-on stands for.
+	Secrets map[reports.Ref]reports.Ref
+}
+
+// comparer makes the rows.
+type comparer struct {
+	Rows
+	old, present *documents
+	change       *Change
+	// applied are the objects that a step writes in one of the versions.
+	applied  map[reports.Ref]bool
+	inactive []string
+}
+
+// Rows returns nil unless the manifests are compared with an old version. v may be nil, and c is nil if no change is deployed.
+func (v *Versions) Rows(c *Change) *Rows {
+	if v == nil || v.earlier == nil {
+		return nil
+	}
+	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
+	r.Diff = &diff.Diff{From: v.earlier.name, Objects: diff.Compare(r.old.all, r.present.all)}
+	r.addApplied(v.earlier.in, cmp.Or(r.change.deployed, v.present.in))
+	for _, o := range r.Objects {
+		r.setAction(o)
+		r.explain(o)
+	}
+	r.addFiles(v.earlier.edits, v.present.in.edits)
+	r.addUnread(v.earlier.edits, folders.Record(slices.Concat(v.files, v.options.Kustomizations)).Resolved())
+	return &r.Rows
+}
+
+func (r *comparer) addApplied(old, present *inputs) {
+	all := present.all()
+	r.applied = refSet(all)
+	if old != nil {
+		all = append(all, old.all()...)
+	}
+	for _, m := range all {
+		if _, remains := r.present.index[refOf(m.Object())]; !remains {
+			r.applied[refOf(m.Object())] = true
+		}
+	}
+	r.Secrets = map[reports.Ref]reports.Ref{}
+	for _, s := range NamedSecrets(all) {
+		r.Secrets[refOf(s.Source)] = reports.Ref{Kind: "Secret", Namespace: s.Source.GetNamespace(), Name: s.Name}
+	}
+}
+
+func (r *comparer) setAction(o *diff.Object) {
+	switch {
+	case slices.Contains(r.change.Moved, o.Ref) && o.Action != diff.Changed:
+		o.Action = diff.Moved
+	case o.Action == diff.Dropped && slices.Contains(r.change.Removed, o.Ref):
+		o.Action = diff.Deleted
+	}
+}
+
+// explain gives a row its reason, or leaves that to the run.
+func (r *comparer) explain(o *diff.Object) {
+	doubts := slices.Concat(r.change.doubts, r.present.doubts, r.old.doubts)
+	if i := slices.IndexFunc(doubts, func(d doubt) bool { return d.ref == o.Ref }); i >= 0 {
+		o.NotJudged = doubts[i].reason
+		return
+	}
+	skipped, configured := r.unitsOf(o.Ref)
+	switch isTool := r.old.tools[o.Ref] || r.present.tools[o.Ref]; {
+	case skipped != nil && unitRef(skipped) == o.Ref:
+		o.NotJudged = sourceSkipped
+		return
+	case skipped != nil && len(diff.Rows(r.Diff, configured...)) == 0:
+		o.NotJudged = "it configures " + unitRef(skipped).String() + ", whose source is skipped"
+	case isTool && len(configured) > 0 && slices.ContainsFunc(o.Fields, isAboutOrder):
+	case isTool:
+		o.NotJudged = "it configures Flux or Argo CD, and changes no object that is judged"
+	case o.Action == diff.Moved:
+	case !r.applied[o.Ref] && (r.old.hooks[o.Ref] || r.present.hooks[o.Ref]):
+		o.NotJudged = "it is a hook that this deployment does not run"
+	case !r.applied[o.Ref] && r.isLeftAlone(o.Ref):
+		o.NotJudged = "this deployment does not write it"
+	case !r.applied[o.Ref], slices.Contains(r.inactive, o.Ref.Kind):
+		o.NotJudged = "its kind is not simulated"
+	case o.Action == diff.Dropped:
+		o.NotJudged = "it has left the manifests, but nothing prunes it"
+	case slices.Contains(r.change.Unready, o.Ref):
+		o.NotJudged = "the old one does not work here either"
+	default:
+		r.Open = append(r.Open, o)
+	}
+	diff.JudgeThrough(o, diff.Rows(r.Diff, configured...))
+}
+
+// isLeftAlone reports whether an installation would write an object.
+func (r *comparer) isLeftAlone(ref reports.Ref) bool {
+	i, exists := r.present.index[ref]
+	return exists && i < r.present.installed
+}
+
+var orderFields = regexp.MustCompile(`^spec\.(dependsOn|wait|healthChecks)\b|/sync-wave\]$`)
+
+func isAboutOrder(f diff.Field) bool { return orderFields.MatchString(f.Path) }
+
+// unitsOf looks at the units that an object is or configures. It returns one that is skipped, or nil, and the objects of all.
+func (r *comparer) unitsOf(ref reports.Ref) (skipped *gitops.Unit, objects []reports.Ref) {
+	for _, g := range slices.Concat(r.present.groups, r.old.groups) {
+		u := g.unit
+		if u == nil || unitRef(u) != ref && !u.Uses(gitops.Reference{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) {
+			continue
+		}
+		if objects = append(objects, g.objects...); u.Skipped {
+			skipped = cmp.Or(skipped, u)
+		}
+	}
+	return skipped, objects
+}
+
+// WithoutRun returns the rows of a change about which no run can say anything, and the notes that are new. For others it returns nil.
+func (v *Versions) WithoutRun() (*Rows, []reports.Note) {
+	if !v.HasOld() || v.earlier.in == nil || !reflect.DeepEqual(v.earlier.scenario.Spec.Steps, v.present.scenario.Spec.Steps) {
+		return nil, nil
+	}
+	rows := v.Rows(nil)
+	mayShow := func(f *diff.File) bool { return f.NotJudged == diff.NoObject && !diff.HasObjects(f) }
+	if len(rows.Files) == 0 || slices.ContainsFunc(rows.Files, mayShow) || rows.Reservation() == "" {
+		return nil, nil
+	}
+	for _, o := range rows.Objects {
+		if o.Action != diff.Changed || !v.present.in.onlyConcernsSkipped(o.Ref) {
+			return nil, nil
+		}
+	}
+	return rows, newNotes(v.earlier.scenario, v.present.scenario)
+}
+
+// onlyConcernsSkipped reports whether an object is a unit without simulated objects, or is used by such units alone.
+func (in *inputs) onlyConcernsSkipped(ref reports.Ref) (only bool) {
+	for _, u := range in.units() {
+		if unitRef(u) != ref && !u.Uses(gitops.Reference{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) {
+			continue
+		}
+		if !u.Skipped || u.IsPartial() {
+			return false
+		}
+		only = true
+	}
+	return only
+}
+
+func newNotes(old, present *format.Scenario) []reports.Note {
+	known := old.AllNotes()
+	return slices.DeleteFunc(present.AllNotes(), func(n reports.Note) bool {
+		return slices.ContainsFunc(known, func(other reports.Note) bool { return other.Message == n.Message })
+	})
+}
+
+// compareWith makes a scenario know the version that its rows compare with.
+func compareWith(s *format.Scenario, old OldVersion, before deployment) {
+	v := VersionsOf(s)
+	v.earlier = &earlier{name: old.Name, deployment: before, edits: old.Edits}
+	if old.Edits == nil {
+		v.earlier.edits = v.findEdits(old)
+	}
+}

@@ -1,0 +1,46 @@
+package gitops
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// This file has what a comparison of two versions must know beyond the objects of units.
+
+// recording returns a Read that adds each file to the unit that is being expanded.
+func (f *follower) recording(read folders.Read) folders.Read {
+	return func(path string) ([]byte, error) {
+		data, err := read(path)
+		if err == nil && f.expanding != nil {
+			f.expanding.Files.Add(path)
+		}
+		return data, err
+	}
+}
+
+// recordFor makes the files that are read until end count for a unit, or for none if that is nil.
+func (f *follower) recordFor(u *Unit) (end func()) {
+	before := f.expanding
+	f.expanding = u
+	return func() { f.expanding = before }
+}
+
+// ToolObjects returns the units, their sources and all other objects that configure the tools.
+func ToolObjects(units []*Unit) (all []Object) {
+	for _, u := range units {
+		all = append(all, u.Object)
+	}
+	if len(units) > 0 {
+		for _, ref := range units[0].follower.others {
+			all = append(all, units[0].follower.known[ref])
+		}
+	}
+	return all
+}
+
+// Uses reports whether a unit takes its source, values or variables from an object.
+func (u *Unit) Uses(ref Reference) bool { return slices.Contains(u.uses, ref) }
+
+// IsPartial reports whether a unit has objects although a part of its source is left out.
+func (u *Unit) IsPartial() bool { return u.partial }
