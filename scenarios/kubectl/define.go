@@ -1,19 +1,22 @@
 package kubectl
 
 import (
+	"maps"
 	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // establishWait is how long apply waits for a definition.
 const establishWait = time.Minute
 
-// define creates the definitions of custom resources among the manifests, and waits until they are established, as the
+// define writes the definitions of custom resources among the manifests, and waits until they are established, as the
 // installation guides of operators say: apply --server-side -f, then wait --for condition=Established. Server-side apply leaves out
 // the annotation, for which large definitions are too long.
 func (e *execution) define() error {
@@ -22,8 +25,9 @@ func (e *execution) define() error {
 		if m.resource != api.CustomResourceDefinitions {
 			continue
 		}
-		if _, err := client.Create(e.task, e.client, m.resource, m.object); err != nil && !apierrors.IsAlreadyExists(err) {
-			return m.failed("creating", err)
+		if err := e.writeDefinition(m); err != nil {
+			e.failed = append(e.failed, refs.To(m.resource, m.object.GetName()))
+			return err
 		}
 		e.printf("%s serverside-applied", title(m.resource, m.object.GetName()))
 		defined = append(defined, m)
@@ -37,6 +41,24 @@ func (e *execution) define() error {
 		}); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// writeDefinition creates a definition, or updates its spec.
+func (e *execution) writeDefinition(m Manifest) error {
+	_, err := client.Create(e.task, e.client, m.resource, m.object)
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return m.failed("creating", err)
+	}
+	if err == nil || e.options.dryRun != "" {
+		return nil
+	}
+	given, _ := m.raw["spec"].(map[string]any)
+	spec := map[string]any{"conversion": nil} // A merge patch would keep a webhook that the manifest no longer has.
+	maps.Copy(spec, given)
+	if _, err := e.patch(m.resource, "", m.object.GetName(), types.MergePatchType, mustJSON(map[string]any{"spec": spec}), ""); err != nil {
+		return m.failed("patching", err)
 	}
 	return nil
 }

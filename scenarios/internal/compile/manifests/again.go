@@ -57,6 +57,7 @@ func (v *Versions) Again(s *format.Scenario, rolling []reports.Ref, rest time.Du
 // nextVersion returns the source with renderers that raise the versions of charts.
 func (from source) nextVersion() source {
 	o := &from.options
+	o.variant.raisesVersions = true
 	if render := o.Helm; render != nil {
 		o.Helm = func(r ChartRequest) (RenderedChart, error) {
 			r.NextVersion = true
@@ -95,7 +96,8 @@ func raisedMinimums(in *inputs) (least map[reports.Ref]int64, workloads []report
 // keepingReplicas returns the workloads whose tool is told to leave fields alone, which usually is for an autoscaler.
 func (in *inputs) keepingReplicas() (all []reports.Ref) {
 	for _, m := range in.applied() {
-		if m.unit != nil && m.unit.KeepsIgnoredFields() && m.Resource().HasScale() {
+		isKept := m.unit.UpdateOf(m.Object(), m.Object()) == gitops.Keep
+		if (isKept || m.unit != nil && m.unit.KeepsIgnoredFields()) && m.Resource().HasScale() {
 			all = append(all, refOf(m.Object()))
 		}
 	}

@@ -48,6 +48,8 @@ type chart struct {
 	lenient bool
 	// withoutHooks and withDefinitions are options of Flux. The second has an upgrade write the folder crds.
 	withoutHooks, withDefinitions bool
+	// definitionPolicy is Flux's field crds.
+	definitionPolicy string
 	// defined has the names of the definitions that exist without the chart, and inCRDs those in its folder crds.
 	defined, inCRDs map[string]bool
 	// added are the objects that the release did not have before, and removed those that it loses.
@@ -174,7 +176,7 @@ func (r *reader) decodeDocuments(path string, documents []chartDocument) {
 	// A dump without any definitions does not show which ones the installation has created.
 	definitionsUnknown := c.release != nil && c.release.imported && len(r.target.definitions()) == 0
 	defines := c.operation == installing || c.withDefinitions || definitionsUnknown
-	documents = slices.DeleteFunc(documents, func(d chartDocument) bool { return d.inCRDs && !defines })
+	documents = slices.DeleteFunc(documents, func(d chartDocument) bool { return d.inCRDs && r.skipsDefinition(d, defines) })
 	for _, d := range documents {
 		kubectl.ExpectDefinitions(d.text, r.resources)
 	}

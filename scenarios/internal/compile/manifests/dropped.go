@@ -43,6 +43,14 @@ func (in *inputs) applied() (all []applied) {
 	return all
 }
 
+func (in *inputs) appliedByRef() map[reports.Ref]applied {
+	all := map[reports.Ref]applied{}
+	for _, m := range in.applied() {
+		all[refOf(m.Object())] = m
+	}
+	return all
+}
+
 func (in *inputs) units() []*gitops.Unit {
 	if in.sync == nil {
 		return nil
@@ -64,22 +72,35 @@ func (in *inputs) droppedBy(next *inputs) (all []api.Object) {
 	if r := in.chart.release; r != nil && next.chart.release == nil {
 		all = append(all, r.dropped(wanted)...)
 	}
-	holdsOthers := func(o api.Object) int {
-		return slices.Index([]*api.Resource{api.CustomResourceDefinitions, api.Namespaces}, api.ResourceOf(o))
-	}
-	slices.SortStableFunc(all, func(a, b api.Object) int { return holdsOthers(a) - holdsOthers(b) })
+	slices.SortStableFunc(all, func(a, b api.Object) int { return rankAsHolder(a) - rankAsHolder(b) })
 	return all
 }
+
+func rankAsHolder(o api.Object) int {
+	return slices.Index([]*api.Resource{api.CustomResourceDefinitions, api.Namespaces}, api.ResourceOf(o))
+}
+
+func holdsOthers(o api.Object) bool { return rankAsHolder(o) >= 0 }
 
 // removeDropped adds the objects that an earlier version had to those that are deleted.
 func (in *inputs) removeDropped(v variant, c *Cluster) {
 	if v.previous != nil {
 		in.removed = append(in.removed, v.previous.last.droppedBy(in)...)
+		in.planOver(v.previous)
 	}
 	for _, o := range v.dropped {
 		if stored := c.object(refOf(o)); stored != nil && !slices.Contains(in.removed, stored) {
 			in.removed = append(in.removed, stored)
 		}
+	}
+}
+
+// planOver decides how the units prune and update the objects of an earlier deployment.
+func (in *inputs) planOver(before *previous) {
+	in.doubtOptions(before.last)
+	if in.sync != nil {
+		in.sync.assignPruning(before.last, in.removed)
+		in.sync.planReplacements(before)
 	}
 }
 
@@ -106,18 +127,21 @@ func (in *inputs) clearingSteps(next *inputs, run Runner) (steps []format.Step, 
 	if lines := deletions(slices.Concat(in.expiringJobs(), in.replacedStubs(next))); len(lines) > 0 {
 		steps = []format.Step{{Name: "expired Jobs and replaced stubs", Do: run.Kubectl(lines...)}}
 	}
-	if uninstalled := in.uninstalledBy(next); len(uninstalled) > 0 {
+	if uninstalled := in.ofReinstalledReleases(next); len(uninstalled) > 0 {
 		do := run.Kubectl(deletions(uninstalled)...)
 		steps = append(steps, format.Step{Name: "uninstall renamed releases", Role: roles.Remove, Do: do})
 	}
-	before := textsOf(in)
+	before, live := textsOf(in), map[reports.Ref]api.Object{}
+	for _, o := range objectsIn(in.all()) {
+		live[refOf(o)] = o
+	}
 	for _, m := range next.applied() {
 		old, existed := before[refOf(m.Object())]
 		text, err := kubectl.Encode([]kubectl.Manifest{m.Manifest})
 		if err != nil {
 			return nil, err
 		}
-		if existed && old != text && m.unit != nil && m.unit.Recreates(m.Object()) {
+		if existed && old != text && m.unit.UpdateOf(live[refOf(m.Object())], m.Object()) == gitops.RecreateIfRefused {
 			do := run.Kubectl(checkServerSide, "delete "+targetOf(m.Object()))
 			steps = append(steps, format.Step{Name: "replace " + identity(m.Manifest), Role: roles.Recreate, Do: do, Manifest: text})
 			delete(before, refOf(m.Object()))

@@ -4,6 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
@@ -14,37 +18,80 @@ import (
 
 const codeHandover reports.Code = "deleted-in-handover"
 
-// handovers returns a defect for each unit whose deletion may delete pods or data that another unit is to take over.
+// handovers returns a defect for each unit that may delete pods or data which another unit is to take over.
 func (in *inputs) handovers(next *inputs) (notes []reports.Note) {
-	const text = "the change deletes %s, which may delete %s before its new owner has it; " +
-		"first make it keep its objects when it is deleted"
-	remaining := refSet(next.all())
+	remaining, owners := refSet(next.all()), map[reports.Ref][]*gitops.Unit{}
+	for _, m := range next.applied() {
+		owners[refOf(m.Object())] = append(owners[refOf(m.Object())], m.unit)
+	}
 	for _, m := range in.applied() {
 		o, r := m.Object(), m.Resource()
-		_, keepsPods := api.ReplicasOf(o)
-		isValuable := keepsPods || r == api.PersistentVolumeClaims || r == api.Namespaces
-		if m.unit == nil || !isValuable || !remaining[refOf(o)] || !m.unit.IsGone(next.units()) || !m.unit.Deletes(o, next.units()) {
+		isValuable := hasReplicas(o) || r == api.PersistentVolumeClaims || r == api.Namespaces
+		if !isValuable || !remaining[refOf(o)] {
 			continue
 		}
-		unit := unitRef(m.unit)
-		if !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == unit.String() }) {
-			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeHandover, Subject: unit.String(), Objects: []reports.Ref{refOf(o)},
-				Message: fmt.Sprintf(text, m.unit, references.Title(refOf(o))),
-			})
+		u := m.unit.EarlyDeleter(o, owners[refOf(o)], next.units())
+		if u != nil && !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == unitRef(u).String() }) {
+			notes = append(notes, handoverNote(u, refOf(o), next))
 		}
 	}
 	return notes
 }
 
-// uninstalledBy returns the objects that the next version has too, but that Flux first deletes with a release that is renamed.
-func (in *inputs) uninstalledBy(next *inputs) (all []api.Object) {
-	remaining := refSet(next.all())
+func handoverNote(from *gitops.Unit, ref reports.Ref, next *inputs) reports.Note {
+	text := "%s may delete %s before its new owner has it; first turn off pruning for what moves"
+	if from.IsGone(next.units()) {
+		text = "the change deletes %s, which may delete %s before its new owner has it; first make it keep its objects when it is deleted"
+	}
+	return reports.Note{
+		Kind: reports.Remark, Code: codeHandover, Subject: unitRef(from).String(), Objects: []reports.Ref{ref},
+		Message: fmt.Sprintf(text, from, references.Title(ref)),
+	}
+}
+
+// ofReinstalledReleases returns the objects of the releases that Flux uninstalls before it deploys their next version.
+func (in *inputs) ofReinstalledReleases(next *inputs) (all []api.Object) {
 	for _, m := range slices.Backward(in.applied()) {
-		isRenamed := m.unit != nil && m.unit.GetKind() == gitops.HelmRelease && !m.unit.IsGone(next.units())
-		if isRenamed && remaining[refOf(m.Object())] && m.unit.Deletes(m.Object(), next.units()) {
+		if u := m.unit; u != nil && u.IsReinstalledAs(u.Among(next.units())) && u.Deletes(m.Object(), next.units()) {
 			all = append(all, m.Object())
 		}
 	}
 	return all
+}
+
+// uninstalledBy returns the objects that are deleted and created again: with their release, or by force.
+func (in *inputs) uninstalledBy(next *inputs) []api.Object {
+	remaining, wanted := refSet(next.all()), next.appliedByRef()
+	all := slices.DeleteFunc(in.ofReinstalledReleases(next), func(o api.Object) bool { return !remaining[refOf(o)] })
+	for _, live := range in.applied() {
+		o := live.Object()
+		m := wanted[refOf(o)]
+		if m.unit == nil {
+			continue
+		}
+		isForced := m.unit.UpdateOf(o, m.Object()) == gitops.RecreateIfRefused && changesFixedStorage(o, m.Object())
+		if isForced || next.sync.replacements[refOf(o)] == gitops.Recreate {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+// changesFixedStorage reports whether an update changes an immutable field of a claim or a StatefulSet. For kinds without data, only the
+// run shows whether an update is refused.
+func changesFixedStorage(live, wanted api.Object) bool {
+	same := equality.Semantic.DeepEqual
+	switch live := live.(type) {
+	case *corev1.PersistentVolumeClaim:
+		a, b := live.Spec, wanted.(*corev1.PersistentVolumeClaim).Spec
+		shrinks := b.Resources.Requests.Storage().Cmp(*a.Resources.Requests.Storage()) < 0
+		hasOtherClass := a.StorageClassName != nil && !same(a.StorageClassName, b.StorageClassName)
+		hasOtherVolume := a.VolumeName != "" && a.VolumeName != b.VolumeName
+		hasOtherSource := !same(a.Selector, b.Selector) || !same(a.DataSource, b.DataSource) || !same(a.DataSourceRef, b.DataSourceRef)
+		return shrinks || hasOtherClass || hasOtherVolume || hasOtherSource || !same(a.AccessModes, b.AccessModes)
+	case *appsv1.StatefulSet:
+		a, b := live.Spec, wanted.(*appsv1.StatefulSet).Spec
+		return a.ServiceName != b.ServiceName || !same(a.Selector, b.Selector) || !same(a.VolumeClaimTemplates, b.VolumeClaimTemplates)
+	}
+	return false
 }

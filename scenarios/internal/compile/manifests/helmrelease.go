@@ -3,7 +3,6 @@ package manifests
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -41,8 +40,9 @@ func (r *reader) decodeRelease(u *gitops.Unit, definers map[string][]*gitops.Uni
 	c := &r.chart
 	if u.Upgraded != "" {
 		c.operation = upgrading
-		c.withDefinitions = strings.HasPrefix(u.Upgrade.CRDs, "Create")
+		c.withDefinitions = u.Upgrade.CRDs != "Skip"
 	}
+	c.definitionPolicy = actionOf(u, c).CRDs
 	c.withoutHooks = actionOf(u, c).DisableHooks
 	c.release.takesOver = !actionOf(u, c).DisableTakeOwnership
 	var documents []chartDocument
@@ -114,7 +114,7 @@ func (y *syncer) deployRelease(i *installer, u *gitops.Unit) {
 	}
 	i.define(definitions)
 	i.writeRelease(c, objects)
-	i.remove(c.removed)
+	i.remove(slices.Concat(c.removed, y.plan.prunedBy(u)))
 	awaited := slices.DeleteFunc(slices.Clone(objects), func(m kubectl.Manifest) bool {
 		return action.DisableWait || action.DisableWaitForJobs && m.Resource() == api.Jobs
 	})

@@ -8,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -29,6 +32,24 @@ func (r *reader) definedSoFar() map[string]bool {
 		names[d.Name] = true
 	}
 	return names
+}
+
+// skipsDefinition reports whether a document of the folder crds is not written. defines says that missing ones are created.
+func (r *reader) skipsDefinition(d chartDocument, defines bool) bool {
+	c := &r.chart
+	if defines && (c.definitionPolicy == "CreateReplace" || c.operation == installing && r.variant.previous == nil) {
+		return false
+	}
+	var h head
+	_ = yaml.Unmarshal(d.text, &h) // Decoding the objects reports what is wrong.
+	ref := refs(api.CustomResourceDefinitions, "", h.Metadata.Name)[0]
+	isSame := func(d *apiextensionsv1.CustomResourceDefinition) bool { return d.Name == ref.Name }
+	isImported := c.definitionPolicy == "" && slices.ContainsFunc(r.target.definitions(), isSame)
+	if defines && !r.variant.previous.has(ref) && !isImported {
+		return false
+	}
+	r.doubtAbout(ref, "the upgrade does not write it, because it is in the chart's folder crds")
+	return true
 }
 
 // checkDefinitions refuses an object whose kind only a template of the same chart defines. Helm looks up all kinds before it runs a hook

@@ -18,11 +18,21 @@ import (
 // writeRelease adds the hooks that come first, and the step with the role Apply. The definitions must exist. objects are all others.
 func (i *installer) writeRelease(c *chart, objects []kubectl.Manifest) {
 	i.runHooks(c.preEvent(), c.before)
+	i.add("Helm 3 does not take back kept objects", c.keptBeforeRollback(), "create -f -")
 	if large, others := splitLarge(objects); i.release != nil && i.release.imported && len(others) > 0 {
 		i.add("large objects", large, applyForced)
 		objects = others
 	}
 	i.addFor(roles.Apply, objects, c.applyLines(objects)...)
+}
+
+// keptBeforeRollback returns the objects that an upgrade has dropped without deleting them. A rollback by Helm 3 fails if they exist.
+func (c *chart) keptBeforeRollback() []kubectl.Manifest {
+	if c.operation != rollingBack || !c.release.isOfHelm3() {
+		return nil
+	}
+	isDeleted := func(m kubectl.Manifest) bool { return m.Object().GetAnnotations()[resourcePolicy] != "keep" }
+	return slices.DeleteFunc(slices.Clone(c.added), isDeleted)
 }
 
 // timeout is the time that Helm gives each hook, and the objects if it waits for them.

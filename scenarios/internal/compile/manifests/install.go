@@ -84,7 +84,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	} else {
 		i.addSkipped(&s.Spec.Steps[len(s.Spec.Steps)-1], in.skipped, o)
 	}
-	i.remove(in.removed)
+	i.removeLast(in, in.removed)
 	i.runHooks(in.chart.postEvent(), in.chart.after)
 	return i.err
 }

@@ -24,6 +24,10 @@ type variant struct {
 	assumed []folders.File
 	// edit, if not nil, changes each object.
 	edit func(kubectl.Manifest) (kubectl.Manifest, error)
+	// raisesVersions says that the renderers give each chart its next version.
+	raisesVersions bool
+	// resumed are the suspended units that a change resumes. Their objects are taken to be in the cluster.
+	resumed []gitops.Reference
 	// rollsBack returns the chart's release to its earlier revision.
 	rollsBack bool
 	// dropped are objects that the manifests had before. They are deleted if the imported cluster has them.
@@ -32,8 +36,9 @@ type variant struct {
 
 // previous is what earlier steps of a scenario have deployed. A nil one is nothing.
 type previous struct {
-	// last is the latest deployment.
-	last *inputs
+	// last is the latest deployment, and applied has its objects.
+	last    *inputs
+	applied map[reports.Ref]applied
 	// objects may exist. Some hooks among them are gone.
 	objects  map[reports.Ref]api.Object
 	releases releases
@@ -61,6 +66,7 @@ func (p *previous) after(d deployment, lookup Lookup) *previous {
 	for _, job := range d.in.expiringJobs() {
 		delete(next.objects, refOf(job))
 	}
+	next.applied = d.in.appliedByRef()
 	next.addReleases(d.in)
 	return next
 }
@@ -106,6 +112,22 @@ func (p *previous) has(ref reports.Ref) bool {
 	}
 	_, has := p.objects[ref]
 	return has
+}
+
+// live returns the manifest of an object that the latest deployment has left.
+func (p *previous) live(ref reports.Ref) (kubectl.Manifest, bool) {
+	if !p.has(ref) {
+		return kubectl.Manifest{}, false
+	}
+	m, exists := p.applied[ref]
+	return m.Manifest, exists
+}
+
+func (p *previous) units() []*gitops.Unit {
+	if p == nil {
+		return nil
+	}
+	return p.last.units()
 }
 
 // exists reports whether an object is there before the manifests are applied.

@@ -28,15 +28,20 @@ func (y *syncer) sync(i *installer, u *gitops.Unit) {
 		l.requireKinds(slices.DeleteFunc(all, isExempt), definitions)
 	}
 	y.createNamespace(i, u)
-	for _, w := range sorted.order {
+	order, pruned := y.plan.pruningWaves(u)
+	for _, w := range order {
 		name, objects, hooks := w.String(), y.resolve(sorted.objects[w]), y.withoutTTL(sorted.hooks[w])
 		old := slices.DeleteFunc(slices.Clone(hooks), func(m kubectl.Manifest) bool {
 			return !i.created[identity(m)] && !y.run.exists(refOf(m.Object()))
 		})
+		i.prune(name, pruned[w])
 		i.delete(name+" deletes old hooks", old)
-		others := y.applyFirst(i, name, slices.Concat(objects, hooks))
+		recreated, _ := y.plan.splitBy(gitops.Recreate, objects)
+		i.delete(name+" deletes for Force=true,Replace=true", recreated)
+		replaced, others := y.plan.splitBy(gitops.Replace, y.applyFirst(i, name, slices.Concat(objects, hooks)))
 		l.begun[w] = l.last() // The other objects are applied even if one fails.
 		y.applyAsArgo(i, name, others)
+		i.add(name+" with Replace=true", replaced, "replace -f -")
 		l.add(&task{step: format.Step{Name: name + " is healthy", Within: format.Duration(y.within)}, awaits: objects, hooks: hooks})
 	}
 	i.delete("deletes hooks", slices.DeleteFunc(sorted.all(sorted.hooks), func(m kubectl.Manifest) bool { return !isSpent(m) }))
@@ -54,6 +59,7 @@ func (y *syncer) reconcile(i *installer, u *gitops.Unit) {
 	} else {
 		i.add("applies", others, checkServerSide, applyForced)
 	}
+	i.remove(y.plan.prunedBy(u))
 	l.begun[wave{}] = l.last()
 	l.healthy = l.add(&task{step: format.Step{Name: "is healthy", Within: format.Duration(max(y.within, u.Timeout))}})
 	if u.Wait {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -64,7 +65,7 @@ func (y *syncer) addWaits(tasks []*task) {
 	holdsUp := map[*task]bool{}
 	for _, t := range slices.Backward(tasks) {
 		for _, before := range t.after {
-			holdsUp[before] = holdsUp[before] || holdsUp[t] || len(t.writes) > 0
+			holdsUp[before] = holdsUp[before] || holdsUp[t] || len(t.writes) > 0 || t.step.Role == roles.Remove
 		}
 		if !holdsUp[t] && !t.limited {
 			t.awaits = nil

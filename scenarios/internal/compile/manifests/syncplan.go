@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -28,6 +30,9 @@ type syncPlan struct {
 	waves  map[*gitops.Unit]waves
 	// newNamespace has the namespace that the tool creates for a unit.
 	newNamespace map[*gitops.Unit][]kubectl.Manifest
+	// prunings has what each unit deletes of an earlier deployment, and replacements the objects that it does not simply apply.
+	prunings     map[*gitops.Unit][]pruning
+	replacements map[reports.Ref]gitops.Update
 	// objects are all but the hooks, and the namespaces that the tools create.
 	objects, hooks, namespaces []kubectl.Manifest
 	notRun                     []string
@@ -67,8 +72,11 @@ func (p *syncPlan) isArgo(u *gitops.Unit) bool {
 }
 
 // waveOf returns the wave in which a unit is created.
-func (p *syncPlan) waveOf(u *gitops.Unit) wave {
-	if waves, _ := asArgo(u); len(waves) > 0 && p.isArgo(u.Parent) {
+func (p *syncPlan) waveOf(u *gitops.Unit) wave { return p.waveIn(u.Parent, u) }
+
+// waveIn returns the first wave in which a unit writes an object.
+func (p *syncPlan) waveIn(u *gitops.Unit, o metav1.Object) wave {
+	if waves, _ := asArgo(o); len(waves) > 0 && p.isArgo(u) {
 		return waves[0]
 	}
 	return wave{}

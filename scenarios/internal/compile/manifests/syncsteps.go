@@ -66,7 +66,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	} else {
 		in.writers = y.addSideBySide(tasks)
 	}
-	y.remove(in.removed)
+	y.removeLast(in, y.plan.unassigned(in.removed))
 	return y.err
 }
 
@@ -145,6 +145,7 @@ func (y *syncer) addGiven(in *inputs, o Options) {
 		definitions, _ := splitDefinitions(slices.Concat(plain, in.chart.objects))
 		i.lane.requireKinds(in.chart.objects, definitions)
 		i.writeGiven(plain, &in.chart, o)
+		i.remove(y.plan.prunedBy(nil))
 		i.runHooks(in.chart.postEvent(), in.chart.after)
 	})
 }

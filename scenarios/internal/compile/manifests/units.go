@@ -98,6 +98,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		Options: *o.GitOps, Read: r.scenario.Read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision,
+		Earlier: r.variant.previous.units(), RaisesVersions: r.variant.raisesVersions, Resumed: r.variant.resumed,
 	})
 	for _, u := range r.units {
 		r.doubtLackedInputs(u)
@@ -148,8 +149,9 @@ func (r *reader) decodeUnits(p *syncPlan) {
 		if u.GetKind() == gitops.HelmRelease {
 			p.addChart(u, r.decodeRelease(u, definers))
 		} else {
-			p.addWaves(u, r.decodeUnit(u))
+			p.addWaves(u, r.asWritten(u, r.decodeUnit(u)))
 		}
+		r.doubtUnwritten(u)
 		if r.target != nil {
 			r.noteHashes(u.String(), textOf(u))
 		}

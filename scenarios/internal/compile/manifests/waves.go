@@ -12,7 +12,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
-	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Phases, waves and hooks follow gitops-engine/pkg/sync of Argo CD v3.
@@ -99,8 +98,7 @@ func sortIntoWaves(all []kubectl.Manifest, place placement, more []wave) waves {
 			s.objects[first] = append(s.objects[first], m)
 		}
 	}
-	sorting.Sort(s.order, wave.compare)
-	s.order = slices.Compact(s.order)
+	s.order = distinctWaves(s.order)
 	return s
 }
 

@@ -35,7 +35,8 @@ type applicationSpec struct {
 	SyncPolicy struct {
 		SyncOptions              []string
 		ManagedNamespaceMetadata metadata
-		Automated, Retry         harmless
+		Automated                struct{ Enabled, Prune, SelfHeal, AllowEmpty harmless }
+		Retry                    harmless
 	}
 	Project                                       string
 	Info, RevisionHistoryLimit, IgnoreDifferences harmless

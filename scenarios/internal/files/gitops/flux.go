@@ -77,7 +77,6 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if u.replaceByOwn(objects) {
 		return f.expand(u)
 	}
-	objects = slices.DeleteFunc(objects, func(o Object) bool { return o.marked("ssa", "ignore") || o.marked("reconcile", "disabled") })
 	for _, o := range objects {
 		if err := f.decrypt(u, o, spec.Decryption != nil); err != nil {
 			return nil, err
@@ -87,7 +86,7 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 		}
 	}
 	spec.CommonMetadata.addTo(objects...)
-	return objects, err
+	return f.written(u, objects), err
 }
 
 // replaceByOwn replaces a given Kustomization by the version of itself that it applies, and reports whether that differs. This is how

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -84,6 +83,11 @@ type Environment struct {
 	Releases []string
 	// LastRevision returns the revision of one of the Releases, and whether that is a guess.
 	LastRevision func(release string) (revision int, guessed bool)
+	// Earlier are the units of the deployment before this one. RaisesVersions says that Render gives each chart a new version.
+	Earlier        []*Unit
+	RaisesVersions bool
+	// Resumed are units that are read although they are suspended.
+	Resumed []Reference
 	// Inactive are kinds that are not followed.
 	Inactive []string
 	Note     func(...reports.Note)
@@ -96,6 +100,9 @@ type Unit struct {
 	Parent *Unit
 	// Objects do not include the tools' own.
 	Objects []Object
+	// Ignored are those that a Kustomization is told not to write. Unreleased are those that differ in a chart which was edited without a
+	// new version.
+	Ignored, Unreleased []Object
 	// Target is the namespace of objects that name none. NewNamespace, if not nil, is created unless it exists.
 	Target       string
 	NewNamespace *Object
@@ -141,6 +148,9 @@ type reading struct {
 	revision      string
 	otherRevision bool
 	pins          []pin
+	packaged      packagedChart
+	// kept are the units that it does not update although they differ.
+	kept []Reference
 	// assumesLocal says that an ApplicationSet assumes the default name for Argo CD's own cluster.
 	assumesLocal                  bool
 	validated, replaced, expanded bool
@@ -357,9 +367,8 @@ func (f *follower) expand(u *Unit) ([]Object, error) {
 			return nil, err
 		}
 	}
-	suspended, _, _ := unstructured.NestedBool(u.UnstructuredContent(), "spec", "suspend")
 	switch {
-	case suspended:
+	case u.IsSuspended() && !slices.Contains(f.Resumed, u.Reference()):
 		f.warn(CodeSkipped, "suspended, so not applied, and assumed to be ready", u.String())
 		return nil, errSkipped
 	case u.GetKind() == Application:

@@ -57,7 +57,7 @@ type releaseSpec struct {
 	}
 	Upgrade struct {
 		HelmAction
-		ServerSideApply string
+		ServerSideApply, ChartNameChangeStrategy string
 	}
 	Values             fields
 	ValuesFrom         []dataReference
@@ -101,14 +101,14 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 	}
 	u.Release = c.Release
 	u.StorageNamespace = cmp.Or(spec.StorageNamespace, u.GetNamespace())
-	action, key := u.Install, c.Namespace+"/"+c.Release
-	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key); c.Upgrade {
-		action, u.Upgraded = u.Upgrade, key
-	}
 	request := chartRequest{skipCRDs: spec.Install.SkipCRDs || spec.Install.CRDs == "Skip"}
 	t, err := f.findChart(u, &spec, &c, &request)
 	if err != nil && !errors.Is(err, errSkipped) {
 		return nil, err
+	}
+	action, key := u.Install, c.Namespace+"/"+c.Release
+	if c.Objects, c.Upgrade = f.Stored, slices.Contains(f.Releases, key) && !u.Among(f.Earlier).IsReinstalledAs(u); c.Upgrade {
+		action, u.Upgraded = u.Upgrade, key
 	}
 	for _, ref := range spec.ValuesFrom { // Mistakes in these count even without the chart.
 		if t == nil && (ref.Optional || ref.Kind == "Secret" && f.mistake(Reference{ref.Kind, u.GetNamespace(), ref.Name}) == "") {
@@ -175,6 +175,7 @@ func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart, r *chartReque
 		}
 		hasDefaults = hasDefaults || t.path(name) == filepath.Join(c.Path, "values.yaml")
 	}
+	f.packageChart(u, chart, readChartFile(t, c.Path), c)
 	if !hasDefaults {
 		f.warn(CodeNotFollowed, "the chart's values.yaml is used, although valuesFiles replace it", u.String())
 	}

@@ -6,35 +6,79 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // This file has what the tools do with the objects of an earlier version.
 
-const (
-	syncOptions   = "argocd.argoproj.io/sync-options"
-	argoFinalizer = "resources-finalizer.argocd.argoproj.io"
-)
+const argoFinalizer = "resources-finalizer.argocd.argoproj.io"
 
 // Deletes reports whether one of a unit's objects is deleted when the next version lacks it. next are the units of that version.
 // It is false for what the upgrade of a release deletes.
 func (u *Unit) Deletes(o metav1.Object, next []*Unit) bool {
-	successor := u.among(next)
+	successor := u.Among(next)
 	switch {
 	case successor == nil:
-		return u.cascades() && !u.spares(o, "Delete") && (u.Parent == nil || u.Parent.Deletes(u, next))
-	case successor.Skipped, successor.partial:
+		return u.cascades() && !u.IsSuspended() && !u.spares(o, "Delete") && (u.Parent == nil || u.Parent.Deletes(u, next))
+	case successor.Skipped, successor.partial, successor.ignores(o):
 		return false
-	case u.GetKind() == HelmRelease: // Flux uninstalls a release whose name or namespace has changed.
-		return (successor.Release != u.Release || successor.Target != u.Target) && !u.spares(o, "")
+	case u.GetKind() == HelmRelease:
+		return u.IsReinstalledAs(successor) && !u.spares(o, "")
 	}
-	return successor.prunes() && !u.spares(o, "Prune")
+	return successor.prunes() && !successor.spares(o, "Prune")
+}
+
+// Pruner returns the next version of the nearest unit above an object that stays, or nil. pruned is what that unit no longer has: the
+// object, or a unit on the way to it. u may be nil.
+func (u *Unit) Pruner(o metav1.Object, next []*Unit) (by *Unit, pruned metav1.Object) {
+	if u == nil {
+		return nil, o
+	}
+	if successor := u.Among(next); successor != nil {
+		return successor, o
+	}
+	return u.Parent.Pruner(u, next)
+}
+
+// PrunesLast reports whether the pods of a pruned object stay until the other objects of an Application are healthy. u may be nil.
+func (u *Unit) PrunesLast(o metav1.Object) bool {
+	const option = "PruneLast=true"
+	return hasSyncOption(o, option) || u != nil && (slices.Contains(u.SyncOptions, option) || u.OrphaningOption() != "")
+}
+
+// OrphaningOption returns the option by which the pods of a deleted workload stay, or "".
+func (u *Unit) OrphaningOption() string {
+	if option := "PrunePropagationPolicy=orphan"; slices.Contains(u.SyncOptions, option) {
+		return option
+	}
+	if u.text("spec", "uninstall", "deletionPropagation") == "orphan" {
+		return "deletionPropagation: orphan"
+	}
+	return ""
+}
+
+// ignores reports whether a Kustomization has an object or a unit, but is told to leave it alone.
+func (u *Unit) ignores(o metav1.Object) bool {
+	ref := Reference{Namespace: o.GetNamespace(), Name: o.GetName()}
+	switch o := o.(type) {
+	case *Unit:
+		ref.Kind = o.GetKind()
+	case api.Object:
+		ref.Kind = api.ResourceOf(o).Kind
+	}
+	return slices.ContainsFunc(u.Ignored, func(other Object) bool {
+		return other.GetKind() == ref.Kind && other.GetName() == ref.Name && (ref.Namespace == "" || other.GetNamespace() == ref.Namespace)
+	})
 }
 
 // IsGone reports whether the units of the next version lack this one.
-func (u *Unit) IsGone(next []*Unit) bool { return u.among(next) == nil }
+func (u *Unit) IsGone(next []*Unit) bool { return u.Among(next) == nil }
 
-func (u *Unit) among(units []*Unit) *Unit {
-	if i := slices.IndexFunc(units, func(other *Unit) bool { return other.Reference() == u.Reference() }); i >= 0 {
+// Among returns the unit that has the kind and the name of the object, or nil.
+func (o Object) Among(units []*Unit) *Unit {
+	ref := o.Reference()
+	if i := slices.IndexFunc(units, func(other *Unit) bool { return other.Reference() == ref }); i >= 0 {
 		return units[i]
 	}
 	return nil
@@ -51,10 +95,29 @@ func (u *Unit) prunes() bool {
 	case Kustomization:
 		return u.isSet("spec", "prune")
 	case Application:
-		automated, _, _ := unstructured.NestedFieldNoCopy(u.Object.Object, "spec", "syncPolicy", "automated")
-		return automated == nil || u.isSet("spec", "syncPolicy", "automated", "prune")
+		return !u.isAutomated() || u.isSet("spec", "syncPolicy", "automated", "prune") && !u.RefusesToEmpty()
 	}
-	return true
+	return u.applicationsSync() != "create-only" && u.applicationsSync() != "create-update"
+}
+
+func (u *Unit) isAutomated() bool {
+	value, _, _ := unstructured.NestedFieldNoCopy(u.Object.Object, "spec", "syncPolicy", "automated")
+	automated, isGiven := value.(fields)
+	return isGiven && automated["enabled"] != false
+}
+
+// RefusesToEmpty reports whether Argo CD does not sync an Application, because that would prune all its objects (autoSync).
+func (u *Unit) RefusesToEmpty() bool {
+	isEmpty := !u.Skipped && len(u.Objects)+len(u.Configures) == 0
+	return isEmpty && u.isAutomated() && !u.isSet("spec", "syncPolicy", "automated", "allowEmpty")
+}
+
+// applicationsSync returns the policy of an ApplicationSet, or "". u may be nil.
+func (u *Unit) applicationsSync() string {
+	if u == nil {
+		return ""
+	}
+	return u.text("spec", "syncPolicy", "applicationsSync")
 }
 
 // cascades reports whether the deletion of a unit deletes its objects.
@@ -80,33 +143,7 @@ func (u *Unit) spares(o metav1.Object, option string) bool {
 	case Kustomization:
 		return hasMark(o, "prune", "disabled")
 	case Application:
-		return hasSyncOption(o, option+"=false") || slices.Contains(u.SyncOptions, option+"=false") || isKept && option == "Delete"
+		return u.syncOption(o, option) == "false" || isKept && option == "Delete"
 	}
 	return isKept
-}
-
-// Recreates reports whether a unit deletes an object and creates it again if the API server refuses to update it.
-func (u *Unit) Recreates(o metav1.Object) bool {
-	switch u.GetKind() {
-	case Kustomization:
-		return u.isSet("spec", "force") || hasMark(o, "force", "enabled")
-	case Application:
-		return hasSyncOption(o, "Force=true") || slices.Contains(u.SyncOptions, "Force=true")
-	}
-	return false
-}
-
-// KeepsIgnoredFields reports whether an Application leaves the fields of its ignoreDifferences alone when it syncs.
-func (u *Unit) KeepsIgnoredFields() bool {
-	return slices.Contains(u.SyncOptions, "RespectIgnoreDifferences=true")
-}
-
-func hasSyncOption(o metav1.Object, option string) bool {
-	return slices.Contains(strings.Fields(strings.ReplaceAll(o.GetAnnotations()[syncOptions], ",", " ")), option)
-}
-
-// hasMark reports whether an object has a label or an annotation of Flux's kustomize-controller.
-func hasMark(o metav1.Object, key, value string) bool {
-	key = "kustomize.toolkit.fluxcd.io/" + key
-	return strings.EqualFold(o.GetLabels()[key], value) || strings.EqualFold(o.GetAnnotations()[key], value)
 }

@@ -109,7 +109,7 @@ func (f *follower) render(u *Unit, t *tree, c Chart, skipCRDs bool) (all []Objec
 	} else if err := f.describeForArgo(&c); err != nil {
 		return nil, u.Problem("spec.source.helm.kubeVersion", "%v", err)
 	}
-	data, err := f.Render(c)
+	data, err := f.renderPackaged(u, c)
 	if seesCluster {
 		f.renderings = append(f.renderings, rendering{unit: u, chart: c, data: data, failed: err != nil})
 	}
