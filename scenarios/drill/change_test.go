@@ -39,6 +39,7 @@ func changeOfTrees(t *testing.T, old, present tree) *scenarios.Scenario {
 	oldRoot, root := old.write(t), present.write(t)
 	files := []string{filepath.Join(root, "app.yaml")}
 	o := scenarios.ManifestOptions{GitOps: &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}}}
+	o.GitOps.Render = renderFolders
 	if present["chart"] != "" {
 		files, o.Chart, o.Helm = nil, root, renderTemplate
 	}
@@ -205,7 +206,8 @@ func TestServicesDuringAChange(t *testing.T) {
 		{name: "number of the port", old: plain(shop), present: plain(with(shop, "8080", "9090")), want: cutOff, says: "new targetPort"},
 		{name: "number of a named port", old: plain(named), present: plain(with(named, "8080", "9090"))},
 		{name: "name of the port", old: plain(named), present: plain(with(named, " http", " web")), want: cutOff},
-		{name: "renamed workload", old: plain(shop), present: plain(renamed), want: cutOff, says: "loses its old pods"},
+		{name: "renamed workload", old: withFlux(pruning, shop), present: withFlux(pruning, renamed), want: cutOff,
+			says: "loses its old pods"},
 		{name: "strategy that asks for it", old: plain(recreated), present: plain(with(recreated, "web:1", "web:2"))},
 		{name: "complete removal", old: plain(shop + "\n---" + other), present: plain(other)},
 	})

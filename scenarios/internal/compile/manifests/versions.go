@@ -95,6 +95,10 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if onWorkloads {
 		return present.overCluster(before)
 	}
+	if resumed, isResumed := past.withResumed(before, present); isResumed {
+		past = resumed
+		before, k, _ = readOld(past) // withResumed has read it.
+	}
 	if r := before.in.chart.release; r != nil && past.options.Release+o.Release == "" {
 		present.options.Release = r.name // It stays even if the chart's own name changes.
 	}
