@@ -1,0 +1,68 @@
+package drill
+
+import (
+	"maps"
+	"strings"
+	"testing"
+)
+
+const (
+	nightly = `
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: nightly}
+spec:
+  schedule: 0 3 * * *
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: "web:1"}]}}}}`
+	readerRole = `
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: reader}
+rules: [{apiGroups: [""], resources: [pods], verbs: [get]}]`
+)
+
+func withoutTrials(TrialKind) bool { return true }
+
+func TestEachChangedObjectIsJudgedOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
+	workload, _, _ := strings.Cut(shop, "\n---")
+	idle := "\n---" + with(workload, ": web,", ": idle,", "app: web", "app: idle", "replicas: 3", "replicas: 0")
+	old := shop + idle + scaler + settings + widget + nightly + readerRole
+	present := with(old, "web:1", "web:2", "env: []", "env: [{name: MODE, value: hunter2}]", "maxReplicas: 9", "maxReplicas: 8",
+		"a: b", "a: c", "size: 1", "size: 2", "[get]", "[list]")
+	r := drillChange(t, changeOfTrees(t, plain(old+migration), plain(present)), Options{Skip: withoutTrials})
+	got := map[string]string{}
+	for _, row := range r.Diff.Objects {
+		got[row.Ref.Kind+" "+row.Ref.Name] = row.NotJudged
+	}
+	want := map[string]string{
+		"Deployment web": "", "HorizontalPodAutoscaler web": "", "CronJob nightly": "", "Job migrate": "",
+		"Deployment idle":    "none of its pods has run",
+		"ConfigMap settings": "only the application reads the changed values",
+		"Widget w":           "its kind is not simulated",
+		"Role reader":        "the programs that need permissions do not run",
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	text := textOf(t, r)
+	for _, part := range []string{
+		"held  ", "deleted: job/default/migrate\n", "restarted: deployment/default/web\n", "deployment/default/web (MODE)",
+		"judged 4 of 8 changed objects and 1 of 1 file", "role/default/reader", "widget/w", "deployment/default/idle",
+	} {
+		if !strings.Contains(text, part) {
+			t.Errorf("the result lacks %q:\n%s", part, text)
+		}
+	}
+}
+
+func TestAChangeOfWhichNothingIsJudgedDoesNotHold(t *testing.T) {
+	t.Parallel()
+	old := with(shop, "env: []", "envFrom: [{configMapRef: {name: settings}}]") + settings
+	r := drillChange(t, changeOfTrees(t, plain(old), plain(with(old, "a: b", "a: c"))), Options{Skip: withoutTrials})
+	if text := textOf(t, r); r.Failed() || !strings.HasPrefix(text, "done  ") {
+		t.Errorf("got:\n%s", text)
+	}
+}
