@@ -29,7 +29,8 @@ func TestEachChangedObjectIsJudgedOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
 	workload, _, _ := strings.Cut(shop, "\n---")
 	idle := "\n---" + with(workload, ": web,", ": idle,", "app: web", "app: idle", "replicas: 3", "replicas: 0")
-	old := shop + idle + scaler + settings + widget + nightly + readerRole
+	old := with(shop, "env: []", "env: []\n        resources: {requests: {cpu: 100m}}")
+	old += idle + scaler + settings + widget + nightly + readerRole
 	present := with(old, "web:1", "web:2", "env: []", "env: [{name: MODE, value: hunter2}]", "maxReplicas: 9", "maxReplicas: 8",
 		"a: b", "a: c", "size: 1", "size: 2", "[get]", "[list]")
 	r := drillChange(t, changeOfTrees(t, plain(old+migration), plain(present)), Options{Skip: withoutTrials})
