@@ -76,16 +76,16 @@ func TestCommandsKeepToTheLimitOfEachLevel(t *testing.T) {
 
 func TestEachResultHasALocationAndARule(t *testing.T) {
 	enterCheckout(t)
-	accepted := finding("../base/my app.yaml", 7, "fails")
+	accepted := finding("accepted.yaml", 1, "fails")
 	accepted.Excuse = reports.AcceptedByUser
-	r := sarifOf(t, summaryOf(accepted, finding("", 0, "has no file")))
+	r := sarifOf(t, summaryOf(accepted, finding("../base/my app.yaml", 7, "fails"), finding("", 0, "has no file")))
 	if len(r.Results) != 1 || len(r.Invocations[0].Notifications) != 1 || len(r.Tool.Driver.Rules) != 1 {
 		t.Fatalf("want a result, a notification and a rule: %+v", r)
 	}
 	got, rule := r.Results[0], r.Tool.Driver.Rules[0]
 	want := physicalLocation{ArtifactLocation: artifactLocation{URI: "base/my%20app.yaml"}, Region: region{StartLine: 7}}
-	if got.Locations[0].PhysicalLocation != want || len(got.Suppressions) != 1 || got.Level != levelNote {
-		t.Errorf("want a suppressed note at %v: %+v", want, got)
+	if got.Locations[0].PhysicalLocation != want || got.Level != levelError {
+		t.Errorf("want an error at %v: %+v", want, got)
 	}
 	if rule.ID != got.RuleID || rule.ShortDescription.Text != reports.CodeNotReady.Meaning() {
 		t.Errorf("the rule is %+v", rule)
@@ -121,5 +121,19 @@ func TestTargetsShareAnAnnotationAtOnePlace(t *testing.T) {
 	}
 	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.HasSuffix(got, "%0Aalso in: prod\n") {
 		t.Errorf("got %q, want one line that names both", got)
+	}
+	if got := sarifOf(t, s).Results; len(got) != 1 || !strings.HasSuffix(got[0].Message.Text, "also in: prod") {
+		t.Errorf("got %+v, want one result that names both", got)
+	}
+}
+
+// The value is the hash of an empty last line in the tests of github/codeql-action.
+func TestResultsHaveTheLineHashOfCodeScanning(t *testing.T) {
+	enterCheckout(t)
+	if err := os.WriteFile("a.yaml", []byte("a: b\r\n \t"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := sarifOf(t, summaryOf(finding("a.yaml", 2, "fails"))).Results[0].PartialFingerprints.Line; got != "c129715d7a2bc9a3:1" {
+		t.Errorf("the hash is %q", got)
 	}
 }

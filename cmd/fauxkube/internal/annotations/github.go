@@ -73,10 +73,14 @@ func (a annotation) command() string {
 	if a.place.File != "" {
 		properties = fmt.Sprintf("file=%s,line=%d,%s", escapeProperty(a.place.File), a.place.Line, properties)
 	}
-	if len(a.others) > 0 {
-		a.text += "\nalso in: " + strings.Join(a.others, ", ")
+	return fmt.Sprintf("::%s %s::%s\n", a.level, properties, escapeData(a.wholeText()))
+}
+
+func (a annotation) wholeText() string {
+	if len(a.others) == 0 {
+		return a.text
 	}
-	return fmt.Sprintf("::%s %s::%s\n", a.level, properties, escapeData(a.text))
+	return a.text + "\nalso in: " + strings.Join(a.others, ", ")
 }
 
 // escapeData and escapeProperty are the inverses of those in ActionCommand.cs of actions/runner. Printable leaves no carriage return.

@@ -65,22 +65,18 @@ type notification struct {
 }
 
 type result struct {
-	RuleID              reports.Code  `json:"ruleId"`
-	Level               level         `json:"level"`
-	Message             message       `json:"message"`
-	Locations           []location    `json:"locations"`
-	RelatedLocations    []location    `json:"relatedLocations,omitempty"`
-	PartialFingerprints fingerprints  `json:"partialFingerprints"`
-	Suppressions        []suppression `json:"suppressions,omitempty"`
+	RuleID              reports.Code `json:"ruleId"`
+	Level               level        `json:"level"`
+	Message             message      `json:"message"`
+	Locations           []location   `json:"locations"`
+	RelatedLocations    []location   `json:"relatedLocations,omitempty"`
+	PartialFingerprints fingerprints `json:"partialFingerprints"`
 }
 
 type fingerprints struct {
 	Own string `json:"fauxkube/v1"`
-}
-
-type suppression struct {
-	Kind          string         `json:"kind"`
-	Justification reports.Excuse `json:"justification"`
+	// Line is the only one that code scanning reads.
+	Line string `json:"primaryLocationLineHash,omitempty"`
 }
 
 type location struct {
@@ -102,19 +98,17 @@ type region struct {
 	StartLine int `json:"startLine"`
 }
 
-// levelNote is that of excused findings, so that they fail no check in a tool that ignores suppressions.
-const levelNote level = "note"
-
 // WriteSARIF writes a result for each annotation that has a place. The others are notifications, because GitHub requires a location.
+// Findings with an excuse are left out, because code scanning opens an alert even for a suppressed result.
 func (l *List) WriteSARIF(w io.Writer) error {
 	r := run{
 		Tool:        tool{Driver: toolComponent{Name: "Fauxkube", Version: l.build, Rules: []reportingDescriptor{}}},
-		Invocations: []invocation{{ExecutionSuccessful: true}},
+		Invocations: []invocation{{ExecutionSuccessful: !slices.ContainsFunc(l.all, func(a annotation) bool { return a.endedEarly })}},
 		Results:     []result{},
 	}
 	occurrences := map[string]int{}
-	for _, a := range l.all {
-		r.add(a, occurrences)
+	for _, a := range l.distinct() {
+		r.add(a, l.checkout.lineHash(a.place), occurrences)
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
@@ -122,11 +116,10 @@ func (l *List) WriteSARIF(w io.Writer) error {
 }
 
 // add numbers the results that have one fingerprint.
-func (r *run) add(a annotation, occurrences map[string]int) {
+func (r *run) add(a annotation, lineHash string, occurrences map[string]int) {
 	call, driver := &r.Invocations[0], &r.Tool.Driver
-	call.ExecutionSuccessful = call.ExecutionSuccessful && !a.endedEarly
 	if a.place.File == "" {
-		call.Notifications = append(call.Notifications, notification{Level: a.sarifLevel(), Message: messageOf(a.text)})
+		call.Notifications = append(call.Notifications, notification{Level: a.level, Message: messageOf(a.text)})
 		return
 	}
 	if !slices.ContainsFunc(driver.Rules, func(rule reportingDescriptor) bool { return rule.ID == a.code }) {
@@ -135,27 +128,18 @@ func (r *run) add(a annotation, occurrences map[string]int) {
 	hash := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", a.code, a.place.File, a.identity))
 	fingerprint := fmt.Sprintf("%x", hash[:16])
 	occurrences[fingerprint]++
-	r.Results = append(r.Results, a.result(fmt.Sprintf("%s:%d", fingerprint, occurrences[fingerprint])))
+	own := fmt.Sprintf("%s:%d", fingerprint, occurrences[fingerprint])
+	r.Results = append(r.Results, a.result(fingerprints{Own: own, Line: lineHash}))
 }
 
-func (a annotation) sarifLevel() level {
-	if a.excuse != "" {
-		return levelNote
-	}
-	return a.level
-}
-
-func (a annotation) result(fingerprint string) result {
+func (a annotation) result(prints fingerprints) result {
 	r := result{
-		RuleID: a.code, Level: a.sarifLevel(), Message: messageOf(a.text),
-		Locations: []location{{PhysicalLocation: locationOf(a.place)}}, PartialFingerprints: fingerprints{Own: fingerprint},
+		RuleID: a.code, Level: a.level, Message: messageOf(a.wholeText()),
+		Locations: []location{{PhysicalLocation: locationOf(a.place)}}, PartialFingerprints: prints,
 	}
 	for i, related := range a.related {
 		other := location{ID: i + 1, PhysicalLocation: locationOf(related.Place), Message: messageOf(related.Text)}
 		r.RelatedLocations = append(r.RelatedLocations, other)
-	}
-	if a.excuse != "" {
-		r.Suppressions = []suppression{{Kind: "external", Justification: a.excuse}}
 	}
 	return r
 }
