@@ -24,11 +24,9 @@ func (v *Version) Changes(ctx context.Context) ([]string, error) {
 	}
 	slices.Sort(candidates)
 	changed := slices.DeleteFunc(slices.Compact(candidates), v.isUnchanged)
-	current := absolute(".")
+	changed = slices.DeleteFunc(changed, v.isTemporary)
 	for i, path := range changed {
-		if relative, err := filepath.Rel(current, path); err == nil {
-			changed[i] = relative
-		}
+		changed[i] = fromCurrent(path)
 	}
 	slices.Sort(changed)
 	return changed, nil

@@ -4,6 +4,7 @@
 package revision
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -25,21 +26,39 @@ type Version struct {
 	commits map[string]string
 	// charts are the present paths of the old version's charts that may still lack their dependencies.
 	charts []string
-	// temporary is the folder that Close removes, or empty.
+	// temporary is the folder that Close removes.
 	temporary string
+	gaps      []gap
+	// unbuilt has a dependency that is not at hand for each such chart, by its old path.
+	unbuilt map[string]dependency
+	pinned  pinned
 }
+
+const temporaryPrefix = "fauxkube-from-"
 
 // Open returns the version that from names. origins are the files and folders of the present version. Without any, the current folder
 // stands for them. The caller must call Close.
 func Open(ctx context.Context, from string, origins []string) (*Version, error) {
-	checkout := checkoutOf(ctx, append(slices.Clone(origins), ".")[0])
+	checkout := checkoutOf(ctx, append(slices.Clone(origins), ".")[0]).outermost(ctx)
+	v, err := find(ctx, checkout, from, origins)
+	if err != nil {
+		return nil, err
+	}
+	v.pinned = pinned{checkout: checkout, folders: map[string]string{}}
+	if v.temporary == "" {
+		v.temporary, _ = os.MkdirTemp("", temporaryPrefix) // Without it, no other revision is at hand.
+	}
+	return v, nil
+}
+
+func find(ctx context.Context, checkout checkout, from string, origins []string) (*Version, error) {
 	commit, notFound := checkout.resolve(ctx, from)
 	_, notOnDisk := os.Stat(from)
 	switch {
 	case notFound == nil && notOnDisk == nil:
 		return nil, fmt.Errorf("--from: %s is both a revision and a path: write ./%[1]s for the path, or %[1]s^0 for the revision", from)
 	case notFound == nil:
-		v, err := checkout.export(ctx, from, commit)
+		v, err := checkout.export(ctx, from, commit, "")
 		if err == nil {
 			v.treatAsNew(origins)
 		}
@@ -90,7 +109,7 @@ func (v *Version) Path(path string) string {
 		present = linked // A link outside of the tree leads into it.
 	}
 	relative, err := filepath.Rel(v.base, present)
-	if err != nil {
+	if err != nil || v.isTemporary(present) {
 		return path
 	}
 	old := filepath.Join(v.root, relative)
@@ -104,6 +123,14 @@ func (v *Version) Path(path string) string {
 
 // Root returns the folder or file that has the old version.
 func (v *Version) Root() string { return v.root }
+
+// Folders returns those that have the old version and the results of Pinned.
+func (v *Version) Folders() []string { return []string{v.root, cmp.Or(v.temporary, v.root)} }
+
+// isTemporary matters if the system keeps temporary files inside of the present tree.
+func (v *Version) isTemporary(path string) bool {
+	return v.temporary != "" && isBelow(path, absolute(v.temporary))
+}
 
 // Close removes the temporary files.
 func (v *Version) Close() {
@@ -119,6 +146,12 @@ func absolute(path string) string {
 	}
 	current, _ := os.Getwd() // Without one, no relative path can be read.
 	return filepath.Join(withoutLinks(filepath.Join(current, "file")), "..", path)
+}
+
+// fromCurrent is the inverse of absolute.
+func fromCurrent(path string) string {
+	relative, _ := filepath.Rel(absolute("."), path) // There is none on another volume.
+	return cmp.Or(relative, path)
 }
 
 // withoutLinks resolves the links in the folders of a path, as far as these exist.

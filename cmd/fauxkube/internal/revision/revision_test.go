@@ -29,6 +29,7 @@ func inRepository(t *testing.T, script string) {
 	folder := t.TempDir()
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(folder, "config"))
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
+	t.Setenv("GITHUB_BASE_REF", "")
 	t.Chdir(folder)
 	shell(t, `git config --global user.name Test; git config --global user.email test@example.com
 		git config --global protocol.file.allow always; git init -qb main repository`)
@@ -109,6 +110,8 @@ func TestAShallowCloneGetsACommandThatWorks(t *testing.T) {
 	for _, test := range []struct{ from, want string }{
 		{from: "origin/main", want: "second"},
 		{from: "origin/main~1", want: "first"},
+		{from: "origin/main...", want: "first"},
+		{from: "main...HEAD", want: "first"},
 		{from: "main", want: "second"},
 		{from: "v1", want: "first"},
 		{from: "HEAD^", want: "first"},
@@ -149,7 +152,7 @@ func TestBadNamesAreRefused(t *testing.T) {
 	inRepository(t, `mkdir main ../empty; echo old > f; git add .; git commit -qm one`)
 	for from, want := range map[string]string{
 		"main": "both a revision and a path", "other": "neither a folder nor a revision", "--all": "neither a folder nor a revision",
-		"../empty": "has no old version",
+		"../empty": "has no old version", "main...other": "none after them",
 	} {
 		if _, err := Open(t.Context(), from, []string{"f"}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("--from %s: got %v, want %q", from, err, want)
@@ -182,14 +185,20 @@ func TestSubmodulesHaveTheirOldCommits(t *testing.T) {
 		(cd ../inner; echo new > f; git commit -qam two); git -C base pull -q; git commit -qam two`)
 	wantOld(t, open(t, "HEAD^"), map[string]string{"base/f": "old"})
 	wantOld(t, open(t, "HEAD^", "base"), map[string]string{"base/f": "old"})
+	shell(t, "git branch before HEAD^; git -C base branch before")
+	wantOld(t, open(t, "before", "base"), map[string]string{"base/f": "old"})
+	wantChanges(t, open(t, "before"), "base/f")
 
 	shell(t, `git clone -q --recurse-submodules --shallow-submodules "file://$PWD" ../clone`)
 	t.Chdir("../clone")
-	_, err := Open(t.Context(), "HEAD^", nil)
-	if err == nil {
-		t.Fatal("the shallow submodule has its old commit")
+	v := open(t, "HEAD^")
+	wantOld(t, v, map[string]string{"base/f": absent})
+	wantChanges(t, v, "base")
+	notes := v.Gaps([]string{"base/f"})
+	if len(notes) != 1 || len(v.Gaps([]string{"web.yaml"})) > 0 {
+		t.Fatalf("want a note only for the users of the submodule, which get %v", notes)
 	}
-	_, command, _ := strings.Cut(err.Error(), "fetch its commit with: ")
+	_, command, _ := strings.Cut(notes[0].Message, "fetch its commit with: ")
 	shell(t, command)
 	wantOld(t, open(t, "HEAD^"), map[string]string{"base/f": "old"})
 }
