@@ -147,9 +147,14 @@ commit_in() {
 		git -C "$1" rev-parse --verify 'FETCH_HEAD^{commit}'
 } 2>/dev/null
 
-# folder_of prints the folder of the origin $1, or the current folder if there is none.
+# folder_of prints the folder of the origin $1, or the current folder if there is none. For a submodule, it prints the outer checkout.
 folder_of() {
-	if [[ -d ${1:-.} ]]; then printf '%s' "${1:-.}"; else dirname -- "$1"; fi
+	local folder=${1:-.} outer
+	[[ -d $folder ]] || folder=$(dirname -- "$folder")
+	while outer=$(git -C "$folder" rev-parse --show-superproject-working-tree 2>/dev/null) && [[ -n $outer ]]; do
+		folder=$outer
+	done
+	printf '%s' "$folder"
 }
 
 # add_base adds --from with the base of a pull request, unless the drill cannot take it. Other events, such as pull_request_target, do
@@ -174,7 +179,7 @@ add_from() {
 	local commit
 	[[ $INPUT_COMMAND == drill ]] || refuse "from: only drill deploys a change"
 	! has_flag from || refuse "from: args have --from too"
-	if [[ -e $INPUT_FROM ]]; then
+	if [[ -e $INPUT_FROM || $INPUT_FROM == *... ]]; then
 		args+=("--from=$INPUT_FROM")
 		return
 	fi

@@ -47,6 +47,7 @@ named in --accept-unready is still tried. It fails the drill only if it blocks a
 
 With --from, the old version is installed first, and the manifests are deployed over it as their tool would. The drill
 fails if that is refused, never becomes ready or leaves a Service without endpoints, or if a trial has become worse.
+For a pull request, end the revision with three dots: origin/main... is the commit at which your branch has left it.
 
 With --cluster, the workloads of that cluster are tried where they run: each node, zone and pool is lost, each pool is
 upgraded node by node, and each workload is rolled out. --html draws a map of the nodes; --verbose lists the single points
@@ -58,7 +59,7 @@ Exit status: 0 no finding; 1 a workload never became ready, lost all of several 
 stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was down, or no loss of a node was tried;
 2 bad files or flags; 3 a bug of Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube drill -f app.yaml
-  fauxkube drill -k overlays/prod --from origin/main
+  fauxkube drill -k overlays/prod --from origin/main...
   fauxkube drill -f app.yaml --nodes 6 --patches fixes
   fauxkube drill --cluster cluster.json.gz --html drill.html
   fauxkube drill --cluster cluster.json.gz -k overlays/prod --accept known.yaml`,
@@ -98,6 +99,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		return err
 	}
 	defer f.from.close()
+	f.from.notes = f.from.version.Behind(ctx)
 	if a.split.Sharding() {
 		_, _, err := runDrill(ctx, a, f)
 		return err

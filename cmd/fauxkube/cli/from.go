@@ -1,13 +1,16 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"slices"
 
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // fromFlag is --from, which names the version that a change is deployed over.
@@ -19,6 +22,8 @@ type fromFlag struct {
 	options *scenarios.ManifestOptions
 	files   []string
 	edits   []scenarios.FileEdit
+	// notes are added to the scenario. A project has them once for all targets instead.
+	notes []reports.Note
 }
 
 func (f *fromFlag) add(flags *pflag.FlagSet) {
@@ -39,7 +44,7 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 	}
 	f.version, err = revision.Open(a.ctx, f.name, origins)
 	if err == nil {
-		a.oldTrees = []string{f.version.Root()}
+		a.oldTrees = f.version.Folders()
 		f.edits, err = editsSince(a.ctx, f.version)
 	}
 	return err
@@ -52,7 +57,36 @@ func (f *fromFlag) scenario(files []string, o scenarios.ManifestOptions) (*scena
 	if f.version == nil {
 		return scenarios.FromManifests(files, o)
 	}
-	return scenarios.FromChange(files, o, f.old())
+	s, err := scenarios.FromChange(files, o, f.old())
+	if err != nil {
+		return nil, err
+	}
+	used := slices.Concat(files, o.Kustomizations, o.Values)
+	for _, place := range s.Places {
+		used = append(used, place.File)
+	}
+	s.AddNote(slices.Concat(f.notes, f.version.Gaps(used))...)
+	return s, nil
+}
+
+// addTo lets options read other revisions from git, and say which dependency the old version of their chart lacks.
+func (f *fromFlag) addTo(ctx context.Context, o *scenarios.ManifestOptions) {
+	if f.version == nil || o.GitOps == nil {
+		return
+	}
+	o.GitOps.Revision = func(root, name string) string { return f.version.Pinned(ctx, root, name) }
+	render, chart := o.Helm, o.Chart
+	if render == nil {
+		return
+	}
+	o.Helm = func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
+		rendered, err := render(r)
+		problem, isMistake := errors.AsType[*format.Error](err)
+		if lack := f.version.Unbuilt(r.Chart); lack != "" && isMistake && problem.File == r.Chart {
+			err = &format.Error{File: chart, What: lack, Cause: err}
+		}
+		return rendered, err
+	}
 }
 
 // old returns the version that open has found.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
@@ -104,10 +104,10 @@ func findCheckout(ctx context.Context, path string) (root string, remotes []stri
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			path = filepath.Dir(path)
 		}
-		if up, err := exec.CommandContext(ctx, "git", "-C", path, "rev-parse", "--show-cdup").Output(); err == nil {
+		if up, err := revision.Git(ctx, path, "rev-parse", "--show-cdup").Output(); err == nil {
 			c.Root = filepath.Join(path, strings.TrimSpace(string(up)))
 		}
-		lines, _ := exec.CommandContext(ctx, "git", "-C", path, "config", "--local", "--get-regexp", `^remote\..*\.url$`).Output()
+		lines, _ := revision.Git(ctx, path, "config", "--local", "--get-regexp", `^remote\..*\.url$`).Output()
 		for line := range strings.Lines(string(lines)) {
 			_, url, _ := strings.Cut(strings.TrimSpace(line), " ")
 			c.Remotes = append(c.Remotes, url[strings.LastIndex(url, "@")+1:])

@@ -163,6 +163,7 @@ func manifestOptions(a *app, f *runFlags, notes *[]reports.Note) (options scenar
 	}
 	f.setDeployment(a, &options)
 	options.GitOps, err = gitOpsOptions(a, &f.manifestFlags, notes)
+	f.from.addTo(a.ctx, &options)
 	return options, err
 }
 

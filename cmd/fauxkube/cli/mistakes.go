@@ -11,12 +11,18 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
+// placedError knows where the user has written an object that helm or kustomize has generated.
+type placedError interface{ Place() reports.Place }
+
 // mistakesIn returns the parts of an error that name a line of a file, each with its message.
 func mistakesIn(err error) (all []reports.RelatedPlace) {
 	switch e := err.(type) { //nolint:errorlint // It visits each error of the tree, and errors.As finds only the first.
 	case *format.Error:
 		if e.Line > 0 && isFile(e.File) {
 			return []reports.RelatedPlace{{Place: reports.Place{File: e.File, Line: e.Line}, Text: e.Error()}}
+		}
+		if placed, ok := e.Cause.(placedError); ok && isFile(placed.Place().File) { //nolint:errorlint // A deeper one has its own text.
+			return []reports.RelatedPlace{{Place: placed.Place(), Text: e.Error()}}
 		}
 		if all = mistakesIn(e.Cause); len(all) > 0 {
 			return all
@@ -39,6 +45,9 @@ var inTemplate = regexp.MustCompile(`[^\s"(/]+/((?:[^\s"]+/)?templates/[^\s:"]+)
 
 // placeInFolder returns the place of an error about a chart or a kustomization, as far as it is known.
 func placeInFolder(e *format.Error) reports.Place {
+	if inTemplate.MatchString("./"+filepath.ToSlash(e.File)) && isFile(e.File) {
+		return reports.Place{File: e.File, Line: 1}
+	}
 	var places []reports.Place
 	if found := inTemplate.FindStringSubmatch(e.Error()); found != nil { //wording:allow It only finds a place to show.
 		line, _ := strconv.Atoi(found[2]) // It may be absent.

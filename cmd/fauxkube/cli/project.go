@@ -98,7 +98,9 @@ func (d *projectDrill) open() (err error) {
 	}
 	err = d.flags.from.open(d.app, origins)
 	if version := d.flags.from.version; err == nil && version != nil {
-		d.boundary.Open(version.Root())
+		for _, folder := range version.Folders() {
+			d.boundary.Open(folder)
+		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
 	}
 	return err
@@ -136,7 +138,9 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		return read[outfile.Resolved(path)] || read[outfile.Resolved(from.version.Path(path))]
 	}
 	edits := project.Edits{Files: from.edits, IsRead: isRead}
-	return project.NewResult(d.project, old, from.name, outcomes, edits), errors.Join(problems...)
+	result := project.NewResult(d.project, old, from.name, outcomes, edits)
+	result.Notes = append(result.Notes, from.version.Behind(ctx)...)
+	return result, errors.Join(problems...)
 }
 
 // drillTarget returns an outcome even if there is an error.

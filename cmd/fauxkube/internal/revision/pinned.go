@@ -52,13 +52,14 @@ func (v *Version) findPinned(ctx context.Context, revision string) string {
 		return ""
 	}
 	commit = cmp.Or(commit, c.commitOf(ctx, revision))
-	if commit == "" {
+	if commit == "" || v.temporary == "" {
 		return ""
 	}
 	files, err := c.export(ctx, revision, commit, v.temporary)
 	if err != nil {
 		return ""
 	}
+	v.gaps = append(v.gaps, files.gaps...)
 	return files.root
 }
 

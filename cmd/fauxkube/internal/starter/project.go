@@ -120,7 +120,7 @@ func (c *contents) sheet() *sheet.Sheet {
 	}
 	if len(c.targets) > 0 {
 		s.Next = append(s.Next,
-			sheet.Fact{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main"), Command: true},
+			sheet.Fact{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main..."), Command: true},
 			sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
 	}
 	if len(c.suites) > 0 {

@@ -55,14 +55,16 @@ func readPresentInputs(files []string, o Options) presentInputs {
 func (r *reader) doubtLackedInputs(u *gitops.Unit) {
 	for _, input := range u.Lacks {
 		for _, ref := range input.NamedBy {
-			r.doubts = append(r.doubts, doubt{reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}, input.Lack})
+			r.doubts = append(r.doubts, doubt{ref: ref, reason: input.Lack})
 		}
 	}
 }
 
-// refusedInputNotes name the units that oldInputCheck has left out of the old version.
-func (in *inputs) refusedInputNotes() (notes []reports.Note) {
-	for _, u := range in.sync.skippedUnits() {
+func (in *inputs) refusedInputNotes() []reports.Note { return in.sync.refusedInputNotes() }
+
+// refusedInputNotes name the units that oldInputCheck has left out of the old version. p may be nil.
+func (p *syncPlan) refusedInputNotes() (notes []reports.Note) {
+	for _, u := range p.skippedUnits() {
 		for _, input := range u.Lacks {
 			if input.Refused {
 				message := fmt.Sprintf("%s is judged as a new installation, because %s", u, input.Lack)

@@ -33,6 +33,9 @@ func (p *syncPlan) skippedUnits() []*gitops.Unit {
 
 // nothingLeft is the error for a plan that has skipped units and no workload.
 func (p *syncPlan) nothingLeft() error {
+	if notes := p.refusedInputNotes(); len(notes) > 0 {
+		return &format.Error{What: notes[0].Message}
+	}
 	return p.skippedUnits()[0].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
 }
 

@@ -19,7 +19,7 @@ func (f *follower) atRevision(u *Unit, s source, root string) (*tree, error) {
 		return &tree{root: root, disk: f.Read}, nil
 	}
 	folder := f.folderOfRevision(s, root)
-	input := Input{Name: s.address(), NamedBy: f.namersOf(u, s)}
+	input := Input{Name: s.address(), NamedBy: f.withGroups(f.namersOf(u, s)...)}
 	switch {
 	case folder == "":
 		folder = root

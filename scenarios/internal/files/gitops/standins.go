@@ -3,6 +3,8 @@ package gitops
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // Input is a chart or a repository of which a unit asks for a certain version.
@@ -12,7 +14,7 @@ type Input struct {
 	// Lack is a clause that says which version is not at hand. It is empty if the unit gets what it asks for.
 	Lack string
 	// NamedBy are the objects that name the version.
-	NamedBy []Reference
+	NamedBy []reports.Ref
 	// Refused says that the unit is left out. Otherwise it is read with what is at hand.
 	Refused bool
 }
@@ -43,12 +45,22 @@ func (f *follower) use(u *Unit, input Input) error {
 	return f.skip(u, input.Name)
 }
 
+// withGroups returns the full names of the objects that are known.
+func (f *follower) withGroups(refs ...Reference) (all []reports.Ref) {
+	for _, ref := range refs {
+		if o, known := f.known[ref]; known {
+			all = append(all, reports.Ref{Group: o.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
+		}
+	}
+	return all
+}
+
 // useChart is use for a chart. lacked is the version that is not at hand, or empty.
 func (f *follower) useChart(u *Unit, name, lacked string) error {
-	input := Input{Name: "chart " + name, NamedBy: []Reference{u.Reference()}}
+	input := Input{Name: "chart " + name, NamedBy: f.withGroups(u.Reference())}
 	if kind := u.text("spec", "chartRef", "kind"); kind != "" {
 		namespace := cmp.Or(u.text("spec", "chartRef", "namespace"), u.GetNamespace())
-		input.NamedBy = append(input.NamedBy, Reference{kind, namespace, u.text("spec", "chartRef", "name")})
+		input.NamedBy = append(input.NamedBy, f.withGroups(Reference{kind, namespace, u.text("spec", "chartRef", "name")})...)
 	}
 	if lacked != "" {
 		input.Lack = "the version " + lacked + " of the chart " + name + " is not at hand"
