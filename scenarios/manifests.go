@@ -19,6 +19,9 @@ type ManifestOptions = manifests.Options
 // OldVersion is an earlier version of the files that ManifestOptions name.
 type OldVersion = manifests.OldVersion
 
+// Target is one of several deployments of a repository, among which a change is followed.
+type Target = manifests.Target
+
 // FromManifests makes a scenario of Kubernetes manifests: they are applied to a cluster of three control-plane hosts
 // (two API servers, three members of the store), and everything in them must become ready. Each workload, and each
 // Service that selects one, is an expectation of its own. Objects may come from a running cluster, as kubectl get prints

@@ -39,7 +39,10 @@ type Accepted struct {
 // acceptance is an entry of the file.
 type acceptance struct {
 	// Workload is a name as in the table, or a pattern of path.Match for it. * alone means all.
-	Workload string `json:"workload"`
+	Workload string `json:"workload,omitempty"`
+	// Deleted and Recreated take the place of Workload. They name an object that a change destroys, or that the user deletes before it.
+	Deleted   string `json:"deleted,omitempty"`
+	Recreated string `json:"recreated,omitempty"`
 	// Trial limits the entry to a kind of trial.
 	Trial TrialKind `json:"trial,omitempty"`
 	// Harm is the worst that is accepted, and Lowest the number of replicas that must go on serving.
@@ -88,6 +91,9 @@ func ParseAccepted(file string, data []byte) (*Accepted, error) {
 
 // problem says what is wrong with an entry, if anything.
 func (a *acceptance) problem() (field, what string) {
+	if a.Deleted+a.Recreated != "" {
+		return a.problemOfDeletion()
+	}
 	_, badPattern := path.Match(a.Workload, "")
 	parts := strings.Split(a.Workload, "/")
 	kinds := []TrialKind{"", NodeLoss, ZoneLoss, PoolLoss, PoolUpgrade, RollOut, Drain, LeaderLoss, WebhookLoss, deploying}
@@ -116,7 +122,7 @@ func (a *acceptance) matches(ref reports.Ref, name string, trial TrialKind) bool
 	pattern := strings.ToLower(a.Workload)
 	short, _ := path.Match(pattern, name) // ParseAccepted has checked the pattern.
 	full, _ := path.Match(pattern, strings.ToLower(ref.Kind)+"/"+ref.Namespace+"/"+ref.Name)
-	return (short || full || pattern == "*") && (a.Trial == "" || a.Trial == trial)
+	return pattern != "" && (short || full || pattern == "*") && (a.Trial == "" || a.Trial == trial)
 }
 
 // Acceptance is the reason of an entry of Accepted, and its place as FILE:LINE.
@@ -146,6 +152,12 @@ func (a *acceptance) covers(w *weakness, worsened bool) bool {
 
 // String returns the entry as a line of the file.
 func (a acceptance) String() string {
+	switch {
+	case a.Deleted != "":
+		return fmt.Sprintf("- {deleted: %q, reason: WHY}", a.Deleted)
+	case a.Recreated != "":
+		return fmt.Sprintf("- {recreated: %q, reason: WHY}", a.Recreated)
+	}
 	trial, harm, lowest := "", "", ""
 	if a.Harm != "" {
 		harm = "harm: " + string(a.Harm) + ", "
@@ -189,8 +201,12 @@ func (d *drill) noteUnused() {
 	}
 	for _, entry := range d.options.Accept.entries {
 		if place := fmt.Sprintf("%s:%d", d.options.Accept.file, entry.Line); !d.used[entry] {
+			why := "the trials found no such weakness of " + entry.Workload
+			if entry.Workload == "" {
+				why = "no change destroys " + entry.Deleted + entry.Recreated
+			}
 			d.result.Notes = append(d.result.Notes, reports.Note{
-				Kind: reports.Remark, Code: CodeAcceptUnused, Subject: place, Message: fmt.Sprintf("%s accepts nothing: the trials found no such weakness of %s", place, entry.Workload),
+				Kind: reports.Remark, Code: CodeAcceptUnused, Subject: place, Message: place + " accepts nothing: " + why,
 			})
 		}
 	}

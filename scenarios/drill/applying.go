@@ -3,6 +3,7 @@ package drill
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // CodeHarmedByChange is the code of the findings and notes about what a change does to a workload before any trial.
@@ -62,6 +65,9 @@ func (d *drill) judgeTransition(between *transition.Record) {
 	for _, gap := range between.Gaps() {
 		d.addGap(gap)
 	}
+	for _, denial := range between.Denials() {
+		d.addDenial(denial)
+	}
 	for _, r := range resetsIn(between, d.options.change.Change) {
 		d.result.Notes = append(d.result.Notes, resetNote(r))
 	}
@@ -100,6 +106,10 @@ func (d *drill) addGap(gap transition.Gap) {
 	why := fmt.Sprintf("%s %s", name, explainGap(gap))
 	field, advice := adviseGap(gap)
 	d.result.courses[courseID{workload: name}] = courseOfGap(gap)
+	isRecreated := func(ref reports.Ref) bool { return ref == gap.Service || slices.Contains(gap.Workloads, ref) }
+	if !gap.Lasts && slices.ContainsFunc(d.options.change.Recreated, isRecreated) {
+		found.excused, found.verdict = true, "that follows from the accepted deletion"
+	}
 	d.excuse(&found, true)
 	d.addWeakness(found, reports.Finding{
 		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Message: text,
@@ -112,7 +122,41 @@ func (d *drill) addGap(gap transition.Gap) {
 	d.suggest(found)
 }
 
+func (d *drill) addDenial(denial transition.Denial) {
+	const advice = "add a rule for the pods' port without from, or with an ipBlock for the clients"
+	c, name, policy := d.options.change, nameOf(denial.Service), denial.Policies[0]
+	old := d.options.Baseline.inventory.find(denial.Workloads[0])
+	if old == nil || hasPoliciesOfPlugins(c.remaining(denial.Service)) {
+		return
+	}
+	found := weakness{workload: old, outcome: &Outcome{}, harm: HarmDown}
+	why := fmt.Sprintf("%s admits no client from outside of the cluster to the pods of %s", nameOf(policy), name)
+	objects := slices.Concat(denial.Policies, []reports.Ref{denial.Service}, denial.Workloads)
+	d.excuse(&found, true)
+	d.addWeakness(found, reports.Finding{
+		Source: reports.SourceObject, Code: CodeServiceCutOff, Subject: name, Object: name, Objects: objects, Place: c.placeOf(objects...),
+		Reason: "DeniedByPolicy", Message: fmt.Sprintf("the change cuts off port %d of its load balancer", denial.Port),
+		Cause: &reports.RootCause{
+			Kind: reports.CauseField, Object: policy, Field: "spec.ingress", Text: why, Basis: reports.OnlySeen,
+			Origin: &reports.Origin{Kind: reports.OriginField, Object: policy, Field: "spec.ingress", Links: []string{why}, Advice: advice},
+		},
+	})
+	d.suggest(found)
+}
+
+// hasPoliciesOfPlugins reports whether there are policies such as Cilium's or Calico's, which may admit further clients.
+func hasPoliciesOfPlugins(r manifests.Remaining) bool {
+	isOne := func(ref reports.Ref) bool {
+		return ref.Group != api.NetworkPolicies.Group && strings.HasSuffix(ref.Kind, api.NetworkPolicies.Kind)
+	}
+	return slices.ContainsFunc(r.Objects, func(o api.Object) bool { return isOne(refs.Of(o)) }) ||
+		slices.ContainsFunc(r.Unseen, func(t manifests.Tenant) bool { return isOne(t.Object) })
+}
+
 func describeGap(gap transition.Gap) string {
+	if gap.Reason == transition.NoSelector {
+		return "without endpoints once the old pods are gone"
+	}
 	if gap.Lasts {
 		return "without endpoints"
 	}
@@ -122,6 +166,8 @@ func describeGap(gap transition.Gap) string {
 // explainGap continues a sentence that begins with the Service.
 func explainGap(gap transition.Gap) string {
 	switch {
+	case gap.Reason == transition.NoSelector:
+		return "loses its selector, so nothing updates its endpoints"
 	case gap.Lasts && gap.Reason == transition.TargetPort:
 		return "has a targetPort that no pod has"
 	case gap.Lasts:
@@ -149,7 +195,7 @@ func adviseGap(gap transition.Gap) (field, advice string) {
 }
 
 func isHarmOfChange(f *reports.Tallied) bool {
-	return f.Code == CodeHarmedByChange || f.Code == CodeServiceCutOff
+	return f.Code == CodeHarmedByChange || f.Code == CodeServiceCutOff || f.Code == CodeDestroyed
 }
 
 // isBroken reports whether a budget has too few healthy pods if it loses some.

@@ -51,7 +51,7 @@ func begin(ctx context.Context, s *scenarios.Scenario, o Options) (*drill, error
 			"because each trial is compared with all trials without the change: add --part FILE, and merge the parts")
 	}
 	if versions.HasOld() {
-		return beginOverOld(ctx, s, versions, o)
+		return beginOverOld(ctx, s, versions.Recreating(o.Accept.recreates), o)
 	}
 	c := &change{Change: &manifests.Change{Scenario: s}}
 	if versions != nil {

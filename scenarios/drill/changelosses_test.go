@@ -31,7 +31,7 @@ func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
 		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")),
 			want: []string{"defect going-back-fails"}},
 		{name: "another shared claim", old: plain(shared), present: plain(withSharedClaim(shop, "other")),
-			want: []string{"defect claim-deleted"}},
+			want: []string{"destroyed-by-change"}},
 		{name: "shared claim and a mistake", old: plain(shared), present: plain(reads(shared)), want: []string{"not-ready", "missing"}},
 	})
 }
@@ -63,7 +63,7 @@ spec:
   - metadata: {name: data}
     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}`
 
-func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
+func TestDeletionsThatLoseDataAreReported(t *testing.T) {
 	own := func(name string) tree {
 		const single = "replicas: 1\n  strategy: {type: Recreate}"
 		return plain(with(withSharedClaim(shop, name), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", single))
@@ -75,7 +75,7 @@ func TestDeletionsThatLoseDataAreDefects(t *testing.T) {
 	}
 	scaled := with(shop, "env: []", "resources: {requests: {cpu: 100m}}") + scaler
 	checkChanges(t, []changeCase{
-		{name: "claim", old: own("a"), present: own("b"), want: []string{"defect claim-deleted"}},
+		{name: "claim", old: own("a"), present: own("b"), want: []string{"destroyed-by-change"}},
 		{name: "StatefulSet", old: plain(database), present: plain(with(database, "{name: db}", "{name: store}")),
 			want: []string{"defect claims-left-behind"}},
 		{name: "another program", old: plain(database), present: plain(with(database, "db", "queue"))},

@@ -128,7 +128,7 @@ func (d *drill) tryDeployments(ctx context.Context) error {
 // goBack undoes a change that has not failed by itself.
 func (d *drill) goBack(ctx context.Context) error {
 	c := d.options.change
-	if c == nil || c.Back == nil || slices.ContainsFunc(d.tally.Findings, isHarmOfChange) {
+	if c == nil || c.Back == nil || len(c.Moved) > 0 || slices.ContainsFunc(d.tally.Findings, isHarmOfChange) {
 		return nil
 	}
 	back, err := c.Back(d.restLimit())
@@ -151,6 +151,9 @@ func (d *drill) goBack(ctx context.Context) error {
 func (d *drill) installAlone(ctx context.Context) error {
 	const what = "a new installation"
 	if !d.hasOldVersion() || d.hasFailed() { // It would be likely to fail for the same cause.
+		return nil
+	}
+	if len(d.options.change.Moved) > 0 { // It would need the other target.
 		return nil
 	}
 	c, err := d.options.change.versions.Alone(d.options.change.plain)

@@ -200,6 +200,7 @@ func (o *Options) sameTrials() Options {
 func (d *drill) finish() *Result {
 	r := d.result
 	r.Findings, r.Notes = d.tally.Findings, slices.Concat(r.Notes, d.tally.Notes)
+	r.Notes = slices.DeleteFunc(r.Notes, r.repeatsALoss)
 	d.markImportedDefects()
 	if r.NotReady == nil { // The note about assumed operators takes its place.
 		r.Notes = slices.DeleteFunc(r.Notes, func(n reports.Note) bool { return n.Code == "twin-unmanaged-pods" })

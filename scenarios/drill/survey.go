@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
 )
 
@@ -71,7 +72,9 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	var applying *tracker
 	var between *transition.Record
 	var dangling []transition.Dangling
+	var before []api.Object
 	if d.options.change != nil {
+		before = destruction.Stored(run.Cluster().Store())
 		applying, between = track(run.Cluster(), d.options.Baseline.inventory), transition.Watch(run.Cluster())
 		dangling = transition.DanglingOf(run.Cluster().Store(), d.options.change.Unready)
 	}
@@ -91,6 +94,10 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	}
 	finishRows()
 	ready := d.isReady(run.Cluster(), report)
+	if d.options.change != nil {
+		d.adviseOnChange(report, before)
+		d.judgeDeletions(before, run.Cluster().Store())
+	}
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
 		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))
 	}

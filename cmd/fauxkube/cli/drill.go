@@ -139,7 +139,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	if err != nil {
 		return "", nil, err
 	}
-	accepted = cmp.Or(accepted, f.accepted)
+	accepted = cmp.Or(accepted.Since(f.oldAccepted()), f.accepted)
 	operators, err := readOperators(f.operators)
 	if err != nil {
 		return "", nil, err
@@ -237,6 +237,19 @@ func readAccepted(file string) (*drill.Accepted, error) {
 		return nil, err
 	}
 	return drill.ParseAccepted(file, data)
+}
+
+// oldAccepted returns nil unless the old version has a valid file of its own for --accept.
+func (f *drillFlags) oldAccepted() *drill.Accepted {
+	if f.accept == "" || f.from.version == nil {
+		return nil
+	}
+	file := f.from.version.Path(f.accept)
+	if outfile.Resolved(file) == outfile.Resolved(f.accept) {
+		return nil
+	}
+	old, _ := readAccepted(file) // A file that could not be read has accepted nothing.
+	return old
 }
 
 // readOperators reads the file of --operators. It returns nil if there is none.

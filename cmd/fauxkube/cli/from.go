@@ -24,6 +24,8 @@ type fromFlag struct {
 	edits   []scenarios.FileEdit
 	// notes are added to the scenario. A project has them once for all targets instead.
 	notes []reports.Note
+	// target is nil outside of a project.
+	target *scenarios.Target
 }
 
 func (f *fromFlag) add(flags *pflag.FlagSet) {
@@ -91,5 +93,5 @@ func (f *fromFlag) addTo(ctx context.Context, o *scenarios.ManifestOptions) {
 
 // old returns the version that open has found.
 func (f *fromFlag) old() scenarios.OldVersion {
-	return scenarios.OldVersion{Name: f.name, Path: f.version.Path, Options: f.options, Files: f.files, Edits: f.edits}
+	return scenarios.OldVersion{Name: f.name, Path: f.version.Path, Options: f.options, Files: f.files, Edits: f.edits, Target: f.target}
 }

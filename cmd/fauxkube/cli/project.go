@@ -102,6 +102,7 @@ func (d *projectDrill) open() (err error) {
 			d.boundary.Open(folder)
 		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
+		d.changes.linkTargets()
 	}
 	return err
 }
@@ -126,6 +127,7 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		}
 		outcomes = append(outcomes, o)
 	}
+	outcomes = append(outcomes, d.changes.judgeRemoved()...)
 	var old *project.Project
 	if d.changes != nil {
 		old = d.changes.old
@@ -153,7 +155,7 @@ func (d *projectDrill) drillTarget(ctx context.Context, t *project.Target) (*pro
 	if f.cluster != d.cluster {
 		d.app.cluster, d.cluster = nil, f.cluster
 	}
-	if d.changes != nil && d.changes.isUnchanged(t, f) {
+	if d.changes != nil && d.changes.isUnchangedOnce(t, f) {
 		o.Unchanged = true
 		return o, nil
 	}
@@ -161,6 +163,7 @@ func (d *projectDrill) drillTarget(ctx context.Context, t *project.Target) (*pro
 	if d.changes != nil {
 		old = d.changes.old
 		d.changes.setOldInputs(t, f)
+		f.from.target = d.changes.linked[t]
 	}
 	var err error
 	f.accepted, err = d.project.Weaknesses(t, old)

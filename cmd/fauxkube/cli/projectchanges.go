@@ -18,6 +18,9 @@ type targetChanges struct {
 	old *project.Project
 	// sameCluster has the answer for each cluster that has been compared.
 	sameCluster map[string]bool
+	// unchanged has the same for targets.
+	unchanged map[*project.Target]bool
+	linked    map[*project.Target]*scenarios.Target
 }
 
 // setOldInputs makes the flags read the old version with the entry that its target had then.

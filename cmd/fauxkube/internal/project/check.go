@@ -183,11 +183,12 @@ func adviseCode(code string, known []string) string {
 }
 
 func (c *checker) checkAcceptance(field string, entry Acceptance) {
-	subjects := slices.DeleteFunc([]string{entry.Workload, entry.Inactive, entry.Unready}, func(text string) bool { return text == "" })
+	subjects := []string{entry.Workload, entry.Inactive, entry.Unready, entry.Deleted, entry.Recreated}
+	subjects = slices.DeleteFunc(subjects, func(text string) bool { return text == "" })
 	switch {
 	case len(subjects) != 1:
-		c.fail(field, "want one of workload, inactive and unready")
-	case entry.Workload != "":
+		c.fail(field, "want one of workload, inactive, unready, deleted and recreated")
+	case entry.Inactive+entry.Unready == "":
 		_, err := parseWeaknesses(c.project.File, []Acceptance{entry})
 		if mistake := new(format.Error); errors.As(err, &mistake) {
 			_, name, _ := strings.Cut(mistake.Field, ".")

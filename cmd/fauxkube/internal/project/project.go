@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"sort"
@@ -65,7 +66,7 @@ type Target struct {
 	Accept               []Acceptance      `json:"accept,omitempty" jsonschema_description:"What is accepted in this target."`
 }
 
-// Acceptance allows one thing that would be a finding. It has one of Workload, Inactive and Unready.
+// Acceptance allows one thing that would be a finding. It has one of Workload, Inactive, Unready, Deleted and Recreated.
 type Acceptance struct {
 	Workload string `json:"workload,omitempty" jsonschema_description:"A workload with a known weakness, as the drill's table names it. It can have wildcards."`
 	Trial    string `json:"trial,omitempty" jsonschema_description:"With workload: the kind of trial, such as NodeLoss."`
@@ -74,6 +75,9 @@ type Acceptance struct {
 	Inactive string `json:"inactive,omitempty" jsonschema_description:"A kind whose objects are allowed although they are not simulated."`
 	Unready  string `json:"unready,omitempty" jsonschema_description:"Objects that may stay unready, as KIND/NAMESPACE/NAME with wildcards."`
 	Reason   string `json:"reason" jsonschema_description:"Why this is accepted."`
+
+	Deleted   string `json:"deleted,omitempty" jsonschema_description:"An object that this change may destroy, as KIND/NAMESPACE/NAME."`
+	Recreated string `json:"recreated,omitempty" jsonschema_description:"An object that you delete before this change is deployed."`
 
 	Line int `json:"-"`
 }
@@ -155,6 +159,25 @@ func (p *Project) Predecessor(t *Target, old *Project) *Target {
 	return nil
 }
 
+// Removed returns the targets of an old version that have no successor, and that have lost files. old may be nil.
+func (p *Project) Removed(old *Project) (all []*Target) {
+	isGone := func(path string) bool {
+		names, err := os.ReadDir(p.Path(path))
+		return path != "" && (!exists(p.Path(path)) || err == nil && len(names) == 0)
+	}
+	for i := 0; old != nil && i < len(old.Targets); i++ {
+		if t := &old.Targets[i]; !p.continues(t, old) && slices.ContainsFunc(slices.Concat(t.origins(), []string(t.Values)), isGone) {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// continues reports whether a target of an old version has a successor.
+func (p *Project) continues(t *Target, old *Project) bool {
+	return slices.ContainsFunc(p.Targets, func(present Target) bool { return p.Predecessor(&present, old) == t })
+}
+
 func (t *Target) origins() []string { return slices.Concat(t.Files, t.Kustomize, []string{t.Chart}) }
 
 // LevelsOf returns the levels that apply to a target.
@@ -182,11 +205,14 @@ func (p *Project) Settings(name string) string {
 // that adds it. old may be nil.
 func (p *Project) Weaknesses(t *Target, old *Project) (*drill.Accepted, error) {
 	var earlier []Acceptance
+	if old != nil {
+		earlier = old.Accept
+	}
 	if before := p.Predecessor(t, old); before != nil {
-		earlier = slices.Concat(before.Accept, old.Accept)
+		earlier = slices.Concat(before.Accept, earlier)
 	}
 	isSpent := func(entry Acceptance) bool {
-		return entry.Trial == "Change" && slices.ContainsFunc(earlier, func(other Acceptance) bool {
+		return (entry.Trial == "Change" || entry.Deleted+entry.Recreated != "") && slices.ContainsFunc(earlier, func(other Acceptance) bool {
 			other.Line = entry.Line
 			return other == entry
 		})
@@ -199,7 +225,7 @@ func parseWeaknesses(file string, entries []Acceptance) (*drill.Accepted, error)
 	sort.SliceStable(entries, func(i, j int) bool { return entries[i].Line < entries[j].Line })
 	text, line := []byte(`{"accept": [`), 1
 	for _, entry := range entries {
-		if entry.Workload == "" {
+		if entry.Workload+entry.Deleted+entry.Recreated == "" {
 			continue
 		}
 		data, _ := json.Marshal(entry) // It has only plain values.

@@ -54,7 +54,10 @@ func NewResult(p, old *Project, from string, outcomes []*Outcome, edits Edits) *
 		r.addRows(p, edits)
 	}
 	for i, o := range outcomes {
-		o.levels = p.LevelsOf(&p.Targets[i])
+		o.levels = p.Levels
+		if i < len(p.Targets) { // Removed targets follow.
+			o.levels = p.LevelsOf(&p.Targets[i])
+		}
 		if o.Drill != nil {
 			r.leveling.drill(o.levels, o)
 		}
@@ -93,7 +96,7 @@ func removedTargets(p, old *Project, from string) (notes []reports.Note) {
 	}
 	for i := range old.Targets {
 		t := &old.Targets[i]
-		if !slices.ContainsFunc(p.Targets, func(present Target) bool { return p.Predecessor(&present, old) == t }) {
+		if !p.continues(t, old) {
 			message := fmt.Sprintf("%s is a target in %s, and is no longer checked", t.Name, from)
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRemoved, Subject: t.Name, Message: message})
 		}

@@ -47,6 +47,7 @@ const (
 	Pods Reason = iota
 	Selector
 	TargetPort
+	NoSelector
 )
 
 // service is a Service that had endpoints. object is nil while it does not exist.
@@ -54,6 +55,8 @@ type service struct {
 	original, object *corev1.Service
 	parts            []*discoveryv1.EndpointSlice
 	ports            []*port
+	// hasOwnEndpoints says that the deployment has written endpoints for it.
+	hasOwnEndpoints bool
 }
 
 // port is one that had endpoints. For a Service without ports, it has no number.
@@ -66,6 +69,9 @@ type port struct {
 	wasOpen bool
 	// wasDeclared says that a pod declared it.
 	wasDeclared bool
+	// policies selected the pods of a load balancer, and wasDenied says that they admitted none of its clients.
+	policies  []reports.Ref
+	wasDenied bool
 }
 
 // spell measures the longest period in which something is the case.
@@ -126,6 +132,7 @@ func portsOf(s *corev1.Service) []corev1.ServicePort {
 func (r *Record) addPort(s *service, original corev1.ServicePort) {
 	p, backends := &port{original: original}, r.backends(s, original)
 	p.count(0, backends)
+	p.policies, p.wasDenied = r.denying(s, original)
 	for _, b := range backends {
 		p.workloads = append(p.workloads, health.OwnerOf(r.cluster.Store(), b.pod).Ref)
 		p.wasOpen = p.wasOpen || b.hasPort()
@@ -204,7 +211,7 @@ func (r *Record) backends(s *service, of corev1.ServicePort) (all []backend) {
 	return all
 }
 
-func (r *Record) serviceChanged(c *cluster.Change) {
+func (r *Record) serviceChanged(c *cluster.Change, isDeployer bool) {
 	key := c.Key
 	if c.Resource == api.EndpointSlices {
 		key = serviceOf(cmp.Or(c.New, c.Old))
@@ -213,9 +220,11 @@ func (r *Record) serviceChanged(c *cluster.Change) {
 	if s == nil {
 		return
 	}
-	if c.Resource == api.Services {
+	s.hasOwnEndpoints = s.hasOwnEndpoints || isDeployer && c.Resource != api.Services && c.New != nil
+	switch c.Resource {
+	case api.Services:
 		s.object, _ = c.New.(*corev1.Service)
-	} else {
+	case api.EndpointSlices:
 		s.replacePart(c)
 	}
 	r.look(s)
@@ -293,6 +302,8 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 		Endpoints: measured.counts,
 	}
 	switch {
+	case s.isAbandoned():
+		gap.Duration, gap.Lasts, gap.Reason = shortestGap, true, NoSelector
 	case !exists:
 		return Gap{}
 	case !p.empty.open && p.closed.open && p.wasDeclared && haveOtherPorts(r.backends(s, present)):
@@ -301,6 +312,11 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 		return Gap{}
 	}
 	return gap
+}
+
+// isAbandoned reports whether nothing updates the endpoints of a Service any more. They keep the addresses of the old pods.
+func (s *service) isAbandoned() bool {
+	return s.object != nil && len(s.object.Spec.Selector) == 0 && s.object.Spec.Type != corev1.ServiceTypeExternalName && !s.hasOwnEndpoints
 }
 
 // haveOtherPorts reports whether pods that lack a port all declare other ones.

@@ -63,8 +63,8 @@ func (r *Record) follow(commit cluster.Commit) {
 	isDeployer := commit.Author != nil && commit.Author.User != nil && commit.Author.User.Name == deployer
 	for i := range commit.Changes {
 		switch c := &commit.Changes[i]; {
-		case c.Resource == api.Services, c.Resource == api.EndpointSlices:
-			r.serviceChanged(c)
+		case c.Resource == api.Services, c.Resource == api.EndpointSlices, isDeployer && c.Resource == api.Endpoints:
+			r.serviceChanged(c, isDeployer)
 		case isDeployer && c.Old != nil && c.New != nil:
 			r.noteReset(c)
 		case isDeployer && c.New == nil:

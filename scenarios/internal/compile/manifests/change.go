@@ -24,6 +24,8 @@ type Change struct {
 	Changed, Removed []reports.Ref
 	// Moved are the objects that the change moves from or to another target of a project. They are not among Removed.
 	Moved []reports.Ref
+	// Recreated are those that the user deletes first. See Versions.Recreating.
+	Recreated []reports.Ref
 	// Unready are the objects that do not work here in the old version, and therefore need not work in the new one.
 	Unready []reports.Ref
 	// KeepReplicas are the workloads whose tool does not write their number of replicas, although the steps do.
@@ -55,6 +57,10 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 		return nil, err
 	}
 	c := forward.change()
+	c.Moved = v.options.variant.moved
+	for _, o := range v.recreatedOf(old.in) {
+		c.Recreated = append(c.Recreated, refOf(o))
+	}
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
 	c.Unready, c.deployed = v.known.unready, forward.last.in
 	c.doubts = slices.Concat(forward.last.in.doubts, old.in.doubts)
@@ -93,6 +99,7 @@ func (v *Versions) Alone(s *format.Scenario) (*Change, error) {
 func (v *Versions) overOld(s *format.Scenario, rest time.Duration, from source) (q sequence, old deployment, err error) {
 	old, err = v.known.addTo(*v.old).buildAccepting()
 	if err == nil {
+		from.options.variant.recreated = v.recreatedOf(old.in)
 		q, err = sequence{versions: v, settings: s, last: old}.then("old version", rest, from)
 	}
 	return q, old, err
@@ -109,6 +116,7 @@ func (q sequence) then(name string, rest time.Duration, from source) (sequence, 
 		return q, err
 	}
 	clearing, err := q.last.in.clearingSteps(next.in, from.run)
+	clearing = append(from.recreatingSteps(), clearing...)
 	next.follow(q.last, name, append([]format.Step{restStep(name, rest, from.run)}, clearing...))
 	q.last = next
 	return q, err

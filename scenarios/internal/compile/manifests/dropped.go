@@ -85,7 +85,7 @@ func holdsOthers(o api.Object) bool { return rankAsHolder(o) >= 0 }
 // removeDropped adds the objects that an earlier version had to those that are deleted.
 func (in *inputs) removeDropped(v variant, c *Cluster) {
 	if v.previous != nil {
-		in.removed = append(in.removed, v.previous.last.droppedBy(in)...)
+		in.removed = append(in.removed, v.withoutMoved(v.previous.last.droppedBy(in))...)
 		in.planOver(v.previous)
 	}
 	for _, o := range v.dropped {

@@ -73,6 +73,14 @@ func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
 			return place
 		}
 	}
+	for _, name := range []string{filepath.Base(places[0].File), filepath.Base(filepath.Dir(places[0].File))} {
+		unlists := func(e diff.Edit) bool {
+			return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))
+		}
+		if i := slices.IndexFunc(edits, unlists); i >= 0 {
+			edits = edits[i : i+1]
+		}
+	}
 	if len(edits) == 0 {
 		return places[0]
 	}

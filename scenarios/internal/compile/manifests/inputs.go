@@ -142,7 +142,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, errors.Join(append(r.problems, err)...)
 	}
 	r.decodePlain(sources)
-	r.refuseTakeover(o.Chart, append(o.variant.previous.unreleased(), objectsIn(r.plain)...), o.CreateNamespaces)
+	r.refuseTakeover(o.Chart, o.variant.withoutMoved(append(o.variant.previous.unreleased(), objectsIn(r.plain)...)), o.CreateNamespaces)
 	if errors.Join(r.problems...) != nil {
 		r.decodeUnits(r.newPlan(false)) // One attempt shows all errors.
 		return nil, errors.Join(r.problems...)

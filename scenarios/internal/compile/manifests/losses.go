@@ -17,10 +17,10 @@ import (
 
 // This file has the deletions of a change that no run shows as harm, because volumes have no data and the tools take no turns here.
 
-const (
-	codeClaimDeleted reports.Code = "claim-deleted"
-	codeClaimsLeft   reports.Code = "claims-left-behind"
-)
+// CodeClaimDeleted is the code of the note that a workload goes on without its claim. It matters even if the volume is retained.
+const CodeClaimDeleted reports.Code = "claim-deleted"
+
+const codeClaimsLeft reports.Code = "claims-left-behind"
 
 // lossesBy returns the defects of a change to the next version.
 func (in *inputs) lossesBy(next *inputs) []reports.Note {
@@ -91,7 +91,7 @@ func (in *inputs) deletedClaims(next *inputs) (notes []reports.Note) {
 		}
 		if claim, user := refOf(o), in.remainingUser(refOf(o), next); user != nil {
 			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeClaimDeleted, Subject: claim.String(), Objects: []reports.Ref{claim, refOf(user)},
+				Kind: reports.Remark, Code: CodeClaimDeleted, Subject: claim.String(), Objects: []reports.Ref{claim, refOf(user)},
 				Message: fmt.Sprintf(text, references.Title(claim), references.Title(refOf(user))),
 			})
 		}

@@ -166,6 +166,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 		return nil, nil, err
 	}
 	in.removeDropped(o.variant, run.Cluster)
+	in.spareMoved(o.variant)
 	if err := in.prepareCluster(s, run); err != nil {
 		return nil, nil, err
 	}

@@ -20,6 +20,8 @@ type OldVersion struct {
 	Files   []string
 	// Edits are the files that differ from that version. If it is nil, only the files that the options lead to are compared.
 	Edits []diff.Edit
+	// Target, if not nil, stands for these manifests among the other deployments of their repository.
+	Target *Target
 }
 
 // inputs returns the files and options with which the old version is read. They keep the present paths, and lack those that are new.

@@ -32,6 +32,11 @@ type variant struct {
 	rollsBack bool
 	// dropped are objects that the manifests had before. They are deleted if the imported cluster has them.
 	dropped []api.Object
+	// recreated are objects that the user deletes first.
+	recreated []api.Object
+	// target is nil unless there are other targets. moved are the objects that go to one of those, or come from one.
+	target *Target
+	moved  []reports.Ref
 }
 
 // previous is what earlier steps of a scenario have deployed. A nil one is nothing.

@@ -49,6 +49,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	}
 	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: diff.Compare(r.old.all, r.present.all)}
+	r.addArrived()
 	r.addApplied(v.earlier.in, cmp.Or(r.change.deployed, v.present.in))
 	for _, o := range r.Objects {
 		r.setAction(o)

@@ -29,6 +29,8 @@ type Versions struct {
 	known known
 	// earlier is nil unless the manifests are compared with an old version.
 	earlier *earlier
+	// isRecreated may be nil. See Recreating.
+	isRecreated func(reports.Ref) bool
 }
 
 // source is what a version is read from.
@@ -83,6 +85,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	o.ofChange = true
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
+	present, past = old.Target.amongOthers(present, past)
 	before, k, unreadable := readOld(past)
 	defer func() {
 		if err == nil {

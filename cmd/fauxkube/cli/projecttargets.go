@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill"
+)
+
+// linkTargets lets the targets know each other, also those that the change removes. It reads no manifest.
+func (c *targetChanges) linkTargets() {
+	c.linked = map[*project.Target]*scenarios.Target{}
+	var all []*scenarios.Target
+	entries := c.project.Removed(c.old)
+	for i := range c.project.Targets {
+		entries = append(entries, &c.project.Targets[i])
+	}
+	for _, entry := range entries {
+		if t := c.newTarget(entry); t != nil {
+			c.linked[entry] = t
+			all = append(all, t)
+		}
+	}
+	for i, t := range all {
+		t.Others = slices.Concat(all[:i], all[i+1:])
+	}
+}
+
+// newTarget returns nil for an entry without manifests, or with a mistake that its own drill reports.
+func (c *targetChanges) newTarget(entry *project.Target) *scenarios.Target {
+	f := targetFlags(c.project, entry, c.flags)
+	f.cluster = ""
+	o, err := manifestOptions(c.app, &f.runFlags, new([]reports.Note))
+	if err != nil || !f.hasManifests() {
+		return nil
+	}
+	t := &scenarios.Target{Name: entry.Name, Files: f.manifests, Options: o, Removed: c.project.Target(entry.Name) != entry}
+	if !t.Removed {
+		c.setOldInputs(entry, f)
+	}
+	t.Old = f.from.old()
+	if entry.Cluster == "" { // Otherwise the comparison would replace the cluster that is being drilled.
+		t.Differs = func() bool { return !c.isUnchangedOnce(entry, targetFlags(c.project, entry, c.flags)) }
+	}
+	return t
+}
+
+// isUnchangedOnce compares each target only once.
+func (c *targetChanges) isUnchangedOnce(t *project.Target, f *drillFlags) bool {
+	if c.unchanged == nil {
+		c.unchanged = map[*project.Target]bool{}
+	}
+	if _, known := c.unchanged[t]; !known {
+		c.unchanged[t] = c.isUnchanged(t, f)
+	}
+	return c.unchanged[t]
+}
+
+// judgeRemoved returns an outcome for each target that is removed with its files. One that cannot be read only gets a note. c may be nil.
+func (c *targetChanges) judgeRemoved() (all []*project.Outcome) {
+	if c == nil {
+		return nil
+	}
+	repeat := layout.Command("fauxkube", "drill", "--from", c.flags.from.name)
+	accepted, _ := c.project.Weaknesses(&project.Target{}, c.old) // The entries were checked when the file was read.
+	for _, entry := range c.project.Removed(c.old) {
+		if c.linked[entry] == nil {
+			continue
+		}
+		if found, err := drill.Removal(c.linked[entry], drill.Options{Seed: 1, Repeat: repeat, Accept: accepted}); err == nil {
+			all = append(all, &project.Outcome{Name: entry.Name, Repeat: repeat, Drill: found})
+		}
+	}
+	return all
+}

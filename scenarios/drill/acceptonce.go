@@ -1,0 +1,77 @@
+package drill
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// This file has the entries that accept the deletion of an object in one change.
+
+// Since returns the entries without those for a deleted or recreated object that an old version of the file has too. Both may be nil.
+func (a *Accepted) Since(old *Accepted) *Accepted {
+	if a == nil || old == nil {
+		return a
+	}
+	isSpent := func(entry *acceptance) bool {
+		return entry.Workload == "" && slices.ContainsFunc(old.entries, func(other *acceptance) bool {
+			return other.Deleted == entry.Deleted && other.Recreated == entry.Recreated && other.Reason == entry.Reason
+		})
+	}
+	return &Accepted{file: a.file, entries: slices.DeleteFunc(slices.Clone(a.entries), isSpent)}
+}
+
+var objectName = regexp.MustCompile(`^[a-zA-Z0-9]+(/[^/*?\[\s]+){1,2}$`)
+
+// problemOfDeletion is problem for an entry with Deleted or Recreated.
+func (a *acceptance) problemOfDeletion() (field, what string) {
+	field, name := "deleted", a.Deleted
+	if name == "" {
+		field, name = "recreated", a.Recreated
+	}
+	switch {
+	case a.Workload != "" || a.Deleted != "" && a.Recreated != "":
+		return field, "want one of workload, deleted and recreated"
+	case a.Trial != "" || a.Harm != "" || a.Lowest != 0:
+		return field, "trial, harm and lowest go with workload"
+	case !objectName.MatchString(name):
+		return field, fmt.Sprintf("%q: want one object without wildcards, such as persistentvolumeclaim/shop/data", name)
+	case strings.TrimSpace(a.Reason) == "" || a.Reason == "WHY":
+		return "reason", "want the reason why this is accepted"
+	}
+	return "", ""
+}
+
+// deleting returns the entry that accepts the loss of an object, or nil. a may be nil.
+func (a *Accepted) deleting(ref reports.Ref) *acceptance {
+	return a.naming(ref, func(entry *acceptance) string { return entry.Deleted })
+}
+
+// recreating returns the entry which says that the user deletes an object before the change, or nil. a may be nil.
+func (a *Accepted) recreating(ref reports.Ref) *acceptance {
+	return a.naming(ref, func(entry *acceptance) string { return entry.Recreated })
+}
+
+func (a *Accepted) recreates(ref reports.Ref) bool { return a.recreating(ref) != nil }
+
+func (a *Accepted) naming(ref reports.Ref, field func(*acceptance) string) *acceptance {
+	for _, entry := range api.Deref(a, Accepted{}).entries {
+		if strings.EqualFold(field(entry), ref.String()) || strings.EqualFold(field(entry), nameOf(ref)) {
+			return entry
+		}
+	}
+	return nil
+}
+
+// excusedBy returns a weakness that only has the verdict of an entry. The entry may be nil.
+func (d *drill) excusedBy(entry *acceptance) weakness {
+	if entry == nil {
+		return weakness{}
+	}
+	d.used[entry] = true
+	return weakness{excused: true, verdict: fmt.Sprintf("%s (%s:%d)", entry.Reason, d.options.Accept.file, entry.Line)}
+}

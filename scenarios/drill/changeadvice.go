@@ -1,0 +1,53 @@
+package drill
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// refusedUpdate matches what the API server says about a field that cannot be updated. Its status has no reason of its own for that.
+var refusedUpdate = regexp.MustCompile(`immutable|updates to|(may not|cannot|can not) (change|be changed|be less)|can be resized`)
+
+// adviseOnChange gives better advice for the findings of a first run, from what only the drill of a change knows.
+func (d *drill) adviseOnChange(report *reports.Report, before []api.Object) {
+	for _, f := range report.Findings() {
+		d.options.change.adviseOnHook(f.Cause)
+	}
+	for _, f := range d.tally.Findings {
+		d.options.change.adviseOnHook(f.Cause)
+		//wording:allow It only decides whether an entry is shown.
+		if d.hasOldVersion() && f.Code == reports.CodeStepFailed && refusedUpdate.MatchString(f.Message) {
+			d.suggestRecreating(f, before)
+		}
+	}
+}
+
+func (d *drill) suggestRecreating(f *reports.Tallied, before []api.Object) {
+	for _, o := range before {
+		if entry := (acceptance{Recreated: refs.Of(o).String()}); slices.Contains(f.Objects, refs.Of(o)) {
+			d.result.toAccept = appendNew(d.result.toAccept, entry)
+			f.Details = append(slices.Clip(f.Details), entryLabel+": "+entry.String())
+		}
+	}
+}
+
+// adviseOnHook explains a cause if a hook lacks what the same deployment writes later. The cause may be nil.
+func (c *change) adviseOnHook(cause *reports.RootCause) {
+	const text = "the hook %s runs before %s is updated or created, so deploy that in an earlier change, or make it an earlier hook"
+	if cause == nil || cause.Kind != reports.CauseMissing {
+		return
+	}
+	for _, hook := range c.manifestVersions().HooksNeeding(cause.Object) {
+		if strings.HasPrefix(cause.Witness.Name, hook.Name) {
+			origin := api.Deref(cause.Origin, reports.Origin{Kind: reports.OriginField, Object: cause.Object})
+			origin.Advice = fmt.Sprintf(text, nameOf(hook), nameOf(cause.Object))
+			cause.Origin = &origin
+		}
+	}
+}

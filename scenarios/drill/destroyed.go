@@ -1,0 +1,124 @@
+package drill
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+)
+
+// CodeDestroyed is the code of the finding that a change deletes data, the objects of others, or a Service that is still in use.
+const CodeDestroyed reports.Code = "destroyed-by-change"
+
+// manifestVersions returns nil if the scenario was not made of manifests.
+func (c *change) manifestVersions() *manifests.Versions {
+	return cmp.Or(c.versions, manifests.VersionsOf(c.Scenario))
+}
+
+func (c *change) remaining(deleted reports.Ref) manifests.Remaining {
+	return c.manifestVersions().Remaining(deleted, c.Changed)
+}
+
+// placeOf returns a place in a changed file for the first of some objects that the change touches, or else for the first of all.
+func (c *change) placeOf(objects ...reports.Ref) reports.Place {
+	isTouched := func(ref reports.Ref) bool { return slices.Contains(c.Changed, ref) || slices.Contains(c.Removed, ref) }
+	return c.Scenario.Places[objects[max(slices.IndexFunc(objects, isTouched), 0)]]
+}
+
+// judgeDeletions reports what the change has destroyed, also if it has not become ready. before has the objects that it began with.
+func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
+	c := d.options.change
+	deletion := destruction.Between(before, destruction.Stored(store))
+	deletion.Intended, deletion.Remaining = c.Removed, c.remaining
+	for _, loss := range deletion.Losses() {
+		d.addLoss(loss, c.placeOf(append([]reports.Ref{loss.Object}, loss.Others...)...))
+	}
+	for _, ref := range c.Recreated {
+		if entry := d.options.Accept.recreating(ref); entry != nil {
+			d.addWeakness(d.excusedBy(entry), destructionOf(ref, "it is deleted and created again"))
+		}
+	}
+}
+
+func destructionOf(ref reports.Ref, text string) reports.Finding {
+	return reports.Finding{
+		Source: reports.SourceObject, Code: CodeDestroyed, Subject: ref.String(), Object: nameOf(ref), Objects: []reports.Ref{ref},
+		Message: text,
+	}
+}
+
+func (d *drill) addLoss(loss destruction.Loss, place reports.Place) {
+	f := destructionOf(loss.Object, "the change deletes it "+loss.Text)
+	f.Objects, f.Place = append(f.Objects, loss.Others...), place
+	entry := d.options.Accept.deleting(loss.Object)
+	if entry == nil {
+		wanted := acceptance{Deleted: loss.Object.String()}
+		f.Details = []string{entryLabel + ": " + wanted.String()}
+		d.result.toAccept = append(d.result.toAccept, wanted)
+	}
+	d.addWeakness(d.excusedBy(entry), f)
+}
+
+// repeatsALoss reports whether a note is about a deleted claim that has a finding.
+func (r *Result) repeatsALoss(n reports.Note) bool {
+	return n.Code == manifests.CodeClaimDeleted && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool {
+		return f.Code == CodeDestroyed && slices.Contains(f.Objects, n.Objects[0])
+	})
+}
+
+const entryLabel = "if that is intended, add to accept"
+
+func (a acceptance) fact() sheet.Fact {
+	return sheet.Fact{Label: entryLabel, Text: a.String(), Command: true}
+}
+
+func lossOnSheet(f *reports.Tallied) sheet.Finding {
+	return sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{acceptance{Deleted: f.Subject}.fact()}}
+}
+
+// addDestruction adds the losses and the entries for refused objects to the sheet of a first run that has failed.
+func (r *Result) addDestruction(s *sheet.Sheet) {
+	for _, entry := range r.toAccept {
+		if entry.Recreated != "" && len(s.Findings) > 0 {
+			fact := entry.fact()
+			fact.Label = "if you delete it first, add to accept"
+			s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, fact)
+		}
+	}
+	var losses []sheet.Finding
+	for _, f := range r.failing() {
+		if f.Code == CodeDestroyed {
+			losses = append(losses, lossOnSheet(f))
+		}
+	}
+	s.Findings = append(losses, s.Findings...)
+}
+
+// Removal judges the deletion of a target that only the old version has. Nothing is run, so it uses only Seed, Repeat and Accept.
+func Removal(t *scenarios.Target, o Options) (*Result, error) {
+	removal, err := manifests.RemovalOf(t)
+	if err != nil {
+		return nil, err
+	}
+	d, err := newDrill(&scenarios.Scenario{}, o)
+	if err != nil {
+		return nil, err
+	}
+	for _, loss := range destruction.OfRemoval(removal).Losses() {
+		d.addLoss(loss, removal.Places[loss.Object])
+	}
+	d.noteUnused()
+	r := d.result
+	r.name, r.Findings, r.Workloads = t.Name, d.tally.Findings, []*Workload{}
+	r.Change = &Change{From: t.Old.Name, Removed: removal.Deleted}
+	r.Diff, r.places = removal.Rows.Diff, removal.Places
+	r.settleRows()
+	r.setPlaces()
+	return r, nil
+}

@@ -1,0 +1,85 @@
+package destruction
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// clientsOf returns the workloads that still name a deleted Service. The text says where the first does, and quotes no value.
+func (d *Deletion) clientsOf(service *corev1.Service) (text string, clients []reports.Ref) {
+	ref := refs.Of(service)
+	if byRef(d.After)[ref] != nil {
+		return "", nil
+	}
+	remaining := d.Remaining(ref)
+	all := slices.Concat(d.After, remaining.Objects)
+	latest := byRef(all)
+	if latest[ref] != nil || remaining.MayCreate != nil && remaining.MayCreate(ref) {
+		return "", nil
+	}
+	for _, o := range all {
+		if latest[refs.Of(o)] != o || !isLastingWorkload(o) || slices.Contains(d.Intended, refs.Of(o)) {
+			continue
+		}
+		read := settingsOf(o, latest)
+		if i := slices.IndexFunc(read, func(s setting) bool { return namesHost(s.text, o.GetNamespace(), service) }); i >= 0 {
+			text = cmp.Or(text, fmt.Sprintf("although %s still names it in %s", refs.Title(refs.Of(o)), read[i].where))
+			clients = append(clients, refs.Of(o))
+		}
+	}
+	return text, clients
+}
+
+// setting is a text that a program reads. That of a variable or a key begins with its name.
+type setting struct{ where, text string }
+
+func settingsOf(workload api.Object, objects map[reports.Ref]api.Object) (all []setting) {
+	spec := api.PodSpecOf(workload)
+	data := func(r *api.Resource, name string) map[string]string {
+		return dataOf(objects[refs.To(r, api.Key(workload.GetNamespace(), name))])
+	}
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		all = append(all, setting{"the arguments of container " + c.Name, strings.Join(slices.Concat(c.Command, c.Args), " ")})
+		for _, v := range c.Env {
+			if from := api.Deref(v.ValueFrom, corev1.EnvVarSource{}); from.ConfigMapKeyRef != nil {
+				v.Value = data(api.ConfigMaps, from.ConfigMapKeyRef.Name)[from.ConfigMapKeyRef.Key]
+			} else if from.SecretKeyRef != nil {
+				v.Value = data(api.Secrets, from.SecretKeyRef.Name)[from.SecretKeyRef.Key]
+			}
+			all = append(all, setting{"the variable " + v.Name, v.Name + "=" + v.Value})
+		}
+	}
+	for _, needed := range refs.NeededData(spec) {
+		values := data(needed.Resource, needed.Name)
+		for _, key := range api.SortedKeys(values) {
+			if len(needed.Keys) == 0 || slices.Contains(needed.Keys, key) {
+				all = append(all, setting{fmt.Sprintf("the key %s of %s %s", key, needed.Resource.Kind, needed.Name), key + "=" + values[key]})
+			}
+		}
+	}
+	return all
+}
+
+// dataOf returns the values of a ConfigMap or a Secret. o may be nil.
+func dataOf(o api.Object) map[string]string {
+	values := map[string]string{}
+	switch o := o.(type) {
+	case *corev1.ConfigMap:
+		return o.Data
+	case *corev1.Secret:
+		for _, key := range api.SortedKeys(o.Data) {
+			values[key] = string(o.Data[key])
+		}
+		maps.Copy(values, o.StringData)
+	}
+	return values
+}
