@@ -167,6 +167,7 @@ func TestToolsUpgradeReleasesAndDefinitions(t *testing.T) {
 		{name: "definition that stays", old: defining, present: withHelmRelease("", second, tinted, wider), want: refused, says: "tint"},
 		{name: "CreateReplace", old: defining, present: withHelmRelease(replacing, second, tinted, wider)},
 		{name: "new field", old: plain(all), present: plain(tinted + wider)},
-		{name: "new limit", old: plain(all), present: plain(with(all, "size: 1", "size: 3", "integer", "integer, maximum: 2")), want: refused},
+		{name: "new limit", old: plain(all), present: plain(with(all, "size: 1", "size: 3", "integer", "integer, maximum: 2")),
+			want: refused},
 	})
 }

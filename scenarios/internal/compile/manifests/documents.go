@@ -106,7 +106,9 @@ func (d deployment) documents() *documents {
 	given := all.addAll(in.given.objects(), in.given.namespace)
 	all.groups = []group{{files: in.given.files.Resolved(), objects: given, isSkipped: in.given.isPartial}}
 	for _, u := range in.units() {
-		g := group{unit: u, files: u.Files.Resolved(), objects: all.addAll(u.Objects, u.Target), isSkipped: u.Skipped}
+		all.addChartName(u)
+		objects := all.addAll(slices.Concat(u.Objects, u.Ignored), u.Target)
+		g := group{unit: u, files: u.Files.Resolved(), objects: objects, isSkipped: u.Skipped}
 		for _, ref := range u.Configures {
 			g.objects = append(g.objects, tools[ref])
 		}

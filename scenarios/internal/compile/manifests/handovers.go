@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -57,6 +58,14 @@ func (in *inputs) ofReinstalledReleases(next *inputs) (all []api.Object) {
 		}
 	}
 	return all
+}
+
+// addChartName makes a HelmRelease differ when its chart is renamed, even if all its objects stay the same.
+func (d *documents) addChartName(u *gitops.Unit) {
+	if i, known := d.index[unitRef(u)]; known && u.ChartName() != "" {
+		d.all[i].Content = maps.Clone(d.all[i].Content)
+		d.all[i].Content["chartName"] = u.ChartName()
+	}
 }
 
 // uninstalledBy returns the objects that are deleted and created again: with their release, or by force.

@@ -126,7 +126,7 @@ func (r *comparer) isLeftAlone(ref reports.Ref) bool {
 	return exists && i < r.present.installed
 }
 
-var orderFields = regexp.MustCompile(`^spec\.(dependsOn|wait|healthChecks)\b|/sync-wave\]$`)
+var orderFields = regexp.MustCompile(`^spec\.(dependsOn|wait|healthChecks|storageNamespace)\b|^chartName$|/sync-wave\]$`)
 
 func isAboutOrder(f diff.Field) bool { return orderFields.MatchString(f.Path) }
 

@@ -80,6 +80,7 @@ func (c *contents) addInputs(in *inputs) {
 	}
 	for _, u := range in.sync.units {
 		c.addDocuments(u.String(), u.Objects...)
+		c.add("chart of "+u.String(), u.ChartName())
 	}
 }
 

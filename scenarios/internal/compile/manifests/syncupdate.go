@@ -30,8 +30,8 @@ func (r *reader) asWritten(u *gitops.Unit, objects []kubectl.Manifest) []kubectl
 }
 
 func (r *reader) withLiveValue(field gitops.IgnoredField, live, wanted kubectl.Manifest) kubectl.Manifest {
-	document := copyOfDocument(wanted)
-	restored := field.Restore(copyOfDocument(live), document)
+	document := contentOf(wanted)
+	restored := field.Restore(contentOf(live), document)
 	if reflect.DeepEqual(restored, document) {
 		return wanted
 	}
@@ -49,11 +49,6 @@ func (r *reader) withLiveValue(field gitops.IgnoredField, live, wanted kubectl.M
 		return wanted
 	}
 	return written
-}
-
-func copyOfDocument(m kubectl.Manifest) (document map[string]any) {
-	_, _ = m.Edited(func(copied map[string]any) { document = copied }) // It has been decoded before.
-	return document
 }
 
 // planReplacements finds the objects that Argo CD replaces or creates again. It syncs only an Application in which something differs.
