@@ -40,7 +40,7 @@ func runnerFor(o ManifestOptions) (manifests.Runner, error) {
 	if o.Cluster != nil && err == nil {
 		run.Minor = minorOf(o.Cluster)
 	}
-	run.ObjectsAfter = objectsAfter
+	run.ObjectsAfter, run.Check = objectsAfter, Check
 	return run, err
 }
 

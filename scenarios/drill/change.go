@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -34,10 +33,9 @@ type change struct {
 	plain    *scenarios.Scenario
 	// firstNotes are those of the first run without the change. Which of its trials run depends on the options.
 	firstNotes []reports.Note
+	// kept names what has findings in that run which nothing could assume away.
+	kept []string
 }
-
-// mostAssumptions limits how often the old version is installed again with what it has lacked. Stubs can need further stubs.
-const mostAssumptions = 5
 
 // begin returns the drill of a scenario. If that is of a change, the first run without the change has been done.
 func begin(ctx context.Context, s *scenarios.Scenario, o Options) (*drill, error) {
@@ -80,73 +78,12 @@ func (c *change) drill(o Options) (*drill, error) {
 	return newDrill(c.Scenario, o)
 }
 
-// beginOverOld installs the old version until it lacks nothing. If that does not help, the present version is drilled as a whole.
-func beginOverOld(ctx context.Context, s *scenarios.Scenario, versions *manifests.Versions, o Options) (*drill, error) {
-	c := &change{versions: versions, plain: s}
-	for round := 0; ; round++ {
-		old, err := c.versions.Old(s)
-		if err == nil {
-			err = scenarios.Check(old)
-		}
-		if err != nil {
-			return beginAsWhole(s, o, err.Error())
-		}
-		if c.before, err = afterFirstRun(ctx, old, o.sameTrials()); err != nil {
-			return nil, err
-		}
-		failed := cmp.Or(c.before.result.NotReady, c.before.result.PartlyReady)
-		if failed == nil {
-			break
-		}
-		next := c.versions.Assuming(old, cmp.Or(c.before.enlargedRun, failed).Findings())
-		if next == nil || round == mostAssumptions {
-			return beginAsWhole(s, o, firstSentence(failed.Findings()[0].String()))
-		}
-		c.versions = next
-	}
-	var err error
-	if c.Change, err = c.versions.Change(s, c.before.restLimit()); err != nil {
-		return nil, err
-	}
-	o.GetFlags = nil // No other command deploys a change.
-	return c.drill(o)
-}
-
-// withNeedsOfUpgrades begins again if a change lacks objects that an upgrade to the old version needs too, such as those of its hooks.
-func (d *drill) withNeedsOfUpgrades(ctx context.Context, o Options) (*drill, error) {
-	lacksNothing := func(f reports.Finding) bool { return len(f.Missing) == 0 }
-	if !d.hasOldVersion() || d.result.NotReady == nil || len(slices.DeleteFunc(d.result.NotReady.Findings(), lacksNothing)) == 0 {
-		return d, nil
-	}
-	c, old := d.options.change, d.options.change.before
-	upgrade, _, err := manifests.VersionsOf(old.scenario).Again(old.scenario, nil, old.restLimit())
-	if err != nil || scenarios.Check(upgrade.Scenario) != nil {
-		return d, nil //nolint:nilerr // Nothing further is known then.
-	}
-	result, err := old.deploy(ctx, upgrade)
-	next := c.versions.Assuming(old.scenario, slices.DeleteFunc(result.findings, lacksNothing))
-	if err != nil || next == nil {
-		return d, err
-	}
-	if d, err = beginOverOld(ctx, c.plain, next, o); err != nil {
-		return nil, err
-	}
-	return d, d.survey(ctx)
-}
-
 // drillBefore returns the drill without the change, or nil if c is nil.
 func (c *change) drillBefore() *drill {
 	if c == nil {
 		return nil
 	}
 	return c.before
-}
-
-func beginAsWhole(s *scenarios.Scenario, o Options, why string) (*drill, error) {
-	whole := *s
-	whole.AddNote(manifests.OldVersionUnused(manifests.VersionsOf(s).From, why))
-	o.GetFlags = nil
-	return newDrill(&whole, o)
 }
 
 // hasOldVersion reports whether the drill's scenario installs an old version first.
@@ -209,6 +146,9 @@ func (c *change) markKnown(notes []reports.Note) {
 	ofAllRuns := slices.Concat(c.before.result.Notes, c.before.tally.Notes)
 	for i := range notes {
 		n, old := &notes[i], c.firstNotes
+		if n.Code == manifests.CodeSetAside { // It is about both versions.
+			continue
+		}
 		if n.IsDefect() {
 			old = ofAllRuns
 		}

@@ -249,7 +249,7 @@ func TestTheOldVersionIsKnownToRun(t *testing.T) {
 			want: []string{"defect drill-lost-requests"}},
 		{name: "strategy that is new", old: plain(single), present: plain(with(single, "replicas: 1", recreatedOne)),
 			want: []string{"all-replicas-lost"}, says: "the update strategy"},
-		{name: "old version that cannot be read", old: plain("{"), present: plain(shop), says: "everything is judged"},
+		{name: "old version that cannot be read", old: plain("{"), present: plain(shop)},
 	})
 }
 

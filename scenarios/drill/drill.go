@@ -58,6 +58,8 @@ type Options struct {
 
 	// change is nil unless the scenario deploys a change. Before and Baseline are then those of the old version.
 	change *change
+	// keepsFindings lets trials follow a first run with findings.
+	keepsFindings bool
 }
 
 // Run carries out a drill with a scenario of scenarios.FromManifests, FromChange or FromCluster. All runs have the options' seed,
@@ -93,7 +95,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if err := d.survey(ctx); err != nil {
 		return nil, err
 	}
-	if d, err = d.withNeedsOfUpgrades(ctx, o); err != nil {
+	if d, err = d.withFurtherAssumptions(ctx, o); err != nil {
 		return nil, err
 	}
 	if d.result.NotReady != nil {

@@ -165,6 +165,9 @@ func (d *drill) isReady(c *cluster.Cluster, report *reports.Report) bool {
 	d.tally.Findings = slices.DeleteFunc(d.tally.Findings, func(f *reports.Tallied) bool {
 		return known != nil && f.Source != reports.SourcePromise && hasLike(known.Findings, f)
 	})
+	if d.options.keepsFindings {
+		return true
+	}
 	// If objects of an imported cluster are not as expected, that fails the drill, but the trials can still tell about the others.
 	if report.Partial != "" || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool {
 		return known != nil || !d.isImported() || f.Source != reports.SourceObject && f.Source != reports.SourceExpectation

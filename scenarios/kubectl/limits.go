@@ -8,7 +8,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Counter adds up the objects and replicas that commands ask for. Its methods return an error if that is more than it allows.
@@ -35,7 +37,10 @@ func Count(totals Counter, objects []Manifest) error {
 
 // Problem returns a *format.Error about a field of the object, with its file and line.
 func (m Manifest) Problem(field string, err error) error {
-	return m.origin.fieldError(field, fmt.Sprintf("%s: %s%s: %v", title(m.resource, m.object.GetName()), m.origin.item, field, err))
+	what := fmt.Sprintf("%s: %s%s: %v", title(m.resource, m.object.GetName()), m.origin.item, field, err)
+	problem := m.origin.fieldError(field, what)
+	problem.Cause = &flaws.ObjectError{Ref: refs.To(m.resource, api.KeyOf(m.object)), Message: what}
+	return problem
 }
 
 // Count adds what the command asks for to the totals of a scenario, as far as that is known before it runs.

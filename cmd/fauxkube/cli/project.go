@@ -142,6 +142,9 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	edits := project.Edits{Files: from.edits, IsRead: isRead}
 	result := project.NewResult(d.project, old, from.name, outcomes, edits)
 	result.Notes = append(result.Notes, from.version.Behind(ctx)...)
+	if d.changes != nil {
+		result.Notes = append(result.Notes, d.changes.setAside...)
+	}
 	return result, errors.Join(problems...)
 }
 

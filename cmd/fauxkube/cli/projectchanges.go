@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-// targetChanges tells which targets differ from the old version. What cannot be read counts as changed, so that its drill says why.
+// targetChanges tells which targets differ from the old version.
 type targetChanges struct {
 	*projectDrill
 	// old is nil if the old version has no project's file.
@@ -21,6 +21,8 @@ type targetChanges struct {
 	// unchanged has the same for targets.
 	unchanged map[*project.Target]bool
 	linked    map[*project.Target]*scenarios.Target
+	// setAside has the warnings about the targets that are the same.
+	setAside []reports.Note
 }
 
 // setOldInputs makes the flags read the old version with the entry that its target had then.
@@ -51,7 +53,17 @@ func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
 	case f.cluster != "" && !c.hasSameCluster(f):
 		return false
 	}
-	return !f.hasManifests() || hasSameObjects(c.app, f)
+	old := f.from.old()
+	var notes []reports.Note
+	old.SetAside = func(found ...reports.Note) { notes = found }
+	if f.hasManifests() && !hasSameObjects(c.app, f, old) {
+		return false
+	}
+	for _, n := range notes {
+		n.Subject, n.Message = t.Name, t.Name+": "+n.Message
+		c.setAside = append(c.setAside, n)
+	}
+	return true
 }
 
 // hasSameCluster compares the cluster's file or folder, and the files that it names.
@@ -74,7 +86,7 @@ func (c *targetChanges) hasSameCluster(f *drillFlags) bool {
 }
 
 // hasSameObjects runs helm only if the inputs of a chart differ, or if the chart may lead to other files.
-func hasSameObjects(a *app, f *drillFlags) bool {
+func hasSameObjects(a *app, f *drillFlags, old scenarios.OldVersion) bool {
 	o, err := manifestOptions(a, &f.runFlags, new([]reports.Note))
 	if err != nil {
 		return false
@@ -82,7 +94,7 @@ func hasSameObjects(a *app, f *drillFlags) bool {
 	charts := &comparedCharts{}
 	same := func(view chartView) bool {
 		charts.view = view
-		return scenarios.SameObjects(f.manifests, charts.in(o), f.from.old())
+		return scenarios.SameObjects(f.manifests, charts.in(o), old)
 	}
 	return same(byInputs) || charts.found && same(asInstalled) && (!charts.knowUpgrades || same(asUpgraded))
 }

@@ -145,7 +145,7 @@ func chartDocuments(data []byte) (all []chartDocument) {
 // readChart renders the chart, and sorts its documents.
 func (r *reader) readChart(o Options) {
 	if data, err := r.render(o); err != nil {
-		r.problems = append(r.problems, err)
+		r.problems = append(r.problems, r.unlessSetAside(err, append([]string{o.Chart}, o.Values...)...))
 	} else {
 		r.given.generated = append(r.given.generated, folders.File{Path: o.Chart, Data: data})
 		r.decodeChart(o.Chart, data)

@@ -97,6 +97,9 @@ func (d deployment) documents() *documents {
 		all.put(diff.Document{Ref: ref, Place: d.scenario.Places[ref], Content: contentOf(m)})
 	}
 	all.installed = len(all.all)
+	for _, o := range in.unapplied {
+		all.doubts = append(all.doubts, doubt{all.add(o.Object, in.given.namespace), o.reason})
+	}
 	tools := map[gitops.Reference]reports.Ref{}
 	for _, o := range gitops.ToolObjects(in.units()) {
 		ref := all.add(o, "")
@@ -113,9 +116,6 @@ func (d deployment) documents() *documents {
 			g.objects = append(g.objects, tools[ref])
 		}
 		all.groups = append(all.groups, g)
-	}
-	for _, o := range in.unapplied {
-		all.doubts = append(all.doubts, doubt{all.add(o.Object, in.given.namespace), o.reason})
 	}
 	all.doubts = append(all.doubts, in.doubts...)
 	return all

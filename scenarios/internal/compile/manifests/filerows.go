@@ -94,8 +94,10 @@ func (in *inputs) editsSkipped(edits []diff.Edit) bool {
 	if in.given.isPartial {
 		files = slices.Clone(in.given.files)
 	}
-	for _, u := range in.sync.skippedUnits() {
-		files = append(files, u.Files...)
+	for _, u := range in.units() {
+		if u.Skipped {
+			files = append(files, u.Files...)
+		}
 	}
 	files = files.Resolved()
 	return slices.ContainsFunc(edits, func(e diff.Edit) bool {

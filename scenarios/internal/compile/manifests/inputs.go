@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
@@ -55,6 +56,11 @@ type inputs struct {
 	// unapplied are those that were left out for another reason.
 	unapplied []unappliedObject
 	doubts    []doubt
+	// flaws is nil without an old version. refused is what variant.refused and variant.stuck have left out.
+	flaws   *flaws.Ledger
+	refused []flaws.Flaw
+	// asideObjects are those of unapplied that are set aside.
+	asideObjects []reports.Ref
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
 	// createdFirst are the namespaces that a step creates before the installation.
@@ -110,6 +116,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		cluster.Define(r.resources)
 	}
 	r.variant, r.rewritten = o.variant, o.variant.inline
+	r.flaws = cmp.Or(o.variant.ledger, flaws.NewLedger(o.variant.flaws))
 	r.continueFrom(o.variant.previous)
 	r.decodeStubs(o.variant.assumed)
 	if o.follows() {
@@ -120,7 +127,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings
 	for _, folder := range o.Kustomizations {
-		data, err := r.buildGiven(folder, o, &warnings)
+		data, err := r.buildReadable(folder, o, &warnings)
 		sources, r.problems = append(sources, folders.File{Path: folder, Data: data}), append(r.problems, err)
 	}
 	s.AddNote(warnings.Notes()...)
@@ -143,7 +150,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 	}
 	r.decodePlain(sources)
 	r.refuseTakeover(o.Chart, o.variant.withoutMoved(append(o.variant.previous.unreleased(), objectsIn(r.plain)...)), o.CreateNamespaces)
-	if errors.Join(r.problems...) != nil {
+	if r.problem() != nil {
 		r.decodeUnits(r.newPlan(false)) // One attempt shows all errors.
 		return nil, errors.Join(r.problems...)
 	}
@@ -156,6 +163,7 @@ func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster)
 		return nil, err
 	}
 	r.plain = plain
+	r.rewritten = r.rewritten || len(r.flaws.Found()) > 0
 	s.AddNote(slices.Concat(nodeNotes(r.all()), notes)...)
 	if err := r.assumeReferences(ran, cluster); err != nil {
 		return nil, err
@@ -262,9 +270,10 @@ func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
 			path, kept[standardInput] = standardInput, o.Stdin
 		}
 		found, notes, err := folders.Expand(keep, path, o.Recursive)
-		r.paths, r.problems = append(r.paths, path), append(r.problems, err)
+		r.paths, r.problems = append(r.paths, path), append(r.problems, r.unlessSetAside(err, path))
 		r.scenario.AddNote(notes...)
 		for _, file := range found {
+			file.Data = r.flaws.Readable(file, gitops.CheckDocument)
 			all, r.files = append(all, file), append(r.files, file.Path)
 		}
 	}
@@ -273,8 +282,16 @@ func (r *reader) readFiles(paths []string, o Options) (all []folders.File) {
 
 // decode returns the objects of a file. explicit refuses those that name another namespace.
 func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.Manifest {
+	file.Data = r.roots.take(file, generated, r.scenario.Spec.AcceptInactive)
+	objects, err := r.decodeReadable(file, func(part folders.File) ([]kubectl.Manifest, error) {
+		return r.decodeStrictly(part, explicit, generated)
+	})
+	r.problems = append(r.problems, err)
+	return r.edited(r.onLargeNodes(r.withoutRefused(objects)))
+}
+
+func (r *reader) decodeStrictly(file folders.File, explicit, generated bool) ([]kubectl.Manifest, error) {
 	s := r.scenario
-	file.Data = r.roots.take(file, generated, s.Spec.AcceptInactive)
 	objects, err := kubectl.ParseManifests(file.Path, file.Data, cmp.Or(r.namespace, metav1.NamespaceDefault), explicit, kubectl.Files{
 		SkipUnknownKinds: s.SkipUnknownKinds, SkipKinds: s.Spec.AcceptInactive, Resources: r.resources, Generated: generated, Noted: s.AddNote,
 		Lenient: r.chart.lenient,
@@ -296,8 +313,7 @@ func (r *reader) decode(file folders.File, explicit, generated bool) []kubectl.M
 			err = &format.Error{File: file.Path, What: what}
 		}
 	}
-	r.problems = append(r.problems, err)
-	return r.edited(objects)
+	return objects, err
 }
 
 // nodeNotes says that Nodes in manifests do not get machines.

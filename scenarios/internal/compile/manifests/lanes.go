@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
@@ -92,7 +91,7 @@ func inOrder(lanes []*lane) (all []*task, err error) {
 	var visit func(t *task, path []*task) error
 	visit = func(t *task, path []*task) error {
 		if i := slices.Index(path, t); i >= 0 {
-			return cycleError(path[i:])
+			return cycleOfTasks{cycleError(path[i:]), path[i:]}
 		}
 		for _, before := range t.after {
 			if done[before] {

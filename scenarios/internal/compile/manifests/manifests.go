@@ -108,6 +108,8 @@ type Runner struct {
 	Helm func(ChartStep) format.Action
 	// ObjectsAfter runs the steps of a scenario, and returns what the function lookup of a chart then finds.
 	ObjectsAfter func(context.Context, *format.Scenario) ([]api.Object, error)
+	// Check, if not nil, returns the mistakes that keep a scenario from running.
+	Check func(*format.Scenario) error
 	// previous is that of Options.variant.
 	previous *previous
 	// namedChart, if set, is a helm step that takes the place of the chart's installation.

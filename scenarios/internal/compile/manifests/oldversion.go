@@ -18,6 +18,8 @@ type OldVersion struct {
 	// Only the fields that say what is deployed, and in which namespace, are used.
 	Options *Options
 	Files   []string
+	// SetAside, if not nil, gets the notes about what is wrong in both versions when SameObjects finds no difference.
+	SetAside func(...reports.Note)
 	// Edits are the files that differ from that version. If it is nil, only the files that the options lead to are compared.
 	Edits []diff.Edit
 	// Target, if not nil, stands for these manifests among the other deployments of their repository.

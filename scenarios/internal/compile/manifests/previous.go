@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -20,6 +21,12 @@ type variant struct {
 	previous *previous
 	// inline keeps steps from naming files, which the versions share.
 	inline bool
+	// isOld says that this is the old version of a change. refused are the objects that are set aside.
+	isOld   bool
+	refused []reports.Ref
+	allowances
+	// ledger, if not nil, is used instead of a new one.
+	ledger *flaws.Ledger
 	// assumed are stubs that the user has not given.
 	assumed []folders.File
 	// edit, if not nil, changes each object.

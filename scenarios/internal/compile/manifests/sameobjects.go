@@ -4,29 +4,47 @@ import (
 	"encoding/json"
 	"errors"
 	"reflect"
-	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// SameObjects reports whether both versions can be read and have the same objects and stubs.
+// SameObjects reports whether both versions have the same objects, stubs and flaws.
 func SameObjects(files []string, o Options, run Runner, old OldVersion) bool {
 	o.ofChange = true
-	present, err := readContents(files, o, run, old.Edits)
-	if kinds := appendUndefined(nil, err); len(kinds) > 0 { // Their objects are compared as documents.
-		o.AcceptInactive = slices.Concat(o.AcceptInactive, kinds)
-		present, err = readContents(files, o, run, old.Edits)
-	}
+	present, found, err := readSnapshot(files, o, run, old.Edits)
 	if err != nil {
 		return false
 	}
 	files, o = old.inputs(files, o)
-	earlier, err := readContents(files, o, run, old.Edits)
-	return err == nil && reflect.DeepEqual(present, earlier)
+	earlier, _, err := readSnapshot(files, o, run, old.Edits)
+	same := err == nil && reflect.DeepEqual(present, earlier)
+	if same && old.SetAside != nil {
+		old.SetAside(setAsideNotes(found)...)
+	}
+	return same
+}
+
+// snapshot is what is compared of a version.
+type snapshot struct {
+	objects map[string][]string
+	flaws   *flaws.Set
+	leftOut [][]byte
+}
+
+func readSnapshot(files []string, o Options, run Runner, edits []diff.Edit) (snapshot, []flaws.Flaw, error) {
+	o.variant.ledger = flaws.NewLedger(flaws.Any())
+	objects, err := readContents(files, o, run, edits)
+	found := o.variant.ledger.Found()
+	s := snapshot{objects: objects, flaws: flaws.SetOf(found)}
+	for _, f := range found {
+		s.leftOut = append(s.leftOut, f.LeftOut)
+	}
+	return s, found, err
 }
 
 // contents has objects as JSON, by their role and name. An object that is given twice has two entries, because the later one wins.

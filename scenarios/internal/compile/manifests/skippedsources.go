@@ -28,7 +28,7 @@ func (p *syncPlan) skippedUnits() []*gitops.Unit {
 	if p == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(p.units), func(u *gitops.Unit) bool { return !u.Skipped })
+	return slices.DeleteFunc(slices.Clone(p.units), func(u *gitops.Unit) bool { return !u.Skipped || u.SetAside })
 }
 
 // nothingLeft is the error for a plan that has skipped units and no workload.

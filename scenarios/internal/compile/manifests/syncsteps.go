@@ -45,6 +45,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		y.addUnit(u)
 	}
 	y.link()
+	breakCycles(y.lanes, in.flaws)
 	tasks, err := inOrder(y.lanes)
 	if err != nil {
 		return errors.Join(y.err, err)
@@ -67,7 +68,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 		in.writers = y.addSideBySide(tasks)
 	}
 	y.removeLast(in, y.plan.unassigned(in.removed))
-	return y.err
+	return in.flaws.Remaining(y.err)
 }
 
 func (in *inputs) newSyncer(s *format.Scenario, o Options, run Runner) *syncer {

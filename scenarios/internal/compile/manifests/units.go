@@ -97,7 +97,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 	r.units, err = gitops.Follow(given, gitops.Environment{
 		Options: *o.GitOps, Read: r.scenario.Read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
-		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision,
+		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision, Flaws: r.flaws,
 		Earlier: r.variant.previous.units(), RaisesVersions: r.variant.raisesVersions, Resumed: r.variant.resumed,
 	})
 	for _, u := range r.units {
@@ -123,7 +123,7 @@ func (r *reader) follow(o Options) error {
 	p := r.newPlan(annotated)
 	p.addWaves(nil, r.plain)
 	r.decodeUnits(p)
-	if err := errors.Join(r.problems...); err != nil {
+	if err := r.problem(); err != nil {
 		return err
 	}
 	r.sync, r.plain = p, p.distinct(r.scenario)
@@ -145,6 +145,7 @@ func (r *reader) decodeUnits(p *syncPlan) {
 	definers := r.definers()
 	for _, u := range p.units {
 		r.namespace = u.Target
+		r.setAsideIfStuck(u)
 		before := len(r.problems)
 		if u.GetKind() == gitops.HelmRelease {
 			p.addChart(u, r.decodeRelease(u, definers))
@@ -155,7 +156,9 @@ func (r *reader) decodeUnits(p *syncPlan) {
 		if r.target != nil {
 			r.noteHashes(u.String(), textOf(u))
 		}
-		if errors.Join(r.problems[before:]...) != nil {
+		err := r.flaws.Remaining(r.problems[before:]...)
+		r.problems = append(r.problems[:before], err)
+		if err != nil {
 			u.Refuse()
 		}
 		if u.NewNamespace != nil {
@@ -202,7 +205,7 @@ func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 // withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
 func (r *reader) withoutUndefined(path string, err error) error {
 	var joined interface{ Unwrap() []error }
-	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped }) {
+	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped && !u.SetAside }) {
 		return err
 	}
 	var others []error

@@ -4,11 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 )
 
 // CodeOldVersionUnused is the code of the note that a change is drilled as a whole.
@@ -57,7 +59,15 @@ func (v *Versions) HasOld() bool { return v != nil && v.old != nil }
 
 func (from source) build() (deployment, error) {
 	s, in, err := build(from.files, from.options, from.run)
-	return deployment{s, in}, err
+	if err != nil {
+		return deployment{}, err
+	}
+	for _, name := range from.options.variant.drivers {
+		s.Spec.Cluster.CSIDrivers = appendNew(slices.Clip(s.Spec.Cluster.CSIDrivers), name)
+	}
+	in.doubtLeftOut()
+	s.AddNote(setAsideNotes(slices.Concat(in.flaws.Found(), in.refused))...)
+	return deployment{s, in}, nil
 }
 
 // buildAccepting is build for options whose accepted kinds may be those of another version.
@@ -80,13 +90,17 @@ func (from source) versions() (*Versions, error) {
 }
 
 // ChangeScenario is like Scenario, but the result also knows an old version. On a cluster that has workloads, these are the old
-// version, and its files only say what the change deletes. An old version that cannot be read is left out, with a note.
+// version, and its files only say what the change deletes. What is wrong in both versions is set aside.
 func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (s *format.Scenario, err error) {
 	o.ofChange = true
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
 	present, past = old.Target.amongOthers(present, past)
+	past.options.variant.isOld = true
 	before, k, unreadable := readOld(past)
+	if flaws.IsOfEnvironment(unreadable) {
+		return nil, unreadable
+	}
 	defer func() {
 		if err == nil {
 			compareWith(s, old, before)
@@ -96,6 +110,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 		return present.without(old, unreadable, onWorkloads)
 	}
 	if onWorkloads {
+		present.options.variant.flaws = k.flaws
 		return present.overCluster(before)
 	}
 	if resumed, isResumed := past.withResumed(before, present); isResumed {
@@ -105,7 +120,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if r := before.in.chart.release; r != nil && past.options.Release+o.Release == "" {
 		present.options.Release = r.name // It stays even if the chart's own name changes.
 	}
-	v, err := k.addTo(present).versions()
+	v, err := k.readPresent(present)
 	if err != nil {
 		return nil, err
 	}
@@ -138,18 +153,60 @@ func OldVersionUnused(name, why string) reports.Note {
 	return reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Message: fmt.Sprintf(text, name, layout.OneLine(why))}
 }
 
-// readOld reads an old version. The definitions of its custom kinds are assumed to exist.
+// readOld reads an old version. The definitions of its custom kinds are assumed to exist, and its flaws are set aside.
 func readOld(from source) (d deployment, k known, err error) {
 	if len(from.files)+len(from.options.Kustomizations) == 0 && from.options.Chart == "" {
 		return d, k, errors.New("it does not have these manifests")
 	}
+	k.flaws = flaws.Any()
 	for {
-		d, err = k.addTo(from).build()
-		before := len(k.inactive)
-		if k.inactive = appendUndefined(k.inactive, err); len(k.inactive) == before {
-			return d, k, err
+		d, err = k.addTo(from).buildAccepting()
+		if k.addUndefined(d, err) || k.addRefusals(from.refusalsOf(d, err)...) || err == nil && k.addLargeNodes(d) {
+			continue
 		}
+		if err == nil {
+			k.flaws = flaws.SetOf(d.in.flaws.Found())
+			k.addDrivers(d)
+		}
+		return d, k, err
 	}
+}
+
+// readPresent reads the present version without the objects that are refused like those of the old one.
+func (k *known) readPresent(from source) (*Versions, error) {
+	for {
+		v, err := k.addTo(from).versions()
+		if len(k.refused) > 0 && k.confirmRefusals(from.refusalsOf(api.Deref(v, Versions{}).present, err)) {
+			continue
+		}
+		return v, err
+	}
+}
+
+// refusalsOf returns the objects for which the result of build cannot run.
+func (from source) refusalsOf(d deployment, err error) []refusal {
+	if err == nil && from.run.Check != nil && from.run.Cluster == nil {
+		err = from.run.Check(d.scenario)
+	}
+	return refusalsOfError(err)
+}
+
+// addUndefined adds the custom kinds whose definitions the result of build lacks.
+func (k *known) addUndefined(d deployment, err error) bool {
+	before := len(k.inactive)
+	if err == nil {
+		err = errorsOf(d.in.flaws.Found())
+	}
+	k.inactive = appendUndefined(k.inactive, err)
+	return len(k.inactive) > before
+}
+
+func errorsOf(found []flaws.Flaw) error {
+	var all []error
+	for _, f := range found {
+		all = append(all, f.Err)
+	}
+	return errors.Join(all...)
 }
 
 // appendUndefined adds the custom kinds that a tree of errors is about.
@@ -198,6 +255,9 @@ func (d deployment) keepAccepted(first int) {
 	lacks := func(name string) bool {
 		only := &format.Scenario{Spec: format.Spec{AcceptInactive: []string{name}}}
 		isServed := func(o api.Object) bool { return acceptsInactive(only, api.ResourceOf(o)) }
+		if api.ForName(strings.ToLower(name)) != nil { // Controllers create objects of built-in kinds, such as pods.
+			return false
+		}
 		isSkipped := func(s skippedObject) bool { return acceptsInactive(only, &api.Resource{Kind: s.kind.Kind}) }
 		return !slices.ContainsFunc(objectsIn(d.in.all()), isServed) && !slices.ContainsFunc(d.in.skipped, isSkipped)
 	}

@@ -97,6 +97,9 @@ func (n *Nodes) Objects() (all []api.Object) {
 			node.Name = fmt.Sprintf("%s-%d", n.prefix(), i)
 		}
 		node.Labels = api.With(n.Labels, corev1.LabelTopologyZone, n.Zones[i%len(n.Zones)])
+		if n.Labels[LargeKey] != "" {
+			node.Spec.Taints = []corev1.Taint{{Key: LargeKey, Effect: corev1.TaintEffectNoSchedule}}
+		}
 		all = append(all, node)
 	}
 	return all

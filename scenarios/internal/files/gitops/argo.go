@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
@@ -184,7 +185,7 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 	case kustomize:
 		return nil, u.Problem("spec.source.kustomize", "%s is not read as a kustomization", folder)
 	}
-	return d.read(t, folder, func() { _ = f.leaveOut(u, "Jsonnet", false) })
+	return d.read(t, folder, f.Flaws, func() { _ = f.leaveOut(u, "Jsonnet", false) })
 }
 
 // argoKustomization allows files outside of a kustomization's folder, unless the manifests have an argocd-cm that does not.
@@ -372,7 +373,7 @@ func (a *argoKustomize) edit(k *types.Kustomization, t *tree, folder string) {
 }
 
 // read returns the objects of a folder. Like Argo CD, it passes over files that do not look like manifests.
-func (d *argoDirectory) read(t *tree, folder string, skipJsonnet func()) (all []Object, err error) {
+func (d *argoDirectory) read(t *tree, folder string, ledger *flaws.Ledger, skipJsonnet func()) (all []Object, err error) {
 	err = t.walk(folder, "", func(name string, isFolder bool) (bool, error) {
 		file := filepath.Join(folder, name)
 		switch {
@@ -390,6 +391,10 @@ func (d *argoDirectory) read(t *tree, folder string, skipJsonnet func()) (all []
 		}
 		objects, err := Parse(folders.File{Path: file, Data: data}, false)
 		if has("apiVersion") && has("kind") && has("metadata") || slices.ContainsFunc(objects, func(o Object) bool { return o.GetKind() != "" }) {
+			if err != nil {
+				data = ledger.Readable(folders.File{Path: file, Data: data}, CheckDocument)
+				objects, err = Parse(folders.File{Path: file, Data: data}, false)
+			}
 			all = append(all, objects...)
 			return false, err
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 )
@@ -91,6 +92,8 @@ type Environment struct {
 	// Inactive are kinds that are not followed.
 	Inactive []string
 	Note     func(...reports.Note)
+	// Flaws excuses mistakes. It may be nil.
+	Flaws *flaws.Ledger
 }
 
 // Unit is an Application, ApplicationSet, Kustomization or HelmRelease with what it applies.
@@ -126,6 +129,8 @@ type Unit struct {
 	Install, Upgrade HelmAction
 	Timeout          time.Duration
 	Skipped          bool
+	// SetAside says that it is skipped for a mistake that is excused. Nothing is assumed about its objects.
+	SetAside bool
 	// ServerSide says that an Application syncs, or a HelmRelease installs, with server-side apply.
 	ServerSide bool
 	// UpgradeServerSide is spec.upgrade.serverSideApply of a HelmRelease.
@@ -225,6 +230,8 @@ type follower struct {
 	// withheld has the API groups that the chart of a unit does not see.
 	withheld   map[Reference][]string
 	renderings []rendering
+	// trace has what was read for the latest unit.
+	trace *flaws.Trace
 }
 
 type warning struct {
@@ -236,11 +243,13 @@ type warning struct {
 // Follow returns the units among the objects, and those that these apply, with parents first. It goes on after an error, so that it
 // returns all of them, along with the units that could be read.
 func Follow(given []Object, e Environment) ([]*Unit, error) {
+	excused := len(e.Flaws.Found())
 	f, err := readAll(given, e, nil)
 	if err != nil {
 		return nil, err
 	}
 	if withheld := f.prematureGroups(); len(withheld) > 0 {
+		e.Flaws.Truncate(excused)
 		f, err = readAll(given, e, withheld)
 		if err != nil {
 			return nil, err
@@ -267,6 +276,8 @@ func readAll(given []Object, e Environment, withheld map[Reference][]string) (*f
 		searched: map[string][]Object{}, needs: map[string]need{}, withheld: withheld,
 	}
 	f.Read = f.recording(e.Read)
+	f.trace = &flaws.Trace{Source: e.Read}
+	f.Read = f.trace.Read
 	f.Sources = labels.Merge(e.Sources, nil)
 	f.Capabilities.Expected = slices.Clone(e.Capabilities.Expected)
 	f.add(nil, given)
@@ -306,6 +317,7 @@ func (f *follower) pass(s stage) (progress bool) {
 		if u.expanded {
 			continue
 		}
+		f.trace.Paths = nil
 		objects, err := f.expand(u)
 		if errors.As(err, new(missingError)) && s < giveUp {
 			continue
@@ -326,6 +338,8 @@ func (f *follower) finish(u *Unit, objects []Object, err error) {
 	switch {
 	case errors.Is(err, errSkipped):
 		u.Skipped = true
+	case f.setsAside(u, err):
+		u.Skipped, u.SetAside, objects = true, true, nil
 	case err != nil:
 		f.refuse(u.Reference(), err)
 		u.Skipped, u.hidden, objects = true, u.GetKind() != HelmRelease, nil
@@ -363,7 +377,7 @@ func (f *follower) expand(u *Unit) ([]Object, error) {
 	}
 	if !u.validated {
 		u.validated = true
-		if err := f.validate(u.Object, u.Parent); err != nil {
+		if err := f.validate(u.Object, u.Parent); err != nil && !f.ignores(u.Reference(), err) {
 			return nil, err
 		}
 	}

@@ -277,7 +277,7 @@ func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
 	}
 	const file = "rendered.yaml"
 	t := &tree{root: chart, copies: map[string]string{filepath.Join(chart, file): file}, disk: func(string) ([]byte, error) { return text, nil }}
-	patched, _, err := build(nil, t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
+	patched, _, err := new(follower).buildEdited(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
 		k.Resources, k.Patches, k.Images = []string{file}, p.Patches, p.Images
 		return nil
 	})

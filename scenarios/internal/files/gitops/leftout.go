@@ -39,6 +39,9 @@ func (f *follower) leaveOut(u *Unit, what string, mappable bool) error {
 		return f.skip(u, what)
 	}
 	u.Skipped = true
+	if f.ignores(u.Reference(), u.Problem("", "it needs %s, which is not available", what)) {
+		return errSkipped
+	}
 	f.needs[what] = need{users: append(f.needs[what].users, u.String()), mappable: mappable}
 	return errSkipped
 }
@@ -67,6 +70,9 @@ func (r Reference) fullName() string {
 
 // refuse records a mistake, and the object that must be left out to get past it.
 func (f *follower) refuse(ref Reference, problem error) {
+	if f.ignores(ref, problem) {
+		return
+	}
 	f.problems = append(f.problems, problem)
 	if !slices.Contains(f.refused, ref) {
 		f.refused = append(f.refused, ref)

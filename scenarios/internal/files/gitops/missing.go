@@ -120,7 +120,7 @@ func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 		resume := recorder.Pause()
 		defer resume()
 	}
-	t := &tree{root: root, disk: f.Read}
+	t := &tree{root: root, disk: f.trace.Source}
 	for _, folder := range t.above(f.folderOf(u.root().File)) {
 		found := slices.DeleteFunc(slices.Clone(f.referable(t, folder)), func(o Object) bool {
 			return Reference{o.GetKind(), cmp.Or(o.GetNamespace(), ref.Namespace), o.GetName()} != ref
@@ -159,7 +159,7 @@ func (f *follower) referable(t *tree, folder string) []Object {
 
 // folderOf returns the folder of a file, or the path itself if it is that of a kustomization.
 func (f *follower) folderOf(path string) string {
-	if _, isFolder := folders.List(f.Read, path); isFolder {
+	if _, isFolder := folders.List(f.trace.Source, path); isFolder {
 		return filepath.Clean(path)
 	}
 	return filepath.Dir(path)
@@ -188,7 +188,7 @@ func (f *follower) assumesConfigMap(u *Unit, ref Reference) bool {
 // mayHaveUnits reports whether a unit that was not read may apply others to a namespace. One that is named for definitions does not.
 func (u *Unit) mayHaveUnits(namespace string) bool {
 	isForDefinitions := strings.Contains(u.GetName(), "crd") || strings.Contains(u.text("spec", "path"), "crd")
-	return u.Skipped && !u.partial && u.GetKind() != HelmRelease && !isForDefinitions && u.MayDeployTo(namespace)
+	return u.Skipped && !u.SetAside && !u.partial && u.GetKind() != HelmRelease && !isForDefinitions && u.MayDeployTo(namespace)
 }
 
 // link resolves dependsOn.

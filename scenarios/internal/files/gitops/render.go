@@ -50,15 +50,15 @@ type editor func(*types.Kustomization) error
 
 // build builds what is available of a unit's kustomization.
 func (f *follower) build(u *Unit, t *tree, folder string, restrictions types.LoadRestrictions, edit editor) ([]Object, error) {
-	objects, leftOut, err := build(&f.ofKustomize, t, folder, restrictions, edit)
+	objects, leftOut, err := f.buildEdited(t, folder, restrictions, edit)
 	for _, what := range leftOut {
 		_ = f.leaveOut(u, what, false)
 	}
 	return objects, err
 }
 
-// build builds the kustomization of a folder, or an empty one, after an edit.
-func build(w *kustomize.Warnings, t *tree, folder string, limits types.LoadRestrictions, edit editor) ([]Object, []string, error) {
+// buildEdited builds the kustomization of a folder, or an empty one, after an edit.
+func (f *follower) buildEdited(t *tree, folder string, limits types.LoadRestrictions, edit editor) ([]Object, []string, error) {
 	var k types.Kustomization
 	file := t.kustomizationIn(folder)
 	if file != "" {
@@ -80,7 +80,12 @@ func build(w *kustomize.Warnings, t *tree, folder string, limits types.LoadRestr
 		}
 		return t.read(path)
 	}
-	data, leftOut, err := w.BuildAvailable(read, folder, limits)
+	data, leftOut, err := f.ofKustomize.BuildAvailable(read, folder, limits)
+	if err != nil {
+		if readable := kustomize.WithoutFlaws(read, folder, f.Flaws); readable != nil {
+			data, leftOut, err = f.ofKustomize.BuildAvailable(readable, folder, limits)
+		}
+	}
 	if err != nil {
 		return nil, nil, err
 	}

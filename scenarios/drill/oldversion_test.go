@@ -1,0 +1,166 @@
+package drill
+
+import (
+	"errors"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+)
+
+// brokenObjects cannot be read, are refused, or never work.
+var brokenObjects = map[string]string{
+	"unknown field":        with(settings, "data:", "date:"),
+	"wrong type":           with(settings, "{a: b}", "7"),
+	"no name":              with(settings, "name: settings, ", ""),
+	"no kind":              "\n---\na: b",
+	"removed version":      with(migration, "batch/v1", "extensions/v1beta1"),
+	"too many pods":        with(migration, "spec: {template", "spec: {parallelism: 99999999, template"),
+	"invalid field":        with(migration, "Never", "Always"),
+	"invalid namespace":    with(settings, "default", "No_"),
+	"late namespace":       with(settings, "default", "late") + "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: late}}",
+	"unknown scheduler":    with(migration, "Never", "Never, schedulerName: other"),
+	"inline volume":        with(migration, "Never", "Never, volumes: [{name: s, csi: {driver: example.com}}]"),
+	"larger than any node": with(migration, "image:", "resources: {requests: {cpu: 48}}, image:"),
+}
+
+// firstRunOfChange deploys a change, without any trial.
+func firstRunOfChange(t *testing.T, old, present tree) *drill {
+	t.Helper()
+	o := Options{Seed: 1}
+	d, err := begin(t.Context(), changeOfTrees(t, old, present), o)
+	if err == nil {
+		err = d.survey(t.Context())
+	}
+	if err == nil {
+		d, err = d.withFurtherAssumptions(t.Context(), o)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !d.hasOldVersion() {
+		t.Fatalf("the old version is not used: %q", d.scenario.Notes)
+	}
+	return d
+}
+
+func checkFirstRun(t *testing.T, name string, old, present tree, fails bool) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		if r := firstRunOfChange(t, old, present).finish(); (len(r.Findings) > 0) != fails {
+			t.Errorf("want a failure: %v\n%s", fails, textOf(t, r))
+		}
+	})
+}
+
+func TestWhatIsBrokenInBothVersionsFailsNoChange(t *testing.T) {
+	updated := with(shop, "web:1", "web:2")
+	for name, broken := range brokenObjects {
+		checkFirstRun(t, name, plain(shop+broken), plain(updated+broken), false)
+		checkFirstRun(t, name+" in Flux", withFlux("prune: true", shop+broken), withFlux("prune: true", updated+broken), false)
+		checkFirstRun(t, name+" in a chart", tree{"chart": shop + broken}, tree{"chart": updated + broken}, false)
+	}
+	for _, event := range []string{"pre-install", "pre-upgrade"} {
+		for _, name := range []string{"invalid field", "unknown scheduler"} {
+			hook := with(brokenObjects[name], "namespace: default", "annotations: {helm.sh/hook: "+event+"}")
+			checkFirstRun(t, event+" with "+name, tree{"chart": shop + hook}, tree{"chart": updated + hook}, false)
+		}
+	}
+	hook := with(brokenObjects["unknown scheduler"], "name: migrate, namespace: default",
+		"generateName: m-, annotations: {argocd.argoproj.io/hook: PreSync}")
+	checkFirstRun(t, "hook of Argo CD", withArgo("", "", shop+hook), withArgo("", "", updated+hook), false)
+}
+
+func TestChangesOfWhatIsSetAside(t *testing.T) {
+	invalid := shop + brokenObjects["invalid field"]
+	needy := with(migration, "image:", "envFrom: [{secretRef: {name: outside}}], image:")
+	reads := with(shop, "env: []", "envFrom: [{configMapRef: {name: settings}}]")
+	checkFirstRun(t, "same mistake", plain(invalid), plain(with(invalid, "web:1", "web:2")), false)
+	checkFirstRun(t, "further mistake", plain(invalid), plain(with(invalid, "name: migrate, image", "name: M, image")), true)
+	checkFirstRun(t, "mistake beside it", plain(invalid), plain(with(invalid, "matchLabels: {app: web}", "matchLabels: {track: one}")), true)
+	checkFirstRun(t, "repair", plain(invalid), plain(shop+migration), false)
+	checkFirstRun(t, "repair of a user", plain(shop+with(needy, "batch/v1", "batch/v0")), plain(shop+needy), false)
+	checkFirstRun(t, "new user", plain(shop+brokenObjects["wrong type"]), plain(reads+brokenObjects["wrong type"]), false)
+}
+
+func TestOldWorkloadsGetTheirNodesDriversAndVolumes(t *testing.T) {
+	const template = "volumeClaimTemplates: [{metadata: {name: d}, spec: " +
+		"{storageClassName: '', accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]"
+	old := with(shop, "Deployment", "StatefulSet", "replicas: 3", "replicas: 2\n  "+template, "env: []", "resources: {requests: {cpu: 48}}",
+		"      containers:", "      volumes: [{name: s, csi: {driver: example.com}}]\n      containers:")
+	d := firstRunOfChange(t, plain(old), plain(with(old, "web:1", "web:2")))
+	if r := d.finish(); len(r.Findings)+len(d.options.change.Unready) > 0 {
+		t.Errorf("unready: %v\n%s", d.options.change.Unready, textOf(t, r))
+	}
+}
+
+// readChange returns the notes about what is set aside, and whether the versions are the same.
+func readChange(t *testing.T, old, present tree) (notes []string, same bool, err error) {
+	t.Helper()
+	oldRoot, root := old.write(t), present.write(t)
+	files := []string{filepath.Join(root, "app.yaml")}
+	o := scenarios.ManifestOptions{GitOps: &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}}}
+	if present["kustomization.yaml"] != "" {
+		files, o.Kustomizations = nil, []string{root}
+	}
+	version := scenarios.OldVersion{Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) }}
+	s, err := scenarios.FromChange(files, o, version)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, n := range s.AllNotes() {
+		if n.Code == manifests.CodeSetAside {
+			notes = append(notes, n.Message)
+		}
+	}
+	return notes, scenarios.SameObjects(files, o, version), scenarios.Check(s)
+}
+
+func (files tree) and(path, text string) tree { return api.With(files, path, text) }
+
+func TestOnlyOldMistakesInFilesAreSetAside(t *testing.T) {
+	flux := func(fields string) tree { return withFlux("prune: true, "+fields, shop) }
+	for name, version := range map[string]func(word string) tree{
+		"syntax":        func(word string) tree { return plain(shop + "\n---\n{" + word) },
+		"unknown field": func(word string) tree { return plain(with(shop, "env:", word+":")) },
+		"resource": func(word string) tree {
+			return plain(shop).and("kustomization.yaml", "resources: [app.yaml, "+word+"]")
+		},
+		"kustomization":   func(word string) tree { return plain(shop).and("kustomization.yaml", "{"+word) },
+		"file of Flux":    func(word string) tree { return flux("").and("apps/b.yaml", "{"+word) },
+		"file of Argo CD": func(word string) tree { return withArgo("", "", shop).and("apps/b.yaml", settings+"{"+word) },
+		"unit":            func(word string) tree { return flux("").and("apps/kustomization.yaml", "{"+word) },
+		"field of a unit": func(word string) tree { return flux(word + ": 1") },
+		"dependency":      func(word string) tree { return flux("dependsOn: [{name: shop}, {name: " + word + "}]") },
+		"health check":    func(word string) tree { return flux("healthChecks: [{kind: Deployment, name: " + word + "}]") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			if notes, same, err := readChange(t, version("one"), version("one")); len(notes) != 1 || !same || err != nil {
+				t.Errorf("the same mistake: notes %q, same %v, error %v", notes, same, err)
+			}
+			if _, _, err := readChange(t, version("one"), version("two")); err == nil {
+				t.Error("another mistake is no error")
+			}
+		})
+	}
+}
+
+type toolError struct{ error }
+
+func (toolError) OfEnvironment() bool { return true }
+
+func TestAMissingToolIsNeverSetAside(t *testing.T) {
+	missing := toolError{errors.New("no helm")}
+	o := scenarios.ManifestOptions{Chart: tree{"chart": shop}.write(t)}
+	o.Helm = func(scenarios.ChartRequest) (scenarios.RenderedChart, error) {
+		return scenarios.RenderedChart{}, missing
+	}
+	old := scenarios.OldVersion{Name: "main", Path: filepath.Clean}
+	if _, err := scenarios.FromChange(nil, o, old); !errors.Is(err, missing) || scenarios.SameObjects(nil, o, old) {
+		t.Errorf("got %v, want the tool's error and no comparison", err)
+	}
+}

@@ -1,0 +1,129 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+)
+
+// refusal is an object of the old version that is refused here although it can be decoded. That version is installed without it.
+type refusal struct {
+	// ref is a result of stableRef.
+	ref reports.Ref
+	// answer is the signature of the error.
+	answer string
+	// lasts says that the present version of the object is set aside too: it is the same, or has got the same answer.
+	lasts bool
+}
+
+// errRefused takes the place of the answer in notes, because that may quote a secret.
+var errRefused = errors.New("refused when it is applied")
+
+// stableRef names an object in all deployments. For a generated name it is a pattern.
+func stableRef(o api.Object) reports.Ref {
+	ref := refOf(o)
+	if prefix := o.GetGenerateName(); prefix != "" && strings.HasPrefix(cmp.Or(ref.Name, prefix), prefix) {
+		ref.Name = prefix + "*"
+	}
+	return ref
+}
+
+// isMeant reports whether a result of stableRef names an object.
+func isMeant(pattern, ref reports.Ref) bool {
+	if prefix, isGenerated := strings.CutSuffix(pattern.Name, "*"); isGenerated && strings.HasPrefix(ref.Name, prefix) {
+		ref.Name = pattern.Name
+	}
+	return pattern == ref
+}
+
+// withoutRefused sets aside the objects of variant.refused.
+func (r *reader) withoutRefused(objects []kubectl.Manifest) []kubectl.Manifest {
+	return slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
+		if m.Object() == nil || !slices.Contains(r.variant.refused, stableRef(m.Object())) || references.IsStub(m.Object()) {
+			return false
+		}
+		ref := stableRef(m.Object())
+		r.setAside(gitops.Object{Unstructured: &unstructured.Unstructured{Object: contentOf(m)}, File: m.Source(), Place: m.Place()}, ref)
+		r.refused = append(r.refused, flaws.Flaw{Ref: ref, Err: errRefused, LeftOut: jsonOf(m.Object())})
+		return true
+	})
+}
+
+// refusalsOfError returns the objects that an error of building or checking a scenario is about.
+func refusalsOfError(err error) (all []refusal) {
+	for _, part := range flaws.Split(err) {
+		if about, ok := errors.AsType[*flaws.ObjectError](part); ok {
+			all = append(all, refusal{ref: about.Ref, answer: flaws.Signature(about)})
+		}
+	}
+	return all
+}
+
+// beforeAnswer matches what precedes the API server's answer in a line of a step's error.
+var beforeAnswer = regexp.MustCompile(`^(.*?\bkubectl [^:]*: )?(error when \w+ "[^"]*": )?`)
+
+// refusalsOfStep returns the objects that a step could not write.
+//
+//wording:allow A finding has the API server's answers only as text, with a line for each object.
+func refusalsOfStep(f reports.Finding) (all []refusal) {
+	if f.Code != reports.CodeStepFailed || f.Reason == reports.ReasonTimedOut {
+		return nil
+	}
+	lines := strings.Split(f.Message, "\n")
+	for i, ref := range f.Objects {
+		answer := f.Message
+		if len(lines) == len(f.Objects) {
+			answer = lines[i]
+		}
+		answer = strings.ReplaceAll(beforeAnswer.ReplaceAllString(answer, ""), ref.Name, "")
+		all = append(all, refusal{ref: ref, answer: flaws.Signature(errors.New(answer))})
+	}
+	return all
+}
+
+// addRefusals adds those of the old version.
+func (k *known) addRefusals(all ...refusal) (added bool) {
+	for _, r := range all {
+		if !slices.ContainsFunc(k.refused, func(other refusal) bool { return other.ref == r.ref }) {
+			k.refused, added = append(slices.Clip(k.refused), r), true
+		}
+	}
+	return added
+}
+
+// confirmRefusals sets aside the objects of the present version that are refused like their old versions.
+func (k *known) confirmRefusals(present []refusal) (confirmed bool) {
+	k.refused = slices.Clone(k.refused)
+	for i, old := range k.refused {
+		isSame := func(r refusal) bool { return isMeant(old.ref, r.ref) && r.answer == old.answer }
+		if !old.lasts && slices.ContainsFunc(present, isSame) {
+			k.refused[i].lasts, confirmed = true, true
+		}
+	}
+	return confirmed
+}
+
+// setAsideIfStuck empties a unit of variant.stuck.
+func (r *reader) setAsideIfStuck(u *gitops.Unit) {
+	if !slices.Contains(r.variant.stuck, unitRef(u)) {
+		return
+	}
+	r.refused = append(r.refused, flaws.Flaw{Ref: unitRef(u), Err: errRefused, LeftOut: textOf(u)})
+	r.doubts = append(r.doubts, doubt{ref: unitRef(u), reason: reasonSetAside})
+	for _, o := range u.Objects {
+		r.setAside(o, r.refOfDocument(o))
+	}
+	u.Skipped, u.SetAside = true, true
+	u.Objects, u.Configures, u.NewNamespace = nil, nil, nil
+}

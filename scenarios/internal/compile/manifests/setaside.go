@@ -1,0 +1,98 @@
+package manifests
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// This file accounts for what is set aside because it is wrong in the old version.
+
+// CodeSetAside is the code of the note that names it.
+const CodeSetAside reports.Code = "set-aside"
+
+const reasonSetAside = "its old version is set aside"
+
+// setAside keeps an object that is not deployed for the comparison of the versions.
+func (in *inputs) setAside(o gitops.Object, ref reports.Ref) {
+	o.SetName(ref.Name)
+	o.SetNamespace(ref.Namespace)
+	in.unapplied = append(in.unapplied, unappliedObject{Object: o, reason: reasonSetAside})
+	in.asideObjects = append(in.asideObjects, ref)
+}
+
+// doubtLeftOut keeps a change of unknown fields, or of a unit that is set aside, from counting as judged.
+func (in *inputs) doubtLeftOut() {
+	for _, f := range in.flaws.Found() {
+		if errors.As(f.Err, new(unknownFieldError)) {
+			in.addUnknownFields(f)
+		} else if f.LeftOut != nil {
+			in.doubts = append(in.doubts, doubt{ref: f.Ref, reason: reasonSetAside})
+		}
+	}
+}
+
+// addUnknownFields adds a document that stands for them. It has a digest, because their values may be secret.
+func (in *inputs) addUnknownFields(f flaws.Flaw) {
+	document := &unstructured.Unstructured{Object: map[string]any{"digest": fmt.Sprintf("%.6x", sha256.Sum256(f.LeftOut))}}
+	document.SetKind(f.Ref.Kind)
+	document.SetNamespace(f.Ref.Namespace)
+	document.SetName(f.Ref.Name + " (unknown fields)")
+	o := gitops.Object{Unstructured: document, File: f.File}
+	in.unapplied = append(in.unapplied, unappliedObject{Object: o, reason: reasonSetAside})
+}
+
+// setAsideNotes returns one note about the flaws, or none. Kinds without a definition are no mistake.
+func setAsideNotes(found []flaws.Flaw) []reports.Note {
+	var texts []string
+	for _, f := range found {
+		if len(appendUndefined(nil, f.Err)) == 0 {
+			texts = appendNew(texts, describeFlaw(f))
+		}
+	}
+	if len(texts) == 0 {
+		return nil
+	}
+	message := "set aside, because the old version has the same problem: " + format.Abridge(texts)
+	return []reports.Note{{Kind: reports.Skipped, Code: CodeSetAside, Message: message}}
+}
+
+//wording:allow It only avoids repeating a name.
+func describeFlaw(f flaws.Flaw) string {
+	text := layout.OneLine(f.Err.Error())
+	if f.Ref.Name == "" || strings.Contains(text, references.Title(f.Ref)) {
+		return text
+	}
+	return references.Title(f.Ref) + " (" + text + ")"
+}
+
+// isAccountedFor reports whether something that is set aside in the old version explains why the present one lacks an object.
+// It does if it is that object, or may create it, or has needed it and is repaired now.
+func isAccountedFor(m reports.Missing, old *inputs) bool {
+	if old.provided()[m.Object] {
+		return false
+	}
+	name := regexp.MustCompile(`(^|[^\w./-])` + regexp.QuoteMeta(m.Object.Name) + `($|[^\w./-])`)
+	return slices.ContainsFunc(slices.Concat(old.flaws.Found(), old.refused), func(f flaws.Flaw) bool {
+		isUser := func(user reports.Ref) bool { return user.Kind == f.Ref.Kind && user.Name == f.Ref.Name }
+		switch {
+		case errors.As(f.Err, new(unknownFieldError)):
+			return false
+		case slices.Contains(old.asideObjects, f.Ref):
+			return f.Ref == m.Object || slices.ContainsFunc(m.NeededBy, isUser) && name.Match(f.LeftOut)
+		}
+		return name.Match(f.LeftOut)
+	})
+}

@@ -1,0 +1,84 @@
+package kustomize
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"sigs.k8s.io/kustomize/api/provider"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// WithoutFlaws returns a Read with which a kustomization lacks the missing resources and unreadable documents that a ledger excuses.
+// It returns nil if there are none.
+func WithoutFlaws(read folders.Read, folder string, ledger *flaws.Ledger) folders.Read {
+	if ledger == nil {
+		return nil
+	}
+	s := &salvager{walker: walker{files: newFileSystem(read)}, ledger: ledger, seen: map[string]bool{}, replaced: map[string][]byte{}}
+	s.visitFolder(s.files.resolve(inside(folder)))
+	if len(s.replaced) == 0 {
+		return nil
+	}
+	return func(path string) ([]byte, error) {
+		if data, ok := s.replaced[path]; ok {
+			return data, nil
+		}
+		return read(path)
+	}
+}
+
+// salvager finds what is readable of the resources of a kustomization.
+type salvager struct {
+	walker
+	ledger *flaws.Ledger
+	seen   map[string]bool
+	// replaced has the remaining text of files, by the caller's paths.
+	replaced map[string][]byte
+}
+
+func (s *salvager) visitFolder(folder string) {
+	var k types.Kustomization
+	f, found := s.kustomizationIn(folder)
+	if !found || k.Unmarshal(f.data) != nil {
+		return
+	}
+	k.FixKustomization()
+	for _, entry := range slices.DeleteFunc(slices.Concat(k.Resources, k.Components), isRemote) {
+		path := s.pathOf(folder, entry)
+		if s.seen[path] {
+			continue
+		}
+		s.seen[path] = true
+		if s.files.IsDir(path) {
+			s.visitFolder(path)
+		} else {
+			s.visitFile(path)
+		}
+	}
+}
+
+func (s *salvager) visitFile(path string) {
+	name := outside(path)
+	data, err := s.files.ReadFile(path)
+	rest := s.ledger.Readable(folders.File{Path: name, Data: data}, checkResource)
+	if s.ledger.Excuses(flaws.Flaw{File: name, Err: err}) || !bytes.Equal(rest, data) {
+		s.replaced[name] = rest
+	}
+}
+
+func checkResource(document []byte) (err error) {
+	defer func() {
+		if r := recover(); r != nil { // The library panics on some malformed input.
+			err = fmt.Errorf("%v", r)
+		}
+	}()
+	objects, err := provider.NewDefaultDepProvider().GetResourceFactory().SliceFromBytes(document)
+	for i := 0; i < len(objects) && err == nil; i++ {
+		_, err = objects[i].AsYAML()
+	}
+	return err
+}
