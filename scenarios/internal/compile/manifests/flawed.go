@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -78,6 +80,17 @@ func (r *reader) decodeReadable(file folders.File, decode decoder) ([]kubectl.Ma
 		err = errors.Join(err, problem)
 	}
 	return all, err
+}
+
+// checkKey refuses an object that steps and expectations cannot name. Their own errors would not say which object that is.
+func checkKey(m kubectl.Manifest) error {
+	if namespace := m.Object().GetNamespace(); namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0 {
+		return m.Problem("metadata.namespace", fmt.Errorf("%q: want at most 63 lower-case letters, digits and -", namespace))
+	}
+	if strings.Contains(m.Object().GetName(), "/") {
+		return m.Problem("metadata.name", errors.New("a name cannot contain /"))
+	}
+	return nil
 }
 
 // splitObjects returns a file for each document, and for each item of a list.

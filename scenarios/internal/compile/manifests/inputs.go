@@ -311,6 +311,8 @@ func (r *reader) decodeStrictly(file folders.File, explicit, generated bool) ([]
 				what = fmt.Sprintf("from %s: cannot use generate name with apply; give it a name, or use kubectl create in a scenario", meta.GenerateName)
 			}
 			err = &format.Error{File: file.Path, What: what}
+		} else if err == nil && r.flaws != nil {
+			err = checkKey(m)
 		}
 	}
 	return objects, err

@@ -275,8 +275,7 @@ func readAll(given []Object, e Environment, withheld map[Reference][]string) (*f
 		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
 		searched: map[string][]Object{}, needs: map[string]need{}, withheld: withheld,
 	}
-	f.Read = f.recording(e.Read)
-	f.trace = &flaws.Trace{Source: e.Read}
+	f.trace = &flaws.Trace{Source: f.recording(e.Read)}
 	f.Read = f.trace.Read
 	f.Sources = labels.Merge(e.Sources, nil)
 	f.Capabilities.Expected = slices.Clone(e.Capabilities.Expected)

@@ -33,5 +33,10 @@ func (f *follower) setsAside(u *Unit, err error) bool {
 	if problem, ok := errors.AsType[*format.Error](err); ok && problem.File != u.File && slices.Contains(f.trace.Paths, problem.File) {
 		flaw.Unreadable, _ = f.trace.Source(problem.File) // A folder has no text.
 	}
+	for _, path := range f.trace.Paths { // The error may have kept it from reading the files of a folder.
+		if folder, isListing := folders.Listed(path); isListing {
+			u.Files.Add(folder)
+		}
+	}
 	return f.Flaws.Excuses(flaw)
 }
