@@ -190,6 +190,15 @@ add_from() {
 	args+=("--from=$commit")
 }
 
+# add_download adds --download. Without --from, the author of a pull request could choose the addresses.
+add_download() {
+	[[ $INPUT_COMMAND == drill ]] || refuse "download: only drill downloads"
+	if [[ $GITHUB_EVENT_NAME =~ ^(pull_request.*|merge_group)$ ]] && ! has_flag from; then
+		refuse "download: a pull request needs its base, which says what may be contacted; set the input from"
+	fi
+	args+=(--download)
+}
+
 # run exits with the status of the command. Only a command that succeeds writes the baseline.
 run() {
 	local line args=("$INPUT_COMMAND" --html "$RESULTS/report.html" --json "$RESULTS/report.json" --junit "$RESULTS/junit.xml")
@@ -212,6 +221,11 @@ run() {
 	"") ;;
 	auto) add_base ;;
 	*) add_from ;;
+	esac
+	case ${INPUT_DOWNLOAD:-false} in
+	false) ;;
+	true) add_download ;;
+	*) refuse "download: want true or false" ;;
 	esac
 
 	"$PROGRAM" "${args[@]}"

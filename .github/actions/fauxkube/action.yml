@@ -11,6 +11,9 @@ inputs:
   from:
     description: The revision or folder over which a drill deploys the change. auto is the base of the pull request. If it is empty, there is none.
     default: auto
+  download:
+    description: If it is true, a drill gets remote charts and git repositories with the runner's helm and git.
+    default: "false"
   name:
     description: Names the artifact and the baseline. Each use of the action in a repository needs a name of its own.
     default: fauxkube
@@ -68,6 +71,7 @@ runs:
       INPUT_COMMAND: ${{ inputs.command }}
       INPUT_ARGS: ${{ inputs.args }}
       INPUT_FROM: ${{ inputs.from }}
+      INPUT_DOWNLOAD: ${{ inputs.download }}
       INPUT_THRESHOLD: ${{ inputs.threshold }}
       BASE_SHA: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
       PROGRAM: ${{ steps.prepare.outputs.program }}

@@ -79,3 +79,21 @@ func TestActionDrillsOverTheBase(t *testing.T) {
 		t.Errorf("an older program gets flags that it lacks:\n%s", j.printed)
 	}
 }
+
+func TestActionDownloadsOnlyOverABase(t *testing.T) {
+	p := newPullRequest(t)
+	for _, c := range []struct {
+		event, download string
+		status          int
+		hasFlag         bool
+	}{
+		{event: "pull_request", download: "false"},
+		{event: "pull_request", download: "true", hasFlag: true},
+		{event: "pull_request_target", download: "true", status: 2},
+	} {
+		j := p.run(c.event, "refs/pull/1/merge", map[string]string{"command": "drill", "download": c.download})
+		if j.status != c.status || strings.Contains(j.printed, "--download") != c.hasFlag {
+			t.Errorf("%+v: got status %d:\n%s", c, j.status, j.printed)
+		}
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/download"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/progress"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -61,6 +62,8 @@ type app struct {
 	outputs outfile.Set
 	// oldTrees has the folder of --from, within which the links of old charts may lead.
 	oldTrees []string
+	// downloads serves --download.
+	downloads download.Downloader
 	// saved is the command's result, or nil if it has none yet.
 	saved *result
 	// started sees every simulation before its first step, and placed its cluster. Tests plant faults there.

@@ -78,12 +78,16 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 	c.Flags().StringVar(&f.patches, "patches", "", "write the changes that have helped to `FOLDER`, as a kustomize component")
 	f.addStubs(c.Flags())
 	f.from.add(c.Flags())
+	f.download.addAllowed(c.Flags())
 	f.batch.add(c.Flags())
 	return c
 }
 
 // drill is the verb. The findings are written whatever happens.
 func (a *app) drill(ctx context.Context, f *drillFlags) error {
+	if err := f.download.allow(a); err != nil {
+		return err
+	}
 	if !f.hasManifests() && f.cluster == "" {
 		return drillProject(ctx, a, f)
 	}
@@ -100,6 +104,9 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	}
 	defer f.from.close()
 	f.from.notes = f.from.version.Behind(ctx)
+	if f.from.version != nil {
+		restrictDownloads(a, f)
+	}
 	if a.split.Sharding() {
 		_, _, err := runDrill(ctx, a, f)
 		return err
@@ -173,6 +180,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	words = append(words, f.judgingWords()...)
 	if f.from.options != nil { // No flags name both versions.
 		words = []string{"fauxkube", "drill", "--from", f.from.name, "--seed", uintText(o.Seed)}
+		words = append(words, f.download.words()...)
 	}
 	if f.from.version != nil { // The other commands have no such flag.
 		o.GetFlags = nil

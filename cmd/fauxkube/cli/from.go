@@ -48,6 +48,7 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 	if err == nil {
 		a.oldTrees = f.version.Folders()
 		f.edits, err = editsSince(a.ctx, f.version)
+		f.version.IsShared = a.downloads.Has
 	}
 	return err
 }

@@ -32,7 +32,7 @@ func (g *gitOpsFlags) add(flags *pflag.FlagSet) {
 func gitOpsOptions(a *app, m *manifestFlags, notes *[]reports.Note) (*scenarios.GitOpsOptions, error) {
 	sources := map[string]string{}
 	o := &scenarios.GitOpsOptions{
-		Sources: sources, Skip: m.gitOps.skipped,
+		Sources: sources, Skip: m.gitOps.skipped, Downloader: m.download.downloader(a),
 		CheckoutOf: checkoutFinder(a.ctx, m.origins()),
 		Render: func(c scenarios.GitOpsChart) ([]byte, error) {
 			release := sourceRelease(c)

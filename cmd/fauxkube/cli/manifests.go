@@ -27,6 +27,7 @@ type manifestFlags struct {
 	manifests      []string
 	recursive      bool
 	gitOps         gitOpsFlags
+	download       downloadFlags
 	kustomizations []string
 	charts         []string // At most one is allowed.
 	values         []string
@@ -39,6 +40,7 @@ func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
 	flags.BoolVarP(&m.recursive, "recursive", "R", false, "also read the subfolders of a folder given with -f")
 	flags.StringArrayVarP(&m.kustomizations, "kustomize", "k", nil, "`FOLDER` with a kustomization to build and apply; can be repeated")
 	m.gitOps.add(flags)
+	m.download.add(flags)
 	flags.StringArrayVar(&m.charts, "chart", nil, "`FOLDER` or .tgz file of a Helm chart to install or upgrade; needs helm on the PATH")
 	flags.StringArrayVar(&m.values, "values", nil, "`FILE` with values for --chart; can be repeated")
 	flags.StringVar(&m.release, "release", "", "`NAME` of the release, with --chart (default: the name of the chart)")
@@ -69,6 +71,7 @@ func (m *manifestFlags) originWords() (words []string) {
 	add("--values", m.values)
 	add("--source", m.gitOps.folders)
 	add("--skip-source", m.gitOps.skipped)
+	words = append(words, m.download.words()...)
 	if m.release != "" {
 		words = append(words, "--release", m.release)
 	}
@@ -89,6 +92,8 @@ func (m *manifestFlags) checkOrigins() error {
 		return errors.New("--prune goes with -f or -k")
 	case !m.hasManifests() && len(m.gitOps.folders)+len(m.gitOps.skipped) > 0:
 		return errors.New("--source and --skip-source go with -f, -k or --chart")
+	case !m.hasManifests() && m.download.enabled:
+		return errors.New("--download goes with -f, -k or --chart")
 	case len(m.charts) > 1:
 		return errors.New("--chart can be given only once: make the charts dependencies of one chart")
 	case slices.Contains(m.origins(), ""):
@@ -262,7 +267,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
-			Edit: helm.Edit{Next: r.NextVersion},
+			Edit: helm.Edit{Next: r.NextVersion, Subcharts: r.Subcharts, Without: r.Without},
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err

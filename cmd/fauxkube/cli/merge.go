@@ -65,6 +65,7 @@ Exit status: that of the whole command; 2 if the parts are incomplete or do not 
 		RunE: func(c *cobra.Command, files []string) error { return mergeFiles(a, c, files) },
 	}
 	addMergeFlags(c.Flags())
+	new(downloadFlags).add(c.Flags())
 	c.Flags().Var(new(count), "jobs", "`NUMBER` of parallel runs while the findings of a hunt are shrunk (default: one for each processor)")
 	return c
 }
@@ -83,6 +84,8 @@ func mergeFiles(a *app, c *cobra.Command, files []string) error {
 		return mergeComparison(a, line.outputs, others)
 	case len(parts) == 0:
 		return abortMerge(a, errors.Join(slices.DeleteFunc(problems, func(err error) bool { return errors.Is(err, batch.ErrNoPart) })...))
+	case flagValue(c, "download") != "true" && slices.ContainsFunc(parts, func(p *batch.Part) bool { return asksToDownload(a, p.Command) }):
+		return abortMerge(a, errors.New("the shards ran with --download, which a part cannot turn on: give it to merge too"))
 	}
 	return mergeParts(c.Context(), a, parts, append(line.outputs, only(line.local, "jobs")...), problems...)
 }

@@ -66,6 +66,7 @@ func drillProject(ctx context.Context, a *app, f *drillFlags) error {
 		return errors.New("--part and --on require -f, -k, --chart or --cluster: the targets of " + project.FileName + " are not split")
 	}
 	d := &projectDrill{app: a, flags: f, boundary: project.NewBoundary(a.folders...)}
+	d.boundary.AlsoAllows = a.downloads.Has
 	defer f.from.close()
 	if err := d.open(); err != nil {
 		return err
@@ -111,6 +112,7 @@ func (d *projectDrill) open() (err error) {
 func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	end := d.boundary.Enforce()
 	defer end()
+	d.restrictDownloads()
 	var outcomes []*project.Outcome
 	var problems []error
 	read := map[string]bool{}
@@ -189,6 +191,9 @@ func targetFlags(p *project.Project, t *project.Target, given *drillFlags) *dril
 	f.manifestFlags = manifestFlags{
 		manifests: p.Paths(slices.Concat(t.Files, t.Stubs)), recursive: t.Recursive, kustomizations: p.Paths(t.Kustomize),
 		values: p.Paths(t.Values), release: t.Release, prune: t.Prune, gitOps: gitOpsFlags{skipped: t.SkipSources},
+	}
+	if t.Chart != "" || f.hasManifests() {
+		f.download = given.download
 	}
 	if t.Chart != "" {
 		f.charts = []string{p.Path(t.Chart)}

@@ -133,7 +133,8 @@ func (c *comparedCharts) in(o scenarios.ManifestOptions) scenarios.ManifestOptio
 // given renders the chart of the target itself.
 func (c *comparedCharts) given(r scenarios.ChartRequest, render scenarios.ChartRenderer) (scenarios.RenderedChart, error) {
 	rendered := scenarios.RenderedChart{Release: cmp.Or(r.Release, "chart")}
-	text, err := c.objects(helm.Release{Chart: r.Chart, Values: r.Values}, func() (_ []byte, err error) {
+	edit := helm.Edit{Subcharts: r.Subcharts, Without: r.Without}
+	text, err := c.objects(helm.Release{Chart: r.Chart, Values: r.Values, Edit: edit}, func() (_ []byte, err error) {
 		rendered, err = render(r)
 		if err == nil && c.view == asUpgraded && !slices.Contains(r.Installed, rendered.Release) {
 			r.Installed, r.LastRevision = []string{rendered.Release}, map[string]int{rendered.Release: 1}

@@ -79,7 +79,7 @@ func renderShipped(a *app, r helm.Release) (*helm.Result, error) {
 	key := inputs.Key{Kind: inputs.Chart, Name: r.Chart, From: fmt.Sprintf("%x", sha256.Sum256(request))} // A chart can be rendered in several ways.
 	var warnings string
 	kept, err := inputs.Derive(key, func() (kept rendered, err error) {
-		r.Folders = slices.Concat(r.Folders, a.folders, a.oldTrees)
+		r.Folders = slices.Concat(r.Folders, a.folders, a.oldTrees, a.downloads.Folders())
 		result, err := helm.Render(a.ctx, r)
 		if err != nil {
 			return kept, err

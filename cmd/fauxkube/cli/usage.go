@@ -23,6 +23,7 @@ func flagPurposes() []flagPurpose {
 			project no-fixes scheduler-manifests whole-cluster window workload compare:trace
 			fit:trace pool node-mtbf node-repair`},
 		{"Input", `allow-files allow-missing chart columns create-namespaces env file in kustomize namespace override program prune recursive release report restore retry skip-source source
+			allow-repository download
 			testoverrides user-data values drill:from import:from import:kubeconfig import:context`},
 		{"Simulated cluster", `all-heartbeats cluster control-plane cost-table csi-drivers external-control-plane instance-types
 			kube-proxies kubernetes-version no-repair nodes operators set skip-stages stages`},

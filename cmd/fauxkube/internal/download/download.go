@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
@@ -47,7 +48,7 @@ type answer struct {
 
 // Allow adds an address that the user has typed to those that Restrict leaves open.
 func (d *Downloader) Allow(url string) error {
-	if _, ok := parseAddress(url); !ok {
+	if a, ok := parseAddress(url); !ok || a.credentials != "" {
 		return errNoAddress
 	}
 	d.Name(Source{URL: url, PlainHTTP: true})
@@ -70,14 +71,17 @@ func (d *Downloader) Restrict() {
 	d.allowed.isClosed = true
 }
 
-// Has reports whether a path is in a folder that Get has returned. d may be nil.
+// Has reports whether a path is in a folder that Get has returned.
 func (d *Downloader) Has(path string) bool {
-	if d == nil || !filepath.IsAbs(path) {
-		return false
-	}
+	folders := d.Folders()
+	return len(folders) > 0 && filepath.IsAbs(path) && outfile.IsWithin(folders, path)
+}
+
+// Folders returns all that Get has returned.
+func (d *Downloader) Folders() []string {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	return outfile.IsWithin(d.folders, path)
+	return slices.Clone(d.folders)
 }
 
 // Get returns the files of a source, which the caller must not change. An error is an *Error.

@@ -24,7 +24,7 @@ import (
 type Edit struct {
 	// Version, if not empty, replaces the chart's.
 	Version string
-	// Subcharts are folders or .tgz files that are added to the folder charts.
+	// Subcharts are folders or .tgz files that are added to the folder charts. They replace the charts with their names.
 	Subcharts []string
 	// Without are the names of dependencies that are removed.
 	Without []string
@@ -54,17 +54,37 @@ func (e Edit) write(c *chart, folder string, open []string) error {
 	if err := c.unpackInto(folder); err != nil {
 		return err
 	}
-	for _, name := range e.Subcharts {
-		inner, err := readChart(name, open...)
-		if err == nil {
-			err = inner.unpackInto(filepath.Join(folder, "charts", "chart-"+filepath.Base(inner.Name)))
-		}
-		if err != nil {
-			return err
-		}
+	if err := e.writeSubcharts(filepath.Join(folder, "charts"), open); err != nil {
+		return err
 	}
 	older := Edit{Without: e.Without}
 	return errors.Join(e.rewrite(filepath.Join(folder, "Chart.yaml")), older.rewrite(filepath.Join(folder, "requirements.yaml")))
+}
+
+func (e Edit) writeSubcharts(folder string, open []string) error {
+	copies, _ := os.ReadDir(folder) // It need not exist.
+	replaced := slices.Clone(e.Without)
+	for i, name := range e.Subcharts {
+		inner, err := readChart(name, open...)
+		if err != nil {
+			return err
+		}
+		if err := inner.unpackInto(filepath.Join(folder, "chart-"+filepath.Base(inner.Name)+"-"+strconv.Itoa(i))); err != nil {
+			return err
+		}
+		replaced = append(replaced, inner.Name)
+	}
+	if len(replaced) == 0 {
+		return nil
+	}
+	var problems []error
+	for _, entry := range copies {
+		path := filepath.Join(folder, entry.Name())
+		if c, err := loadChart(path, openFolders{outfile.Resolved(folder)}, true); err == nil && slices.Contains(replaced, c.Name) {
+			problems = append(problems, os.RemoveAll(path))
+		}
+	}
+	return errors.Join(problems...)
 }
 
 // rewrite edits a file that describes the chart, if it exists.

@@ -231,7 +231,7 @@ func (t *template) failure(r Release, message string, cause error) error {
 		message += "\nIf this is about an existing object: lookup finds only those of --cluster and of a scenario's earlier steps."
 	}
 	if t.chart.lacksDependencies() {
-		message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first."
+		message += "\nDependencies are not downloaded: run `helm dependency build " + r.Chart + "` first, or add --download."
 	}
 	return &format.Error{File: r.Chart, What: message, Cause: cause}
 }

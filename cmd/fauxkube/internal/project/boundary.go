@@ -16,6 +16,8 @@ var errOutside = errors.New("this leads out of the repository, to which " + File
 type Boundary struct {
 	inputs.Guard
 	folders []string
+	// AlsoAllows, if not nil, opens further paths.
+	AlsoAllows func(path string) bool
 
 	mutex sync.Mutex
 	// read is nil unless Record is running.
@@ -44,7 +46,7 @@ func (b *Boundary) Enforce() (end func()) {
 
 // Allows returns an error for a path that leads out of all folders.
 func (b *Boundary) Allows(path string) error {
-	if !outfile.IsWithin(b.folders, path) {
+	if !outfile.IsWithin(b.folders, path) && (b.AlsoAllows == nil || !b.AlsoAllows(path)) {
 		return errOutside
 	}
 	return nil

@@ -16,6 +16,8 @@ import (
 type Version struct {
 	// Name is what the user has called it.
 	Name string
+	// IsShared, if not nil, names paths that belong to no version, such as downloads in a cache within the checkout.
+	IsShared func(path string) bool
 	// base is the present tree, and root the old one. Both are absolute.
 	base, root string
 	// isPart says that the tree is a folder of the user, which may refer to the files beside it.
@@ -104,6 +106,9 @@ func inFolder(from string, origins []string, checkout string) (*Version, error) 
 
 // Path returns where the old version of a path is. That may not exist. A path that is no part of the tree is returned as it is.
 func (v *Version) Path(path string) string {
+	if v.IsShared != nil && v.IsShared(path) {
+		return path
+	}
 	present := absolute(path)
 	if linked, err := filepath.EvalSymlinks(present); err == nil && !isBelow(present, v.base) && isBelow(linked, v.base) {
 		present = linked // A link outside of the tree leads into it.

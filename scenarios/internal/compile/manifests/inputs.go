@@ -63,6 +63,8 @@ type inputs struct {
 	asideObjects []reports.Ref
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
+	// completed are the given charts and kustomizations for which downloads were allowed.
+	completed []*gitops.Given
 	// createdFirst are the namespaces that a step creates before the installation.
 	createdFirst []string
 	writers      writers

@@ -70,6 +70,7 @@ func (v OldVersion) renderer(render ChartRenderer) ChartRenderer {
 	}
 	return func(r ChartRequest) (RenderedChart, error) {
 		r.Chart, r.Values = v.Path(r.Chart), v.paths(r.Values)
+		r.Subcharts = v.paths(r.Subcharts)
 		return render(r)
 	}
 }

@@ -40,6 +40,8 @@ type ChartRequest struct {
 	Placeholders bool
 	// NextVersion asks for a copy of the chart whose version and appVersion are the next ones.
 	NextVersion bool
+	// Subcharts are the paths of dependencies that replace any in the chart's folder. Without names those that are left out.
+	Subcharts, Without []string
 }
 
 // RenderedChart is the answer to a ChartRequest.
@@ -71,6 +73,9 @@ func (r *reader) render(o Options) ([]byte, error) {
 		r.releases = r.target.releases()
 	}
 	request := r.chartRequest(o)
+	if err := r.downloadDependencies(&request, o); err != nil {
+		return nil, err
+	}
 	var rendered RenderedChart
 	_, err := renderWith(r.capabilities(), func(apiVersions []string) (_ []byte, err error) {
 		request.APIVersions = apiVersions

@@ -20,7 +20,7 @@ import (
 // follows reports whether the objects of Argo CD and Flux are followed. Unless a source is named, they are unknown kinds like any other
 // to a run that skips those, and they are left to the programs of a run that has some.
 func (o Options) follows() bool {
-	return o.GitOps != nil && (!o.SkipUnknownKinds && len(o.Programs) == 0 || len(o.GitOps.Sources)+len(o.GitOps.Skip) > 0)
+	return o.downloads() || o.GitOps != nil && (!o.SkipUnknownKinds && len(o.Programs) == 0 || len(o.GitOps.Sources)+len(o.GitOps.Skip) > 0)
 }
 
 // roots collects the files that the user has given, for package gitops. A nil one collects nothing.
@@ -45,6 +45,9 @@ func (r *reader) buildGiven(folder string, o Options, w *kustomize.Warnings) ([]
 	data, err := w.Build(r.scenario.Read, folder)
 	if err == nil || !o.follows() {
 		return data, err
+	}
+	if o.downloads() {
+		return r.buildDownloading(folder, o, w)
 	}
 	data, leftOut, restErr := gitops.BuildRoot(*o.GitOps, r.scenario.Read, w, folder)
 	if len(leftOut) == 0 && restErr == nil && (len(data) > 0 || o.mayBeEmpty()) {
@@ -101,6 +104,7 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		Earlier: r.variant.previous.units(), RaisesVersions: r.variant.raisesVersions, Resumed: r.variant.resumed,
 	})
 	for _, u := range r.units {
+		r.doubtWithheld(u)
 		r.doubtLackedInputs(u)
 		for _, object := range u.Objects {
 			file, _ := object.Text()

@@ -124,6 +124,9 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if err != nil {
 		return nil, err
 	}
+	if err := v.present.in.checkReplacedSources(before.in); err != nil {
+		return nil, err
+	}
 	v.source, v.old, v.From, v.known = present, &past, old.Name, k
 	s = v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))

@@ -127,7 +127,7 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 	spec.Sources = spec.sources()
 	trees, refs := make([]*tree, len(spec.Sources)), map[string]*tree{}
 	for i, s := range spec.Sources {
-		trees[i], err = f.open(u, source{url: s.RepoURL, chart: s.Chart, revision: s.TargetRevision, path: s.Path})
+		trees[i], err = f.open(u, source{url: s.RepoURL, chart: s.Chart, revision: s.TargetRevision, path: s.Path, remote: s.remote()})
 		if err != nil && !errors.Is(err, errSkipped) {
 			return nil, err
 		}

@@ -36,8 +36,6 @@ type chartFile struct {
 	Dependencies  []dependency
 }
 
-type dependency struct{ Name, Version, Repository string }
-
 // chart renders a chart with those of its dependencies that are available.
 func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, error) {
 	if t.copies != nil {
@@ -71,6 +69,9 @@ func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, e
 		f.warn(CodeSkipped, text, c.Path)
 		return nil, errSkipped
 	}
+	if err != nil && t.isPackage {
+		return nil, u.aboutSource(err)
+	}
 	return objects, err
 }
 
@@ -94,19 +95,9 @@ func mayNeedDependency(err error) bool {
 	return strings.Contains(err.Error(), "helm template failed") && !strings.Contains(err.Error(), "YAML parse error")
 }
 
-// addDependencies does what helm dependency build does, as far as that needs no download.
+// addDependencies does what helm dependency build does, as far as the sources are available.
 func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) error {
-	entries, _ := folders.List(t.read, filepath.Join(c.Path, "charts"))
-	var seen []string
-	for _, entry := range entries {
-		seen = append(seen, readChartFile(t, filepath.Join(c.Path, "charts", entry)).Name)
-		_ = f.useChart(u, seen[len(seen)-1], "") // What is at hand is never refused.
-	}
-	for _, d := range file.Dependencies {
-		if slices.Contains(seen, d.Name) || d.Repository == "" {
-			continue
-		}
-		seen = append(seen, d.Name)
+	for _, d := range f.lackedDependencies(u, t, c.Path, file) {
 		path, err := f.findDependency(u, t, c.Path, d)
 		switch {
 		case errors.Is(err, errSkipped):
@@ -125,7 +116,7 @@ func (f *follower) addDependencies(u *Unit, t *tree, c *Chart, file chartFile) e
 }
 
 func (f *follower) findDependency(u *Unit, t *tree, chart string, d dependency) (string, error) {
-	s := source{url: d.Repository, chart: d.Name}
+	s := source{url: d.Repository, chart: d.Name, remote: d.remote()}
 	if relative, isLocal := strings.CutPrefix(d.Repository, "file://"); isLocal {
 		if chart != t.root || filepath.IsLocal(relative) {
 			return t.confine(filepath.Join(chart, relative))

@@ -1,7 +1,7 @@
 // Package gitops follows Argo CD's Applications and Flux's Kustomizations and HelmReleases to their sources, and returns the objects
 // that each would apply. Package manifests turns these units into steps.
 //
-// The tools' controllers are not simulated, and their own objects never reach the cluster. Nothing is downloaded: a source is a folder,
+// The tools' controllers are not simulated, and their own objects never reach the cluster. A source is a folder, even if downloaded,
 // and nothing outside of it is read. A field that is neither followed nor known to be harmless gets a warning.
 package gitops
 
@@ -42,6 +42,8 @@ type Options struct {
 	allowsInput func(unit Reference, input Input) bool
 	// Render returns what helm template --include-crds prints.
 	Render func(Chart) ([]byte, error)
+	// Downloader, if not nil, provides the remote sources that Sources and Skip do not name. It takes precedence over "remote".
+	Downloader Downloader
 }
 
 // Chart is a chart to render.
@@ -117,6 +119,8 @@ type Unit struct {
 	Configures, Reads []Reference
 	// Lacks are the inputs of which it does not get the version that it asks for.
 	Lacks []Input
+	// Withheld are its sources that the Downloader has refused.
+	Withheld []Withheld
 	// SyncOptions are those of an Application.
 	SyncOptions []string
 	// Release is the name of a HelmRelease's release.
@@ -156,6 +160,8 @@ type reading struct {
 	packaged      packagedChart
 	// kept are the units that it does not update although they differ.
 	kept []Reference
+	// wantedVersion is the version or range of a HelmRelease's chart.
+	wantedVersion string
 	// assumesLocal says that an ApplicationSet assumes the default name for Argo CD's own cluster.
 	assumesLocal                  bool
 	validated, replaced, expanded bool
@@ -231,7 +237,8 @@ type follower struct {
 	withheld   map[Reference][]string
 	renderings []rendering
 	// trace has what was read for the latest unit.
-	trace *flaws.Trace
+	trace   *flaws.Trace
+	fetched []fetched
 }
 
 type warning struct {
@@ -346,6 +353,7 @@ func (f *follower) finish(u *Unit, objects []Object, err error) {
 		f.warn(CodeSkipped, "the source gives no objects", u.String())
 	}
 	u.expanded, u.partial = true, u.Skipped && len(objects) > 0
+	f.placeDownloaded(u, objects)
 	f.add(u, objects)
 }
 
@@ -418,6 +426,7 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			f.refuse(ref, parent.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", ref.Kind, ref.Name))
 		}
 		o.SetNamespace(ref.Namespace)
+		f.nameRepositories(o)
 		if parent != nil {
 			parent.Configures = append(parent.Configures, ref)
 		} else {

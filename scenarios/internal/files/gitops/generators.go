@@ -224,7 +224,8 @@ func (n generation) git(g *gitGenerator) (sets []fields, err error) {
 	if len(patterns) == 0 || g.RepoURL == "" {
 		return nil, errors.New("a git generator must have a repoURL, and directories or files")
 	}
-	t, err := n.open(n.unit, source{url: g.RepoURL, revision: g.Revision, path: patterns[0].folder()})
+	remote := argoSource{RepoURL: g.RepoURL, TargetRevision: g.Revision}.remote()
+	t, err := n.open(n.unit, source{url: g.RepoURL, revision: g.Revision, path: patterns[0].folder(), remote: remote})
 	if err != nil {
 		return nil, err
 	}

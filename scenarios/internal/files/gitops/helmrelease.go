@@ -161,6 +161,7 @@ func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart, r *chartReque
 			chart.SourceRef.Namespace = ref.Namespace
 		}
 	}
+	u.wantedVersion = chart.Version
 	if t, err = f.fluxSource(u, field, chart.SourceRef, chart.Chart); err != nil {
 		return nil, err
 	}
@@ -277,7 +278,7 @@ func (p postRenderer) run(chart string, objects []Object) ([]Object, error) {
 	}
 	const file = "rendered.yaml"
 	t := &tree{root: chart, copies: map[string]string{filepath.Join(chart, file): file}, disk: func(string) ([]byte, error) { return text, nil }}
-	patched, _, err := new(follower).buildEdited(t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
+	patched, _, err := new(follower).buildEdited(nil, t, chart, types.LoadRestrictionsRootOnly, func(k *types.Kustomization) error {
 		k.Resources, k.Patches, k.Images = []string{file}, p.Patches, p.Images
 		return nil
 	})

@@ -42,7 +42,7 @@ func (f *follower) leaveOut(u *Unit, what string, mappable bool) error {
 	if f.ignores(u.Reference(), u.Problem("", "it needs %s, which is not available", what)) {
 		return errSkipped
 	}
-	f.needs[what] = need{users: append(f.needs[what].users, u.String()), mappable: mappable}
+	f.needs[what] = need{users: append(f.needs[what].users, u.title()), mappable: mappable}
 	return errSkipped
 }
 
@@ -96,6 +96,9 @@ func (f *follower) needsError() error {
 	if len(sources) > 0 {
 		sources = slices.Insert(sources, 0, "these sources are remote, and nothing is downloaded. Map each to a local copy with "+
 			"--source SOURCE=FOLDER, or leave it out with --skip-source SOURCE (--skip-source remote leaves out all of them):")
+	}
+	if len(sources) > 0 && f.Downloader == nil {
+		sources = append(sources, "--download gets charts and git repositories with your helm and git.")
 	}
 	if f.needs[bootstrap].mappable {
 		sources = append(sources, bootstrap+" is usually the repository of these manifests: give its top folder.")

@@ -50,7 +50,7 @@ type editor func(*types.Kustomization) error
 
 // build builds what is available of a unit's kustomization.
 func (f *follower) build(u *Unit, t *tree, folder string, restrictions types.LoadRestrictions, edit editor) ([]Object, error) {
-	objects, leftOut, err := f.buildEdited(t, folder, restrictions, edit)
+	objects, leftOut, err := f.buildEdited(u, t, folder, restrictions, edit)
 	for _, what := range leftOut {
 		_ = f.leaveOut(u, what, false)
 	}
@@ -58,7 +58,7 @@ func (f *follower) build(u *Unit, t *tree, folder string, restrictions types.Loa
 }
 
 // buildEdited builds the kustomization of a folder, or an empty one, after an edit.
-func (f *follower) buildEdited(t *tree, folder string, limits types.LoadRestrictions, edit editor) ([]Object, []string, error) {
+func (f *follower) buildEdited(u *Unit, t *tree, folder string, limits types.LoadRestrictions, edit editor) ([]Object, []string, error) {
 	var k types.Kustomization
 	file := t.kustomizationIn(folder)
 	if file != "" {
@@ -80,10 +80,10 @@ func (f *follower) buildEdited(t *tree, folder string, limits types.LoadRestrict
 		}
 		return t.read(path)
 	}
-	data, leftOut, err := f.ofKustomize.BuildAvailable(read, folder, limits)
+	data, leftOut, err := f.ofKustomize.BuildRemote(f.remoteFor(u, t), read, folder, limits)
 	if err != nil {
 		if readable := kustomize.WithoutFlaws(read, folder, f.Flaws); readable != nil {
-			data, leftOut, err = f.ofKustomize.BuildAvailable(readable, folder, limits)
+			data, leftOut, err = f.ofKustomize.BuildRemote(f.remoteFor(u, t), readable, folder, limits)
 		}
 	}
 	if err != nil {

@@ -21,7 +21,11 @@ func (e UnrestrictedError) Unwrap() error { return e.error }
 // BuildRoot builds what is available of a kustomization that the user has given. It may read all files of its checkout if Flux
 // builds it, or if the settings of Argo CD allow that.
 func BuildRoot(o Options, read folders.Read, w *kustomize.Warnings, folder string) (data []byte, leftOut []string, err error) {
-	data, leftOut, err = w.BuildAvailable(read, folder, types.LoadRestrictionsRootOnly)
+	return buildRoot(o, nil, read, w, folder)
+}
+
+func buildRoot(o Options, remote kustomize.Remote, read folders.Read, w *kustomize.Warnings, folder string) ([]byte, []string, error) {
+	data, leftOut, err := w.BuildRemote(remote, read, folder, types.LoadRestrictionsRootOnly)
 	if err == nil && len(leftOut) == 0 { // Otherwise a patch may have been omitted only because of the restriction.
 		return data, nil, nil
 	}
@@ -31,7 +35,7 @@ func BuildRoot(o Options, read folders.Read, w *kustomize.Warnings, folder strin
 		return data, leftOut, err
 	}
 	r := givenRoot{&tree{root: checkout, disk: read}, folder}
-	whole, lacking, wholeErr := w.BuildAvailable(r.checkout.read, folder, types.LoadRestrictionsNone)
+	whole, lacking, wholeErr := w.BuildRemote(remote, r.checkout.read, folder, types.LoadRestrictionsNone)
 	isSame := err == nil && bytes.Equal(data, whole)
 	switch {
 	case isSame, !r.isFreedBy(whole) && !r.isFreedByCheckout():

@@ -12,6 +12,7 @@ import (
 	"github.com/gobwas/glob"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
@@ -38,6 +39,12 @@ type source struct {
 	isBootstrap bool
 	// isPushed says that it is an OCI artifact or a bucket.
 	isPushed bool
+	// isBase says that kustomize fetches it, so that the checkout does not stand for it.
+	isBase bool
+	// remote is the zero value if it cannot be downloaded.
+	remote RemoteSource
+	// object is the source of Flux, or the zero value.
+	object reports.Ref
 }
 
 func (s source) address() string {
@@ -62,7 +69,7 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 			}
 		}
 	}
-	if s.chart == "" {
+	if s.chart == "" && !s.isBase {
 		root, remotes := f.checkout(u)
 		if root != "" && (s.isBootstrap || slices.ContainsFunc(remotes, func(url string) bool { return canonical(url) == s.address() })) {
 			f.compareRevision(u, s, root)
@@ -77,6 +84,8 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 		return nil, errWaiting
 	case !slices.Contains(f.Skip, Remote) && f.guess(u, s):
 		return f.open(u, s)
+	case f.canDownload(s):
+		return f.download(u, s)
 	}
 	return nil, f.leaveOut(u, s.address(), true)
 }
@@ -181,7 +190,7 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 			f.notFollowed(o, "spec."+field)
 		}
 	}
-	if s.chart != "" {
+	if s.chart != "" || t.isPackage {
 		return t, nil
 	}
 	return withoutIgnored(t, o.text("spec", "ignore")), nil
@@ -204,6 +213,8 @@ func (f *follower) describe(u *Unit, ref Reference, below string) (Object, sourc
 	for _, field := range []string{"commit", "name", "semver", "tag", "branch"} {
 		s.revision = cmp.Or(s.revision, o.text("spec", "ref", field))
 	}
+	s.object = reports.Ref{Group: o.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}
+	s.remote = fluxRemote(u, o, below)
 	return o, s
 }
 

@@ -21,6 +21,8 @@ type tree struct {
 	disk folders.Read
 	// copies is nil, or has the file on disk for each path of a generated artifact.
 	copies map[string]string
+	// isPackage says that it is a downloaded chart, which has its dependencies.
+	isPackage bool
 }
 
 func (t *tree) path(name string) string { return filepath.Join(t.root, name) }

@@ -165,7 +165,7 @@ func (p *pruner) pruneEntry(d *draft, list string, e *entry) {
 		p.leaveOut(d, e, paths[i])
 		d.lacksEdits = d.lacksEdits || list != "resources" && list != "bases"
 	case slices.Contains(charts, list):
-		p.leaveOut(d, e, "helmCharts of kustomize")
+		p.leaveOut(d, e, HelmCharts)
 		if e.ValuesFile != "" && !isRemote(e.ValuesFile) {
 			_, err := p.files.ReadFile(filepath.Join(d.folder, e.ValuesFile))
 			p.err = errors.Join(p.err, err)
@@ -185,6 +185,7 @@ func (p *pruner) pruneEntry(d *draft, list string, e *entry) {
 
 func (p *pruner) leaveOut(d *draft, e *entry, what string) {
 	e.omitted, d.incomplete = true, true
+	what = withoutCredentials(what)
 	if !slices.Contains(p.leftOut, what) {
 		p.leftOut = append(p.leftOut, what)
 	}

@@ -3,7 +3,7 @@
 //
 // Nothing is downloaded and no program is run. The library has no option to turn its git and HTTP clients off, so Build first
 // looks at every field from which the library would load something, and refuses what is not a local path. The library then sees
-// only the files that the caller's function reads.
+// only the files that the caller's function reads. For BuildRemote, the caller provides remote bases and charts.
 package kustomize
 
 import (
