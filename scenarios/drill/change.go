@@ -145,6 +145,9 @@ func isSameFinding(a, b *reports.Finding) bool {
 func (c *change) markKnown(notes []reports.Note) {
 	ofAllRuns := slices.Concat(c.before.result.Notes, c.before.tally.Notes)
 	for i := range notes {
+		if manifests.IsAboutComparison(notes[i]) {
+			continue
+		}
 		n, old := &notes[i], c.firstNotes
 		if n.Code == manifests.CodeSetAside { // It is about both versions.
 			continue

@@ -11,6 +11,11 @@ import (
 
 const codeInputNotAtHand reports.Code = "input-not-at-hand"
 
+// IsAboutComparison reports whether a note says how the versions are compared. The old version's run has it too, but it is news.
+func IsAboutComparison(n reports.Note) bool {
+	return n.Code == codeInputNotAtHand || n.Code == "branch-behind"
+}
+
 // presentInputs says which charts and revisions the units of the present version get.
 type presentInputs struct {
 	// exact has the names of the inputs that some unit gets as it asks.
@@ -59,8 +64,6 @@ func (r *reader) doubtLackedInputs(u *gitops.Unit) {
 		}
 	}
 }
-
-func (in *inputs) refusedInputNotes() []reports.Note { return in.sync.refusedInputNotes() }
 
 // refusedInputNotes name the units that oldInputCheck has left out of the old version. p may be nil.
 func (p *syncPlan) refusedInputNotes() (notes []reports.Note) {
