@@ -149,9 +149,6 @@ func (c *change) markKnown(notes []reports.Note) {
 			continue
 		}
 		n, old := &notes[i], c.firstNotes
-		if n.Code == manifests.CodeSetAside { // It is about both versions.
-			continue
-		}
 		if n.IsDefect() {
 			old = ofAllRuns
 		}

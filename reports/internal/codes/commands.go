@@ -20,6 +20,8 @@ var drills = []Row{
 	{Code: "harmed-by-change", Kind: Finding, Class: Defect, Meaning: "a change harms a workload before any trial"},
 	{Code: "service-cut-off", Kind: Finding, Meaning: "a change leaves a Service that served without endpoints"},
 	{Code: "old-version-assumed", Level: Detail, Class: Assumption, Meaning: "what the old version lacks is assumed to exist"},
+	{Code: "input-not-at-hand", Meaning: "a chart, revision or submodule is not at hand in the version that a commit asks for"},
+	{Code: "branch-behind", Meaning: "the revision of `--from` has commits that `HEAD` lacks, so the change seems to undo them"},
 	{Code: "old-version-unused", Meaning: "the old version cannot be installed, so everything is judged"},
 	{Code: "change-not-judged", Meaning: "the change touches objects that are not simulated"},
 	{Code: "nothing-tried", Kind: Finding, Meaning: "no workload can be drilled"},

@@ -13,7 +13,7 @@ const codeInputNotAtHand reports.Code = "input-not-at-hand"
 
 // IsAboutComparison reports whether a note says how the versions are compared. The old version's run has it too, but it is news.
 func IsAboutComparison(n reports.Note) bool {
-	return n.Code == codeInputNotAtHand || n.Code == "branch-behind"
+	return n.Code == CodeSetAside || n.Code == codeInputNotAtHand || n.Code == "branch-behind"
 }
 
 // presentInputs says which charts and revisions the units of the present version get.
