@@ -63,7 +63,7 @@ func (d *drill) needsTrials() bool {
 	if d.isImported() {
 		return true
 	}
-	if manifests.VersionsOf(d.scenario).IsChange() || d.hasOldVersion() {
+	if manifests.VersionsOf(d.scenario).MayBeEmpty() || d.hasOldVersion() {
 		return false
 	}
 	canMove := slices.ContainsFunc(d.result.Workloads, func(w *Workload) bool { return !w.belongsToNodes() })

@@ -178,6 +178,8 @@ func (r *Result) withMarkedNotes(run *reports.Report) *reports.Report {
 func (v *overview) reason() string {
 	r := v.result
 	switch {
+	case r.Trials == 0 && r.Change == nil && len(r.Findings) == 0 && !r.partial:
+		return "the installation succeeds, and no trial applies"
 	case r.Trials == 0 && !r.Change.hasOldVersion():
 		return "nothing was tried"
 	case r.Failed():

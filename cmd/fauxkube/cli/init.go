@@ -91,12 +91,14 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 // writeProject writes the project's file. It reads each target as a drill would, to learn which files that uses.
 func writeProject(a *app) error {
 	p := &project.Project{File: project.FileName}
-	s, err := starter.WriteProject(a.ctx, project.NewBoundary(a.folders...), func(t *project.Target) (*scenarios.Scenario, error) {
-		sources, err := a.manifestSource(&targetFlags(p, t, &drillFlags{}).runFlags)
+	s, err := starter.WriteProject(a.ctx, project.NewBoundary(a.folders...), func(t *project.Target) (scenarios.Outline, error) {
+		f := targetFlags(p, t, &drillFlags{})
+		o, err := manifestOptions(a, &f.runFlags, new([]reports.Note))
 		if err != nil {
-			return nil, err
+			return scenarios.Outline{}, err
 		}
-		return sources[0].scenario, nil
+		o.AllowEmpty = true
+		return scenarios.ReadOutline(f.manifests, o)
 	})
 	if a.ctx.Err() != nil {
 		return errInterrupted

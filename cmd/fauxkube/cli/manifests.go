@@ -33,6 +33,7 @@ type manifestFlags struct {
 	values         []string
 	release        string
 	prune          string
+	allowEmpty     bool // Only a project's file sets it.
 }
 
 func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
@@ -159,7 +160,7 @@ func manifestOptions(a *app, f *runFlags, notes *[]reports.Note) (options scenar
 		Kubernetes: f.version(),
 		Cluster:    cluster, Nodes: int(f.nodes), SkipUnknownKinds: f.skipUnknownKinds, AcceptInactive: f.acceptInactive, AcceptUnready: f.acceptUnready,
 		Namespace: f.namespace, CreateNamespaces: f.createNamespaces, ExternalControlPlane: f.externalControlPlane, Inline: f.inline,
-		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(),
+		Recursive: f.recursive, Kustomizations: f.kustomizations, Retry: f.retry, Programs: a.programs.images(), AllowEmpty: f.allowEmpty,
 	}
 	if slices.Contains(f.manifests, "-") {
 		if options.Stdin, err = format.ReadAll("standard input", a.in); err != nil {

@@ -45,6 +45,9 @@ func readProject(a *app, b *project.Boundary, required string, refused ...refuse
 			return nil, fmt.Errorf("--%s does not go with %s: %s", flags.names[i], file, flags.advice)
 		}
 	}
+	if a.command.Flags().Changed("from") {
+		return project.ReadChanged(file, b)
+	}
 	return project.Read(file, b)
 }
 
@@ -104,6 +107,7 @@ func (d *projectDrill) open() (err error) {
 		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
 		d.changes.linkTargets()
+		return d.project.CheckAbsent(d.changes.old)
 	}
 	return err
 }
@@ -203,6 +207,7 @@ func targetFlags(p *project.Project, t *project.Target, given *drillFlags) *dril
 	}
 	f.namespace, f.createNamespaces, f.retry = t.Namespace, t.CreateNamespaces, t.Retry
 	f.cluster, f.nodes, f.kubernetes = p.Path(t.Cluster), count(t.Nodes), cmp.Or(given.kubernetes, versionFlag(t.Kubernetes))
+	f.allowEmpty = p.MayBeEmpty(t)
 	f.externalControlPlane, f.csiDrivers = t.ExternalControlPlane, t.CSIDrivers
 	f.operators, f.strict = p.Path(t.Operators), given.strict || t.Strict
 	for _, entry := range t.Accept {

@@ -25,6 +25,7 @@ type checker struct {
 	problems []error
 	// mergedFields counts what merge keys have expanded to.
 	mergedFields int
+	allowDeleted bool
 }
 
 func (c *checker) failAt(line int, field, what string) {
@@ -134,6 +135,9 @@ func (c *checker) checkPath(field, path string) bool {
 	}
 	if err != nil {
 		c.fail(field, fmt.Sprintf("%s: %v", path, outfile.Reason(err)))
+	}
+	if c.allowDeleted && errors.Is(err, fs.ErrNotExist) {
+		c.postpone(path)
 	}
 	return err == nil
 }

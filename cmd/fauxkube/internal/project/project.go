@@ -37,6 +37,8 @@ type Project struct {
 	File string `json:"-"`
 	// unreadable says why an old version has no targets, or is nil.
 	unreadable error
+	// absent are the paths that ReadChanged has not found.
+	absent []absentPath
 }
 
 // Target is one deployment. Its fields stand for the flags of drill.
@@ -61,6 +63,7 @@ type Target struct {
 	ExternalControlPlane bool              `json:"externalControlPlane,omitempty" jsonschema_description:"Simulate a managed control plane, whose hosts are not Nodes."`
 	CSIDrivers           []string          `json:"csiDrivers,omitempty" jsonschema_description:"The CSI drivers that the StorageClasses need."`
 	Operators            string            `json:"operators,omitempty" jsonschema_description:"The file that says what operators do with their pods, as with --operators."`
+	AllowEmpty           bool              `json:"allowEmpty,omitempty" jsonschema_description:"Let the target pass without a workload."`
 	Strict               bool              `json:"strict,omitempty" jsonschema_description:"Drill this target as with --strict."`
 	Levels               Levels            `json:"levels,omitempty" jsonschema_description:"Levels for this target. They take precedence over those of the project."`
 	Accept               []Acceptance      `json:"accept,omitempty" jsonschema_description:"What is accepted in this target."`

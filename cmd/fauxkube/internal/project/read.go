@@ -46,11 +46,14 @@ func exists(path string) bool {
 }
 
 // Read reads a file, and checks that its paths exist within a boundary. Errors are *format.Error, joined.
-func Read(file string, b *Boundary) (*Project, error) {
+func Read(file string, b *Boundary) (*Project, error) { return read(file, b, false) }
+
+func read(file string, b *Boundary, allowDeleted bool) (*Project, error) {
 	c, err := decodeFile(file, b)
 	if err != nil {
 		return nil, withoutRepetitions(err)
 	}
+	c.allowDeleted = allowDeleted
 	c.check()
 	if len(c.problems) > 0 {
 		return nil, withoutRepetitions(errors.Join(c.problems...))

@@ -64,6 +64,7 @@ func NewResult(p, old *Project, from string, outcomes []*Outcome, edits Edits) *
 		o.Verdict = (&reports.Summary{Tallies: []*reports.Tally{r.tally(o)}}).Verdict()
 	}
 	r.Notes = slices.Concat(removedTargets(p, old, from), r.Notes, r.leveling.Lowered())
+	r.Notes = append(r.Notes, p.absentNotes()...)
 	r.Verdict = r.AddTo(&reports.Summary{}).Verdict()
 	return r
 }

@@ -2,15 +2,11 @@ package starter
 
 import (
 	"cmp"
-	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 )
@@ -23,122 +19,204 @@ type candidate struct {
 	own []string
 	// mayDeployOthers says that it seems to have objects of Argo CD or Flux.
 	mayDeployOthers bool
-	// isOptional says that it is a chart with only its default values, beside candidates with others.
-	isOptional bool
+	// isFallback says that it is a part of another candidate, which may be unreadable, or that it seems to be out of use.
+	isFallback bool
 
 	reading
 }
 
-// candidatesIn returns the candidates below a folder. Those that are likely to deploy others come first.
-func candidatesIn(root *folder) (all []*candidate) {
-	included := map[string]bool{}
+// index is what the files of a repository say about each other, by their paths.
+type index struct {
+	// included are the paths that kustomizations and charts use, and patches those among them that are no whole objects.
+	included, patches map[string]bool
+	// named are the folders that objects of Argo CD and Flux in other folders deploy.
+	named   map[string]bool
+	parts   map[string][]string
+	objects map[string][]head
+}
+
+func newIndex(root *folder) *index {
+	x := &index{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string][]string{}, map[string][]head{}}
 	for _, f := range root.all() {
-		for _, part := range f.parts() {
-			included[part] = true
+		parts, patches := f.parts()
+		x.parts[f.path] = parts
+		for _, name := range slices.Concat(parts, patches) {
+			x.included[name] = true
+		}
+		for _, name := range patches {
+			x.patches[name] = true
+		}
+		for _, m := range f.manifests {
+			x.objects[m.path] = m.objects
+		}
+		for _, h := range f.objects() {
+			name := path.Clean(h.Spec.Path + h.Spec.Source.Path)
+			if h.deploysOthers() && h.Metadata.Name != "flux-system" && !isBelow(f.path, name) {
+				x.named[name] = true
+			}
 		}
 	}
-	all = root.candidates(included, false)
-	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.rank(), b.rank()) })
+	return x
+}
+
+func isBelow(name, folder string) bool {
+	return folder == "." || strings.HasPrefix(name+"/", folder+"/")
+}
+
+// has reports whether a kustomization or its parts have a certain object.
+func (x *index) has(folder string, is func(head) bool) bool {
+	reached := []string{folder}
+	for i := 0; i < len(reached); i++ {
+		if slices.ContainsFunc(x.objects[reached[i]], is) {
+			return true
+		}
+		for _, part := range x.parts[reached[i]] {
+			if !slices.Contains(reached, part) {
+				reached = append(reached, part)
+			}
+		}
+	}
+	return false
+}
+
+// candidatesIn returns the candidates below a folder. Those that are likely to deploy others come first.
+func candidatesIn(root *folder) []*candidate {
+	x := newIndex(root)
+	all := append(x.candidates(root, false), chartCandidates(root, x.included)...)
+	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(x.rank(a), x.rank(b)) })
 	return all
 }
 
-func (c *candidate) rank() int {
-	const last = 1000 // No folder is as deep.
+func (x *index) rank(c *candidate) int {
+	const step = 1000 // No folder is as deep.
+	depth := strings.Count(c.folder.path, "/")
 	switch {
+	case c.isFallback && len(c.Files) > 0:
+		return 5 * step
+	case c.isFallback:
+		return 4*step + depth
 	case c.Chart == ".": // It seems to have all objects of the repository if it reads files.
+	case c.mayDeployOthers && x.isNamed(c.folder.path):
+		return step + depth
 	case c.mayDeployOthers:
-		return strings.Count(c.folder.path, "/")
+		return depth
 	case len(c.Files) == 0:
-		return last - 1
+		return 2 * step
 	}
-	return last
+	return 3 * step
 }
 
-// candidates leaves out the paths that kustomizations and charts include. inOverlay says that a folder above has a kustomization.
-func (f *folder) candidates(included map[string]bool, inOverlay bool) (all []*candidate) {
-	deploysOthers := slices.ContainsFunc(f.objects(), head.deploysOthers)
+func (x *index) isNamed(folder string) bool {
+	return folder != "." && (x.named[folder] || x.isNamed(path.Dir(folder)))
+}
+
+// candidates returns the kustomizations and manifests. inOverlay says that a folder above has a kustomization.
+func (x *index) candidates(f *folder, inOverlay bool) (all []*candidate) {
 	switch {
-	case included[f.path]:
-	case f.chart != "":
-		all = f.chartCandidates()
-	case f.kustomization != "" && headOf(f.kustomization).Kind != "Component":
-		t := project.Target{Name: nameOf(f.path), Kustomize: project.Paths{f.path}}
-		all = []*candidate{{Target: t, folder: f, own: []string{f.kustomization}, mayDeployOthers: deploysOthers}}
-	case f.kustomization != "", inOverlay && !deploysOthers: // Such files are patches, or are not in use.
-	case f.path != "." && f.isOneApplication(included):
-		return f.plainCandidate(f.all(), included)
+	case f.kustomization != "":
+		all = append(x.overlay(f), x.looseFiles(f)...)
+	case inOverlay && !slices.ContainsFunc(f.objects(), head.deploysOthers):
+		all = x.looseFiles(f)
+	case f.path != "." && x.isOneApplication(f):
+		return plainCandidates(f, f.all(), nil)
 	default:
-		all = f.plainCandidate([]*folder{f}, included)
+		all = append(plainCandidates(f, []*folder{f}, x.included), x.looseFiles(f)...)
 	}
 	for _, inner := range f.folders {
-		all = append(all, inner.candidates(included, inOverlay || f.kustomization != "" && f.path != ".")...)
+		all = append(all, x.candidates(inner, inOverlay || f.kustomization != "" && f.path != ".")...)
+	}
+	return all
+}
+
+func (x *index) overlay(f *folder) []*candidate {
+	c := &candidate{
+		Target: project.Target{Name: nameOf(f.path), Kustomize: project.Paths{f.path}},
+		folder: f, own: []string{f.kustomization}, mayDeployOthers: x.has(f.path, head.deploysOthers), isFallback: x.included[f.path],
+	}
+	if headOf(f.kustomization).Kind == "Component" || c.isFallback && !c.mayDeployOthers && !x.has(f.path, head.isWorkload) {
+		return nil
+	}
+	return []*candidate{c}
+}
+
+// looseFiles returns a candidate for the files of a folder with a workload, in case no kustomization deploys them.
+func (x *index) looseFiles(f *folder) []*candidate {
+	if !slices.ContainsFunc(f.manifests, func(m manifest) bool { return !x.patches[m.path] && m.hasWorkload() }) {
+		return nil
+	}
+	all := plainCandidates(f, []*folder{f}, x.patches)
+	for _, c := range all {
+		c.isFallback = true
 	}
 	return all
 }
 
 // isOneApplication reports whether the folder and those below it have only plain manifests, and no object twice.
-func (f *folder) isOneApplication(included map[string]bool) bool {
-	seen := map[[3]string]bool{}
+func (x *index) isOneApplication(f *folder) bool {
+	seen := map[objectKey]bool{}
 	for _, inner := range f.all() {
-		isIncluded := slices.ContainsFunc(inner.manifests, func(m manifest) bool { return included[m.path] })
-		if inner.chart+inner.kustomization != "" || inner.hasOthers || isIncluded {
+		isIncluded := slices.ContainsFunc(inner.manifests, func(m manifest) bool { return x.included[m.path] })
+		if inner.chart+inner.kustomization != "" || isIncluded {
 			return false
 		}
 		for _, h := range inner.objects() {
-			key := [3]string{h.Kind, h.Metadata.Namespace, h.Metadata.Name}
-			if seen[key] && h.Kind != "Namespace" || h.deploysOthers() {
+			if seen[h.key()] && h.Kind != "Namespace" || h.deploysOthers() {
 				return false
 			}
-			seen[key] = true
+			seen[h.key()] = true
 		}
 	}
-	return true
+	return !slices.ContainsFunc(f.all(), (*folder).hasOthers) || slices.ContainsFunc(f.folders, (*folder).hasOnlyConfiguration)
 }
 
-// plainCandidate returns one candidate for the manifests of some folders, or none. It names single files if -f cannot take the folder.
-func (f *folder) plainCandidate(folders []*folder, included map[string]bool) []*candidate {
-	c := &candidate{Target: project.Target{Name: nameOf(f.path), Files: project.Paths{f.path}}, folder: f}
-	isWhole := !f.hasOthers
+// plainCandidates returns a candidate for the manifests of some folders, and one for each file that is an alternative to an earlier one.
+func plainCandidates(f *folder, folders []*folder, without map[string]bool) (all []*candidate) {
+	var chosen, alternatives []manifest
 	for _, inner := range folders {
 		for _, m := range inner.manifests {
-			isWhole = isWhole && !included[m.path]
-			if !included[m.path] {
-				c.own = append(c.own, m.path)
-				c.Recursive = c.Recursive || inner != f
-				c.mayDeployOthers = c.mayDeployOthers || slices.ContainsFunc(m.objects, head.deploysOthers)
+			switch {
+			case without[m.path]:
+			case slices.ContainsFunc(chosen, m.competesWith):
+				alternatives = append(alternatives, m)
+			default:
+				chosen = append(chosen, m)
 			}
 		}
 	}
-	if len(c.own) == 0 {
-		return nil
+	if len(chosen) > 0 {
+		all = append(all, plainCandidate(f, chosen))
 	}
-	if !isWhole {
-		c.Files = c.own
+	for _, m := range alternatives {
+		c := plainCandidate(f, append(slices.DeleteFunc(slices.Clone(chosen), m.competesWith), m))
+		c.Name = strings.TrimSuffix(m.path, path.Ext(m.path))
+		c.own = []string{m.path}
+		all = append(all, c)
 	}
-	return []*candidate{c}
+	return all
 }
 
-// valuesFile matches the usual names of further values in a chart's folder.
-var valuesFile = regexp.MustCompile(`^(values[-._][^/]+|(ci/)?[^/]+[-._]values|(values|envs?|environments)/[^/]+(/values)?)\.ya?ml$`)
-
-func (f *folder) chartCandidates() []*candidate {
-	if headOf(f.chart).Type == "library" {
-		return nil
+// plainCandidate names single files where -f cannot take their folder.
+func plainCandidate(f *folder, manifests []manifest) *candidate {
+	c := &candidate{Target: project.Target{Name: nameOf(f.path)}, folder: f}
+	for _, m := range manifests {
+		c.own = append(c.own, m.path)
+		c.mayDeployOthers = c.mayDeployOthers || slices.ContainsFunc(m.objects, head.deploysOthers)
 	}
-	inputs, _ := helm.Inspect(helm.Release{Chart: f.path}) // Reading the target reports the error.
-	plain := candidate{Target: project.Target{Name: nameOf(f.path), Chart: f.path}, folder: f, own: []string{f.chart}}
-	plain.mayDeployOthers = inputs.MayLeadOn
-	var all []*candidate
-	_ = fs.WalkDir(os.DirFS(f.path), ".", func(name string, _ fs.DirEntry, err error) error { // Inspect has met the same errors.
-		if err == nil && valuesFile.MatchString(name) {
-			c := plain
-			c.Name, c.Values = path.Join(c.Name, strings.TrimSuffix(name, path.Ext(name))), project.Paths{path.Join(f.path, name)}
-			all = append(all, &c)
+	isWhole := true
+	for _, inner := range f.all() {
+		files := slices.DeleteFunc(slices.Clone(c.own), func(file string) bool { return path.Dir(file) != inner.path })
+		hasOnlyThese := len(files) == len(inner.manifests) && !inner.hasOthers()
+		if hasOnlyThese && len(files) > 0 {
+			files = []string{inner.path}
 		}
-		return nil
-	})
-	plain.isOptional = len(all) > 0
-	return append(all, &plain)
+		c.Files = append(c.Files, files...)
+		isWhole = isWhole && hasOnlyThese
+	}
+	if isWhole && !slices.Equal(c.Files, project.Paths{f.path}) {
+		c.Files = project.Paths{f.path}
+		c.Recursive = true
+	}
+	return c
 }
 
 func nameOf(folder string) string {
@@ -146,18 +224,4 @@ func nameOf(folder string) string {
 		return filepath.Base(outfile.Resolved(folder))
 	}
 	return folder
-}
-
-// localSources returns the sources from which the folder's own objects deploy a path that the checkout has.
-func (f *folder) localSources() map[string]string {
-	sources, root := map[string]string{}, project.Root()
-	for _, h := range slices.DeleteFunc(f.objects(), func(h head) bool { return !h.deploysOthers() }) {
-		for _, s := range append(h.Spec.Sources, h.Spec.Source, source{RepoURL: h.Spec.SourceRef.Name, Path: h.Spec.Path}) {
-			info, err := os.Stat(filepath.Join(root, s.Path))
-			if s.RepoURL != "" && strings.Trim(s.Path, "./") != "" && err == nil && info.IsDir() {
-				sources[s.RepoURL] = filepath.ToSlash(root)
-			}
-		}
-	}
-	return sources
 }

@@ -3,98 +3,168 @@ package starter
 import (
 	"context"
 	"maps"
+	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// Loader reads a target as a drill would.
-type Loader func(*project.Target) (*scenarios.Scenario, error)
+// Loader reads a target as a drill would. With an error, it returns what could be read.
+type Loader func(*project.Target) (scenarios.Outline, error)
 
 // reading is what a Loader has shown about a candidate.
 type reading struct {
+	outline scenarios.Outline
 	// files are the absolute paths of what it has read.
 	files map[string]bool
-	notes []reports.Note
-	// hasWorkload says that there is, or may be, something to drill.
-	hasWorkload bool
-	err         error
+	err   error
 }
 
-func (r *reading) hasNote(code reports.Code) bool {
-	return slices.ContainsFunc(r.notes, func(n reports.Note) bool { return n.Code == code })
+var workloadKinds = strings.Fields("Deployment StatefulSet DaemonSet ReplicaSet ReplicationController Rollout Job CronJob Pod")
+
+func (r *reading) objectsOf(kinds []string) []reports.Ref {
+	return slices.DeleteFunc(slices.Clone(r.outline.Objects), func(o reports.Ref) bool { return !slices.Contains(kinds, o.Kind) })
+}
+
+func (r *reading) hasWorkload() bool { return len(r.objectsOf(workloadKinds)) > 0 }
+
+// isUnreadable is false if some objects could be read. The drill of a change sets the others aside.
+func (r *reading) isUnreadable() bool {
+	return r.err != nil && len(r.outline.Objects)+r.outline.Units == 0
 }
 
 // discovery finds the candidates that no other one deploys.
 type discovery struct {
 	boundary *project.Boundary
 	load     Loader
+	roots    []*candidate
 }
 
-// roots reads only the candidates that no earlier one deploys. Of two that deploy each other, the first one therefore stays.
-func (d discovery) roots(ctx context.Context, candidates []*candidate) (roots []*candidate) {
+// add reads only the candidates that no earlier one deploys. Of two that deploy each other, the first one therefore stays.
+func (d *discovery) add(ctx context.Context, candidates []*candidate) {
 	for _, c := range candidates {
-		if ctx.Err() != nil || slices.ContainsFunc(roots, c.isDeployedBy) {
+		if ctx.Err() != nil || !d.needs(c) {
 			continue
 		}
 		d.complete(c)
-		if c.isOptional && c.err != nil {
+		if d.repeats(c) || c.isFallback && !c.hasWorkload() {
 			continue
 		}
-		roots = slices.DeleteFunc(roots, func(earlier *candidate) bool { return earlier.isDeployedBy(c) })
-		roots = append(roots, c)
+		if !c.isFallback {
+			d.roots = slices.DeleteFunc(d.roots, func(earlier *candidate) bool { return earlier.isDeployedBy(c) })
+		}
+		d.roots = append(d.roots, c.byCluster()...)
 	}
-	return roots
+}
+
+// needs reports whether a candidate has something that the roots do not deploy. It removes the other files of a folder of manifests.
+func (d *discovery) needs(c *candidate) bool {
+	if len(c.Files) == 0 {
+		return !slices.ContainsFunc(d.roots, c.isDeployedBy)
+	}
+	rest := slices.DeleteFunc(slices.Clone(c.own), func(file string) bool {
+		return slices.ContainsFunc(d.roots, func(root *candidate) bool { return root.deploys(file) })
+	})
+	if len(rest) < len(c.own) {
+		c.own = rest
+		c.Files = rest
+		c.Recursive = false
+	}
+	return len(rest) > 0
+}
+
+// mostTests is how many of the values that only test a chart are listed although they add no workload. Each costs a whole drill.
+const mostTests = 2
+
+// repeats reports whether a chart with some values adds nothing to the targets with its other values.
+func (d *discovery) repeats(c *candidate) bool {
+	others := slices.DeleteFunc(slices.Clone(d.roots), func(r *candidate) bool { return r.Chart != c.Chart || r.isUnreadable() })
+	if c.Chart == "" || len(others) == 0 {
+		return false
+	}
+	if len(c.Values) == 0 {
+		return c.err != nil || c.outline.Units > 0 || !c.hasWorkload()
+	}
+	isNew := func(workload reports.Ref) bool {
+		return !slices.ContainsFunc(others, func(r *candidate) bool { return slices.Contains(r.outline.Objects, workload) })
+	}
+	return c.isTest() && len(others) >= mostTests && !slices.ContainsFunc(c.objectsOf(workloadKinds), isNew)
+}
+
+func (c *candidate) deploys(file string) bool {
+	readsAll := c.Chart == "." && !c.mayDeployOthers // A chart may read all files of its folder.
+	return !readsAll && !c.isUnreadable() && c.files[outfile.Resolved(file)]
 }
 
 func (c *candidate) isDeployedBy(other *candidate) bool {
-	if other.folder == c.folder || other.Chart == "." && !other.mayDeployOthers { // A chart may read all files of its folder.
+	isOnlyDependency := c.Chart != "" && other.Chart != "" && other.outline.Units == 0 && !c.isFallback // It may be turned off there.
+	if other.folder == c.folder || isOnlyDependency {
 		return false
 	}
-	return slices.ContainsFunc(c.own, func(file string) bool { return other.files[outfile.Resolved(file)] })
+	if len(c.Values) > 0 && !c.isTest() { // A unit may use the chart with other values.
+		isSame := func(file string) bool {
+			return outfile.Resolved(filepath.Join(project.Root(), file)) == outfile.Resolved(c.Values[0])
+		}
+		return other.deploys(c.Values[0]) && slices.ContainsFunc(other.outline.Values, isSame)
+	}
+	return !slices.ContainsFunc(c.own, func(file string) bool { return !other.deploys(file) })
 }
 
 // complete reads a candidate, and gives it the settings that it needs.
-func (d discovery) complete(c *candidate) {
+func (d *discovery) complete(c *candidate) {
 	c.SkipSources = []string{"remote"}
 	c.reading = d.read(&c.Target)
-	if sources := c.folder.localSources(); len(sources) > 0 && c.mayLackSources() { // The checkout may be a fork, or have no remote.
-		mapped := c.Target
-		mapped.Sources = sources
-		r := d.read(&mapped)
-		if len(r.files) > len(c.files) {
-			c.Target, c.reading = mapped, r
-		}
+	for d.mapSources(c) {
 	}
-	if !c.mayLackSources() {
+	if len(c.Files) > 0 && c.outline.Units == 0 { // The others may get their first remote part with any change.
 		c.SkipSources = nil
 	}
-	c.CreateNamespaces = c.hasNote("missing-namespace")
+	c.CreateNamespaces = c.outline.LacksNamespace && c.outline.Units == 0
 }
 
-func (c *candidate) mayLackSources() bool {
-	return c.hasNote("source-skipped") || c.err != nil && (c.mayDeployOthers || len(c.Kustomize) > 0)
-}
-
-// workloadKind matches YAML and JSON with a workload that a drill tries.
-var workloadKind = regexp.MustCompile(`(?m)(^|[{,]\s*)["']?kind["']?:\s*["']?(Deployment|StatefulSet|ReplicaSet|Rollout)\b`)
-
-func (d discovery) read(t *project.Target) (r reading) {
-	var s *scenarios.Scenario
-	r.files = d.boundary.Record(func() { s, r.err = d.load(t) })
-	r.err = d.boundary.Explain(r.err)
-	if r.err == nil {
-		r.notes, r.hasWorkload = s.AllNotes(), workloadKind.Match(s.Source)
-		return r
+// mapSources reports whether further sources have turned out to be the checkout, as in a fork or behind an alias.
+func (d *discovery) mapSources(c *candidate) bool {
+	mapped := c.Target
+	mapped.Sources = c.localSources()
+	maps.Copy(mapped.Sources, c.Sources)
+	if len(mapped.Sources) == len(c.Sources) {
+		return false
 	}
-	r.hasWorkload = t.Chart != "" || slices.ContainsFunc(slices.Collect(maps.Keys(r.files)), func(file string) bool {
-		data, _ := format.ReadFile(file) // Some are folders.
-		return workloadKind.Match(data)
-	})
+	r := d.read(&mapped)
+	if len(r.files) <= len(c.files) {
+		return false
+	}
+	c.Target = mapped
+	c.reading = r
+	return true
+}
+
+// scheme matches what precedes the host of a URL.
+var scheme = regexp.MustCompile(`^.*(://|@)`)
+
+// byCluster returns a candidate for each cluster that a root deploys to, because a target has only one.
+func (c *candidate) byCluster() (all []*candidate) {
+	if len(c.outline.OtherClusters) == 0 {
+		return []*candidate{c}
+	}
+	clusters := append([]string{c.outline.Cluster}, c.outline.OtherClusters...)
+	for i, name := range clusters {
+		one := *c
+		one.Name = path.Join(c.Name, scheme.ReplaceAllString(name, ""))
+		one.SkipSources = slices.Concat(c.SkipSources, clusters[:i], clusters[i+1:])
+		all = append(all, &one)
+	}
+	return all
+}
+
+func (d *discovery) read(t *project.Target) (r reading) {
+	r.files = d.boundary.Record(func() { r.outline, r.err = d.load(t) })
+	r.err = d.boundary.Explain(r.err)
 	return r
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
@@ -39,10 +40,7 @@ func WriteProject(ctx context.Context, b *project.Boundary, load Loader) (*sheet
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case len(found.targets)+len(found.suites) > 0:
-	case len(found.idle) > 0:
-		return nil, fmt.Errorf("%s was not written: %s", project.FileName, found.idleMessage())
-	default:
+	case len(found.targets)+len(found.suites) == 0:
 		return nil, errors.New("there are no manifests, kustomizations, charts or scenarios below this folder; see `fauxkube init --help`")
 	}
 	s := found.sheet()
@@ -57,15 +55,18 @@ func WriteProject(ctx context.Context, b *project.Boundary, load Loader) (*sheet
 type contents struct {
 	targets []*candidate
 	suites  []string
-	// idle are the names of the candidates without a workload, and unused those that seem to be out of use.
-	idle, unused []string
+	// idle are the names of the candidates without a workload.
+	idle       []string
+	unreadable []*candidate
 }
 
 func discover(ctx context.Context, b *project.Boundary, load Loader) *contents {
 	end := b.Enforce()
 	defer end()
 	root := readFolder(".", revision.Ignored(ctx))
-	roots := discovery{boundary: b, load: load}.roots(ctx, candidatesIn(root))
+	d := &discovery{boundary: b, load: load}
+	d.add(ctx, candidatesIn(root))
+	roots := d.roots
 	slices.SortStableFunc(roots, func(a, b *candidate) int { return strings.Compare(a.Name, b.Name) })
 	taken := map[string]bool{}
 	for _, c := range roots {
@@ -79,25 +80,29 @@ func discover(ctx context.Context, b *project.Boundary, load Loader) *contents {
 	return found
 }
 
-// choose takes the candidates with workloads as targets. If there are none, it takes the GitOps roots, which may only lack their
-// sources. Beside a GitOps root that works, what nothing deploys and what cannot be read is taken to be out of use.
+// holderKinds are those whose deletion destroys data or other objects.
+var holderKinds = []string{"PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition"}
+
+// choose takes the candidates that have, or may have, workloads or data. If there are none, it takes the others.
 func (c *contents) choose(roots []*candidate) {
-	hasWorkload := slices.ContainsFunc(roots, func(r *candidate) bool { return r.hasWorkload })
-	hasGitOps := slices.ContainsFunc(roots, func(r *candidate) bool { return r.hasWorkload && r.mayDeployOthers && r.err == nil })
+	hasGitOps := slices.ContainsFunc(roots, func(r *candidate) bool { return r.mayDeployOthers && r.outline.Units > 0 })
+	_, noHelm := exec.LookPath("helm")
 	for _, r := range roots {
+		mayMatter := r.outline.Units > 0 || r.outline.Partial || r.Chart != "" || len(r.objectsOf(holderKinds)) > 0
 		switch {
-		case !r.hasWorkload && (hasWorkload || !r.mayDeployOthers):
-			c.idle = append(c.idle, r.Name)
-		case hasGitOps && r.err != nil && !r.mayDeployOthers:
-			c.unused = append(c.unused, r.Name)
-		default:
+		case r.hasWorkload(), r.Chart != "" && noHelm != nil:
 			c.targets = append(c.targets, r)
+		case r.isUnreadable(), r.err != nil && hasGitOps && !r.mayDeployOthers:
+			c.unreadable = append(c.unreadable, r)
+		case mayMatter:
+			c.targets = append(c.targets, r)
+		default:
+			c.idle = append(c.idle, r.Name)
 		}
 	}
-}
-
-func (c *contents) idleMessage() string {
-	return "no Deployment, StatefulSet or Rollout was found in the local files of " + format.Abridge(c.idle)
+	if len(c.targets)+len(c.suites) == 0 {
+		*c = contents{targets: roots}
+	}
 }
 
 func (c *contents) sheet() *sheet.Sheet {
@@ -112,10 +117,10 @@ func (c *contents) sheet() *sheet.Sheet {
 	}
 	s.Sections = []sheet.Section{{Title: "Targets", Lines: sheet.Lines(names...)}, {Title: "Suites", Lines: sheet.Lines(c.suites...)}}
 	if len(c.idle) > 0 {
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: "left out, because " + c.idleMessage()})
+		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: "left out, because there is no workload in " + format.Abridge(c.idle)})
 	}
-	if len(c.unused) > 0 {
-		message := "left out, because no GitOps root deploys them and they cannot be read: " + format.Abridge(c.unused)
+	for _, t := range c.unreadable {
+		message := t.Name + " is left out, because it cannot be read: " + firstLine(t.err)
 		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	if len(c.targets) > 0 {
@@ -168,6 +173,7 @@ func (c *candidate) fields() (lines []string) {
 	}
 	add(len(sources) > 0, "sources", "{"+strings.Join(sources, ", ")+"}")
 	add(len(c.SkipSources) > 0, "skipSources", list(c.SkipSources))
+	add(!c.isUnreadable() && !c.hasWorkload() || len(c.outline.OtherClusters) > 0, "allowEmpty", "true")
 	return lines
 }
 

@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
@@ -22,8 +21,9 @@ type folder struct {
 	chart, kustomization string
 	manifests            []manifest
 	scenarios            []string
-	// hasOthers says that -f would read files that are no manifests.
-	hasOthers bool
+	// others are the files that -f would read although they are no manifests. hasHidden says that it would read ignored ones.
+	others    []string
+	hasHidden bool
 	folders   []*folder
 }
 
@@ -33,50 +33,13 @@ type manifest struct {
 	objects []head
 }
 
-// head is what discovery needs to know of an object, a kustomization or a Chart.yaml.
-type head struct {
-	APIVersion string `yaml:"apiVersion"`
-	Kind, Type string
-	Metadata   struct{ Name, Namespace string }
-	Spec       struct {
-		Path      string
-		SourceRef struct{ Name string } `yaml:"sourceRef"`
-		Source    source
-		Sources   []source
-	}
-	Resources, Bases, Components []string
-	Dependencies                 []struct{ Repository string }
-}
+func (m manifest) hasWorkload() bool { return slices.ContainsFunc(m.objects, head.isWorkload) }
 
-type source struct {
-	RepoURL string `yaml:"repoURL"`
-	Path    string
-}
-
-// deploysOthers reports whether the object makes Argo CD or Flux deploy a source.
-func (h head) deploysOthers() bool {
-	return strings.HasPrefix(h.APIVersion, "argoproj.io/") && strings.HasPrefix(h.Kind, "Application") ||
-		strings.Contains(h.APIVersion, "fluxcd.") && slices.Contains([]string{"Kustomization", "FluxInstance"}, h.Kind)
-}
-
-// headsIn returns the documents of a file, as far as they can be decoded.
-func headsIn(data []byte) (all []head) {
-	decoder := yaml.NewDecoder(bytes.NewReader(data))
-	for {
-		var document yaml.Node
-		if decoder.Decode(&document) != nil {
-			return all
-		}
-		var h head
-		_ = document.Decode(&h) // Other kinds have other types for some fields.
-		all = append(all, h)
-	}
-}
-
-// headOf returns the first document of a file.
-func headOf(file string) head {
-	data, _ := format.ReadFile(file) // Reading the target reports the error.
-	return append(headsIn(data), head{})[0]
+// competesWith reports whether two files have the same workload or application, so that only one of them can be deployed.
+func (m manifest) competesWith(other manifest) bool {
+	return slices.ContainsFunc(m.objects, func(h head) bool {
+		return (h.isWorkload() || h.deploysOthers()) && slices.ContainsFunc(other.objects, func(o head) bool { return o.key() == h.key() })
+	})
 }
 
 var chartFolders = []string{"templates", "charts", "crds", "ci"}
@@ -95,7 +58,7 @@ func readFolder(name string, ignored []string) *folder {
 		case f.chart != "" && (name != "." || !entry.IsDir() || slices.Contains(chartFolders, entry.Name())):
 		case entry.Name() == project.SchemaName:
 		case isLeftOut(entry.Name()) || slices.Contains(ignored, outfile.Resolved(inner)):
-			f.hasOthers = f.hasOthers || isData(inner)
+			f.hasHidden = f.hasHidden || isData(inner)
 		case entry.IsDir():
 			f.folders = append(f.folders, readFolder(inner, ignored))
 		case slices.Contains([]string{"kustomization.yaml", "kustomization.yml", "Kustomization"}, entry.Name()):
@@ -107,8 +70,12 @@ func readFolder(name string, ignored []string) *folder {
 	return f
 }
 
+// deployedFolder matches the names of hidden folders that often have manifests.
+var deployedFolder = regexp.MustCompile(`^\.(argocd|charts?|deploy(ments?)?|flux|gitops|helm|infra|k8s|kubernetes|kustomize|manifests)$`)
+
 func isLeftOut(name string) bool {
-	return strings.HasPrefix(name, ".") || slices.Contains([]string{"node_modules", "vendor", "testdata"}, name)
+	isHidden := strings.HasPrefix(name, ".") && !deployedFolder.MatchString(name)
+	return isHidden || slices.Contains([]string{"node_modules", "vendor", "testdata"}, name)
 }
 
 func isData(file string) bool { return listing.IsYAML(file) || path.Ext(file) == ".json" }
@@ -116,17 +83,27 @@ func isData(file string) bool { return listing.IsYAML(file) || path.Ext(file) ==
 func (f *folder) addFile(file string) {
 	data, _ := format.ReadFile(file) // What cannot be read is no manifest.
 	var objects []head
-	if bytes.Contains(data, []byte("apiVersion")) {
+	if bytes.Contains(data, []byte("apiVersion")) && !isTemplate(data) {
 		objects = slices.DeleteFunc(headsIn(data), func(h head) bool { return h.APIVersion == "" || h.Kind == "" })
 	}
 	switch {
 	case len(objects) > 0 && objects[0].APIVersion == format.APIVersion && objects[0].Kind == format.Kind && listing.IsYAML(file):
-		f.scenarios, f.hasOthers = append(f.scenarios, file), true
-	case slices.ContainsFunc(objects, func(h head) bool { return h.Metadata.Name != "" || h.Kind == "List" }):
+		f.scenarios = append(f.scenarios, file)
+	case slices.ContainsFunc(objects, head.isObject):
 		f.manifests = append(f.manifests, manifest{file, objects})
 	default:
-		f.hasOthers = true
+		f.others = append(f.others, file)
 	}
+}
+
+// hasOthers reports whether -f would read files that are no manifests.
+func (f *folder) hasOthers() bool {
+	return f.hasHidden || len(f.others)+len(f.scenarios) > 0 || f.chart+f.kustomization != ""
+}
+
+// hasOnlyConfiguration reports whether a folder has manifests that belong to the workloads of another.
+func (f *folder) hasOnlyConfiguration() bool {
+	return len(f.manifests) > 0 && !slices.ContainsFunc(f.manifests, manifest.hasWorkload)
 }
 
 // all returns the folder and those below it.
@@ -157,12 +134,20 @@ func (f *folder) suites() []string {
 	return suites
 }
 
-// parts returns the paths that the folder's kustomization or chart includes.
-func (f *folder) parts() (all []string) {
+// parts returns the paths that the folder's kustomization or chart includes, and those of its patches and plugins.
+func (f *folder) parts() (all, patches []string) {
 	if f.chart+f.kustomization == "" {
-		return nil
+		return nil, nil
 	}
 	h := headOf(f.chart + f.kustomization)
+	for _, name := range slices.Concat(h.StrategicPatches, h.Generators, h.Transformers) {
+		patches = append(patches, path.Join(f.path, name))
+	}
+	for _, patch := range h.Patches {
+		if patch.Path != "" {
+			patches = append(patches, path.Join(f.path, patch.Path))
+		}
+	}
 	for _, name := range slices.Concat(h.Resources, h.Bases, h.Components) {
 		all = append(all, path.Join(f.path, name))
 	}
@@ -171,5 +156,5 @@ func (f *folder) parts() (all []string) {
 			all = append(all, path.Join(f.path, name))
 		}
 	}
-	return all
+	return all, patches
 }

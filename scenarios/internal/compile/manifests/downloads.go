@@ -39,7 +39,7 @@ func (r *reader) buildDownloading(folder string, o Options, w *kustomize.Warning
 
 // downloadDependencies completes the request for the chart of --chart.
 func (r *reader) downloadDependencies(request *ChartRequest, o Options) (err error) {
-	if !o.downloads() {
+	if !o.downloads() && !o.skipsRemote() {
 		return nil
 	}
 	g := r.newGiven(o.Chart, o)

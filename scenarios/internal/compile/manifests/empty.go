@@ -1,8 +1,6 @@
 package manifests
 
 import (
-	"errors"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,8 +12,8 @@ import (
 
 // This file has what is needed for a version without objects.
 
-// IsChange reports whether the manifests are a change, also if the old version is not used. v may be nil.
-func (v *Versions) IsChange() bool { return v != nil && v.options.ofChange }
+// MayBeEmpty reports whether the manifests need no workload. v may be nil.
+func (v *Versions) MayBeEmpty() bool { return v != nil && v.options.mayBeEmpty() }
 
 func (o Options) mayBeEmpty() bool { return o.AllowEmpty || o.ofChange }
 
@@ -36,12 +34,7 @@ func (o Options) withoutDeleted(files []string) ([]string, Options) {
 }
 
 func (o Options) isDeleted(path string) bool {
-	if !o.AllowEmpty || path == "-" {
-		return false
-	}
-	_, err := o.Read(path)
-	_, isFolder := folders.List(o.Read, path)
-	return errors.Is(err, fs.ErrNotExist) && !isFolder
+	return o.AllowEmpty && path != "-" && folders.IsAbsent(o.Read, path)
 }
 
 // isEmptied reports whether a path is a folder without manifests. One with subfolders may only lack -R.
@@ -61,12 +54,20 @@ func (in *inputs) isEmpty() bool {
 }
 
 // installNothing adds the steps of a version that only deletes what an earlier one had.
-func (in *inputs) installNothing(s *format.Scenario, run Runner) error {
+func (in *inputs) installNothing(s *format.Scenario, o Options, run Runner) error {
 	i := &installer{scenario: s, run: run, created: map[string]bool{}}
-	i.applyNothing()
+	i.applyNothing(in.skipped, o)
 	i.remove(in.allRemoved())
 	return i.err
 }
 
 // applyNothing adds the step with the role Apply, which later steps and expectations refer to.
-func (i *installer) applyNothing() { i.addTask(&task{step: stepFor(roles.Apply, i.run.Wait("true"))}) }
+func (i *installer) applyNothing(skipped []skippedObject, o Options) {
+	step := stepFor(roles.Apply, i.run.Wait("true"))
+	if len(skipped) > 0 { // The run must see them to report them, and kubectl needs one object that is served.
+		step.Do = i.run.Kubectl("apply -f -")
+		step.Manifest = "{apiVersion: v1, kind: Namespace, metadata: {name: kube-public}}\n"
+		i.addSkipped(&step, skipped, o)
+	}
+	i.addTask(&task{step: step})
+}

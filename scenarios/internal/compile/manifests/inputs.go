@@ -113,7 +113,18 @@ type reader struct {
 
 // readInputs reads files, kustomizations and the chart. It gives the scenario its name, and the notes about them.
 func readInputs(s *format.Scenario, paths []string, o Options, cluster *Cluster) (*inputs, error) {
-	r := &reader{inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster, lookup: cluster.lookup()}
+	return newReader(s, o, cluster).readAll(paths, o)
+}
+
+func newReader(s *format.Scenario, o Options, cluster *Cluster) *reader {
+	return &reader{
+		inputs: inputs{programs: o.Programs}, scenario: s, resources: api.NewTable(), namespace: o.Namespace, target: cluster,
+		lookup: cluster.lookup(),
+	}
+}
+
+func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
+	s, cluster := r.scenario, r.target
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}

@@ -59,7 +59,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 		}
 	}
 	if in.isEmpty() {
-		return in.installNothing(s, run)
+		return in.installNothing(s, o, run)
 	}
 	if in.sync != nil {
 		return in.installSynced(s, o, run)
@@ -80,7 +80,7 @@ func (in *inputs) install(s *format.Scenario, o Options, run Runner) error {
 	i := &installer{scenario: s, run: run, created: map[string]bool{}}
 	i.writeGiven(in.plain, &in.chart, o)
 	if len(in.plain)+len(in.chart.objects) == 0 { // There are only hooks.
-		i.applyNothing()
+		i.applyNothing(in.skipped, o)
 	} else {
 		i.addSkipped(&s.Spec.Steps[len(s.Spec.Steps)-1], in.skipped, o)
 	}

@@ -82,6 +82,9 @@ func (r *reader) render(o Options) ([]byte, error) {
 		rendered, err = o.Helm(request)
 		return rendered.Manifests, err
 	})
+	if r.leavesOutChart(request, o, err) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}

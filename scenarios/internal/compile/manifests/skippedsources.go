@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -39,9 +40,46 @@ func (p *syncPlan) nothingLeft() error {
 	return p.skippedUnits()[0].Problem("", "it is skipped or suspended, and no workload is left to test: map a source with --source SOURCE=FOLDER")
 }
 
+func (o Options) skipsRemote() bool {
+	return o.GitOps != nil && slices.Contains(o.GitOps.Skip, gitops.Remote)
+}
+
+// leavesOutChart reports whether the given chart fails without its skipped dependencies, and notes that. If the version before it did
+// without them, the change has broken it.
+func (r *reader) leavesOutChart(request ChartRequest, o Options, err error) bool {
+	hasWorked := o.variant.previous != nil && len(o.variant.previous.last.chart.objects) > 0
+	if err == nil || len(request.Without) == 0 || hasWorked || !o.mayBeEmpty() {
+		return false
+	}
+	var values [][]byte
+	for _, file := range append([]string{filepath.Join(o.Chart, "values.yaml")}, o.Values...) {
+		data, _ := r.scenario.Read(file) // A chart need not have values.
+		values = append(values, data)
+	}
+	if !gitops.FailsForDependency(err, values) {
+		return false
+	}
+	message := o.Chart + " is left out, because it fails without its dependencies; --download gets them"
+	r.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: gitops.CodeSkipped, Subject: o.Chart, Message: message})
+	return true
+}
+
+// unknownParts returns a skipped unit for each namespace of a given chart or kustomization that lacks a part.
+func (in *inputs) unknownParts() (all []*gitops.Unit) {
+	if !in.given.isPartial || len(in.units()) > 0 {
+		return nil
+	}
+	for _, o := range objectsIn(in.all()) {
+		if namespace := o.GetNamespace(); namespace != "" && !mayDeployTo(all, namespace) {
+			all = append(all, gitops.Unknown(namespace))
+		}
+	}
+	return all
+}
+
 // assumeSkipped keeps the run from judging what skipped sources would create, and says so in one note.
 func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster) error {
-	skipped := in.sync.skippedUnits()
+	skipped := append(in.sync.skippedUnits(), in.unknownParts()...)
 	if len(skipped) == 0 {
 		return nil
 	}

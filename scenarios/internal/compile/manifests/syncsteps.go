@@ -55,7 +55,7 @@ func (in *inputs) installSynced(s *format.Scenario, o Options, run Runner) error
 	tasks, _ = inOrder(y.lanes) // orderByNeeds closes no cycle.
 	last := lastWriting(tasks)
 	if last == nil && o.mayBeEmpty() {
-		return in.installNothing(s, run)
+		return in.installNothing(s, o, run)
 	}
 	if last == nil {
 		return errors.New("the manifests have no object to apply")

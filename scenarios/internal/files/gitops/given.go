@@ -16,7 +16,7 @@ type Given struct {
 	parts remoteParts
 }
 
-// NewGiven needs an environment with a Downloader.
+// NewGiven needs an environment with a Downloader, except for Dependencies.
 func NewGiven(path string, e Environment) *Given {
 	e.allowsInput = nil // There is no unit that could be left out.
 	f := &follower{Environment: e, needs: map[string]need{}}

@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"bytes"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,4 +102,14 @@ func (r givenRoot) isFreedByCheckout() (found bool) {
 		return !found && !strings.HasPrefix(filepath.Base(name), "."), nil
 	})
 	return found
+}
+
+// FailsForDependency reports whether an error of helm may come from a dependency that is left out. values are the chart's files of values.
+func FailsForDependency(err error, values [][]byte) bool {
+	return mayNeedDependency(err) && errors.Is(checkSkipped(Unknown(""), Chart{Values: values}), errSkipped)
+}
+
+// Unknown returns a skipped unit that stands for what is left out of a given chart or kustomization in a namespace.
+func Unknown(namespace string) *Unit {
+	return &Unit{Object: newObject("", fields{"kind": HelmRelease, "metadata": fields{"namespace": namespace}}), Skipped: true}
 }

@@ -1,0 +1,47 @@
+package project
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+type absentPath struct {
+	path    string
+	problem error
+}
+
+// ReadChanged is Read for a change, which may delete the manifests of a target. The caller must call CheckAbsent.
+func ReadChanged(file string, b *Boundary) (*Project, error) { return read(file, b, true) }
+
+// postpone leaves the last problem to CheckAbsent.
+func (c *checker) postpone(path string) {
+	last := len(c.problems) - 1
+	c.project.absent = append(c.project.absent, absentPath{path, c.problems[last]})
+	c.problems = c.problems[:last]
+}
+
+// CheckAbsent refuses the paths that do not exist, except for manifests that the old version names too. old may be nil.
+func (p *Project) CheckAbsent(old *Project) error {
+	var problems []error
+	for _, a := range p.absent {
+		names := func(t Target) bool { return slices.Contains(t.origins(), a.path) || slices.Contains(t.Values, a.path) }
+		if old == nil || !slices.ContainsFunc(old.Targets, names) {
+			problems = append(problems, a.problem)
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// absentNotes names the paths that CheckAbsent allows.
+func (p *Project) absentNotes() (notes []reports.Note) {
+	for _, a := range p.absent {
+		message := a.path + " no longer exists, and counts as deleted: remove it from " + p.File + ", or give its new path"
+		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRemoved, Subject: a.path, Message: message})
+	}
+	return notes
+}
+
+// MayBeEmpty reports whether a target can be drilled without any workload or object.
+func (p *Project) MayBeEmpty(t *Target) bool { return t.AllowEmpty || len(p.absent) > 0 }

@@ -1,0 +1,92 @@
+package starter
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// head is what discovery needs to know of an object, a kustomization or a Chart.yaml.
+type head struct {
+	APIVersion string `yaml:"apiVersion"`
+	Kind       string
+	Metadata   struct{ Name, Namespace string }
+	Spec       struct {
+		Path, Schedule string
+		Source         struct{ Path string }
+		Selector       *struct{}
+	}
+
+	Resources, Bases, Components, Generators, Transformers []string
+	StrategicPatches                                       []string `yaml:"patchesStrategicMerge"`
+	Patches                                                []struct{ Path string }
+
+	Name, Version, Type string
+	Dependencies        []dependency
+}
+
+type dependency struct{ Name, Alias, Version, Repository string }
+
+type objectKey struct{ kind, namespace, name string }
+
+func (h head) key() objectKey { return objectKey{h.Kind, h.Metadata.Namespace, h.Metadata.Name} }
+
+// ofOtherProgram matches the API versions of files that look like objects, but configure a program.
+var ofOtherProgram = regexp.MustCompile(
+	`^(skaffold|(backstage|k3d|eksctl|(cli|chainsaw)\.kyverno|(kops|kubeadm|.*\.config)\.k8s)\.io|viaduct\.ai)/`)
+
+func (h head) isObject() bool {
+	return (h.Metadata.Name != "" || strings.HasSuffix(h.Kind, "List")) && !ofOtherProgram.MatchString(h.APIVersion)
+}
+
+// isWorkload is false for most patches, which lack the required fields.
+func (h head) isWorkload() bool {
+	isWhole := h.Spec.Selector != nil || h.Spec.Schedule != "" || h.Kind == "Job" || h.Kind == "Pod"
+	return isWhole && slices.Contains(workloadKinds, h.Kind)
+}
+
+// deploysOthers reports whether the object makes Argo CD or Flux deploy a source.
+func (h head) deploysOthers() bool {
+	return strings.HasPrefix(h.APIVersion, "argoproj.io/") && strings.HasPrefix(h.Kind, "Application") ||
+		strings.Contains(h.APIVersion, "fluxcd.") && slices.Contains([]string{"Kustomization", "FluxInstance"}, h.Kind)
+}
+
+// headsIn returns the documents of a file, as far as they can be decoded.
+func headsIn(data []byte) (all []head) {
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	for {
+		var document yaml.Node
+		if decoder.Decode(&document) != nil {
+			return all
+		}
+		var h head
+		_ = document.Decode(&h) // Other kinds have other types for some fields.
+		all = append(all, h)
+	}
+}
+
+// headOf returns the first document of a file.
+func headOf(file string) head {
+	data, _ := format.ReadFile(file) // Reading the target reports the error.
+	return append(headsIn(data), head{})[0]
+}
+
+// isTemplate reports whether a file only becomes YAML when a program has filled it in.
+func isTemplate(data []byte) bool {
+	if !bytes.Contains(data, []byte("{{")) && !bytes.Contains(data, []byte("{%")) {
+		return false
+	}
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	for {
+		if err := decoder.Decode(new(any)); err != nil {
+			return !errors.Is(err, io.EOF)
+		}
+	}
+}

@@ -1,0 +1,68 @@
+package manifests
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+)
+
+// Outline says what manifests consist of. Users know the type as scenarios.Outline.
+type Outline struct {
+	// Objects are those that could be read, except for the objects of Argo CD and Flux. Units counts those of the latter that deploy others.
+	Objects []reports.Ref
+	Units   int
+	// Partial says that a part of a given chart or kustomization is left out.
+	Partial bool
+	// LacksNamespace says that an object is in a namespace that nothing creates.
+	LacksNamespace bool
+	// Sources has the folders that units name in each repository that has no local copy.
+	Sources map[string][]string
+	// Values are the files of values that units name, by their paths in their repositories.
+	Values []string
+	// Cluster is the one that a run would have, and OtherClusters are those whose units are left out.
+	Cluster       string
+	OtherClusters []string
+}
+
+// ReadOutline returns what can be read, even with an error.
+func ReadOutline(files []string, o Options) (Outline, error) {
+	s := &format.Scenario{SkipUnknownKinds: o.SkipUnknownKinds, FromCluster: true}
+	s.Spec = format.Spec{AcceptInactive: o.AcceptInactive, AssumeAddOns: true, Kubernetes: o.Kubernetes}
+	o.variant.flaws = flaws.Any()
+	r := newReader(s, o, nil)
+	_, err := r.readAll(files, o)
+	outline := Outline{Units: len(r.units), Partial: r.partial, Sources: map[string][]string{}}
+	for _, m := range r.all() {
+		outline.Objects = append(outline.Objects, refOf(m.Object()))
+	}
+	isLacking := func(name string) bool { return !slices.Contains(r.namespaces, name) }
+	outline.LacksNamespace = slices.ContainsFunc(r.missingNamespaces(o), isLacking)
+	for _, u := range r.units {
+		outline.addUnit(u, r.sync == nil)
+	}
+	return outline, errors.Join(err, errorsOf(r.flaws.Found()))
+}
+
+func (o *Outline) addUnit(u *gitops.Unit, withObjects bool) {
+	o.Values = append(o.Values, u.ValueFiles()...)
+	lacking := u.UnmappedSources()
+	for _, address := range api.SortedKeys(lacking) {
+		o.Sources[address] = append(o.Sources[address], lacking[address]...)
+	}
+	if name, isLeftOut := u.Cluster(); isLeftOut {
+		o.OtherClusters = appendNew(o.OtherClusters, name)
+	} else if len(u.Objects) > 0 {
+		o.Cluster = name
+	}
+	if !withObjects {
+		return
+	}
+	for _, object := range u.Objects {
+		o.Objects = append(o.Objects, unitRef(&gitops.Unit{Object: object}))
+	}
+}
