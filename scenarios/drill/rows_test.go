@@ -67,3 +67,19 @@ func TestAChangeOfWhichNothingIsJudgedDoesNotHold(t *testing.T) {
 		t.Errorf("got:\n%s", text)
 	}
 }
+
+func TestASkippedSourceExcusesNoNewNeed(t *testing.T) {
+	const release = `
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: cache, namespace: default}
+spec: {interval: 1m, suspend: true, chart: {spec: {chart: cache, sourceRef: {kind: GitRepository, name: shop, namespace: flux-system}}}}`
+	user := with(shop, "env: []", "envFrom: [{configMapRef: {name: settings}}]")
+	beside := func(text string) tree { return withFlux("prune: true", text+release) }
+	checkChanges(t, []changeCase{{name: "new", old: beside(shop), present: beside(user), says: "it now needs configmap default/settings"}})
+	r := drillChange(t, changeOfTrees(t, beside(user+settings), beside(user)), Options{Skip: allBut(RollOut)})
+	if !r.Failed() {
+		t.Errorf("a ConfigMap that pods need is deleted:\n%s", textOf(t, r))
+	}
+}

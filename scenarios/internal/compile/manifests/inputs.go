@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
@@ -68,6 +69,8 @@ type inputs struct {
 	// createdFirst are the namespaces that a step creates before the installation.
 	createdFirst []string
 	writers      writers
+	// ofSkipped is what is assumed to come from skipped sources.
+	ofSkipped []*needs.Need
 	// platform is no part of all.
 	platform platform
 	given    givenInputs

@@ -154,7 +154,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	in.sortStubs(s, run.Cluster)
 	chooseCluster(s, in, o, run)
 	in.addPools(s)
-	if err := errors.Join(in.assumeSkipped(s, run.Cluster), in.freeAddresses(s, run.Cluster)); err != nil {
+	if err := errors.Join(in.assumeSkipped(s, run.Cluster, run.previous), in.freeAddresses(s, run.Cluster)); err != nil {
 		return nil, nil, err
 	}
 	within := cmp.Or(o.Within, 10*time.Minute)

@@ -78,13 +78,16 @@ func (in *inputs) unknownParts() (all []*gitops.Unit) {
 }
 
 // assumeSkipped keeps the run from judging what skipped sources would create, and says so in one note.
-func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster) error {
+func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, p *previous) error {
 	skipped := append(in.sync.skippedUnits(), in.unknownParts()...)
 	if len(skipped) == 0 {
 		return nil
 	}
 	objects := in.needs(s)
-	lacking := in.lackedFrom(skipped, objects, c)
+	own := p.ownObjects(in)
+	lacking := slices.DeleteFunc(in.lackedFrom(skipped, objects, c), func(n *needs.Need) bool { return own[refOf(n.Object)] })
+	in.ofSkipped = lacking
+	in.doubtNewNeeds(p)
 	assumed, err := manifestsOf(s, lacking)
 	in.platform.objects = append(in.platform.objects, assumed...)
 	note := reports.Note{Kind: reports.Assumed, Code: codeSourceAssumed}

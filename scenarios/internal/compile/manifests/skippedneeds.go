@@ -1,0 +1,44 @@
+package manifests
+
+import (
+	"reflect"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+)
+
+// This file limits what a change may assume of skipped sources.
+
+// ownObjects returns the objects of the last deployment, which no skipped source can have as long as these stay the same. p may be nil.
+func (p *previous) ownObjects(next *inputs) map[reports.Ref]bool {
+	isSame := func(a, b *gitops.Unit) bool {
+		return reflect.DeepEqual(a.UnstructuredContent(), b.UnstructuredContent())
+	}
+	if p == nil || next.given.isPartial || !slices.EqualFunc(p.last.sync.skippedUnits(), next.sync.skippedUnits(), isSame) {
+		return nil
+	}
+	own := map[reports.Ref]bool{}
+	for _, m := range p.last.applied() {
+		own[refOf(m.Object())] = m.unit == nil || !m.unit.Skipped
+	}
+	return own
+}
+
+// doubtNewNeeds adds a doubt for each object that needs something of a skipped source which the last deployment did not. p may be nil.
+func (in *inputs) doubtNewNeeds(p *previous) {
+	for _, n := range in.ofSkipped {
+		covers := func(old *needs.Need) bool {
+			isNew := func(key string) bool { return !slices.Contains(old.Keys(), key) }
+			return refOf(old.Object) == refOf(n.Object) && !slices.ContainsFunc(n.Keys(), isNew)
+		}
+		if p == nil || slices.ContainsFunc(p.last.ofSkipped, covers) {
+			continue
+		}
+		in.doubts = append(in.doubts, doubt{refOf(n.Object), "it is still needed, and only a skipped source could create it"})
+		for _, user := range n.Users {
+			in.doubts = append(in.doubts, doubt{user, "it now needs " + n.String() + ", which only a skipped source could create"})
+		}
+	}
+}
