@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -16,13 +17,19 @@ type targetChanges struct {
 	*projectDrill
 	// old is nil if the old version has no project's file.
 	old *project.Project
-	// sameCluster has the answer for each cluster that has been compared.
-	sameCluster map[string]bool
+	// clusters has the answer for each cluster that has been compared.
+	clusters map[string]comparedCluster
 	// unchanged has the same for targets.
 	unchanged map[*project.Target]bool
 	linked    map[*project.Target]*scenarios.Target
 	// setAside has the warnings about the targets that are the same.
 	setAside []reports.Note
+}
+
+type comparedCluster struct {
+	same bool
+	// err says why the present version cannot be read.
+	err error
 }
 
 // setOldInputs makes the flags read the old version with the entry that its target had then.
@@ -53,13 +60,23 @@ func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
 	case f.cluster != "" && !c.hasSameCluster(f):
 		return false
 	}
+	return c.hasSameManifests(t, *f)
+}
+
+// hasSameManifests keeps the warnings about a target that is the same. It does without a cluster that neither version can read.
+func (c *targetChanges) hasSameManifests(t *project.Target, f drillFlags) bool {
+	var ofCluster, notes []reports.Note
+	if err := c.clusters[f.cluster].err; err != nil {
+		message := "its cluster cannot be read in either version: " + layout.OneLine(err.Error())
+		ofCluster = []reports.Note{{Kind: reports.Skipped, Code: "set-aside", Message: message}}
+		f.cluster = ""
+	}
 	old := f.from.old()
-	var notes []reports.Note
 	old.SetAside = func(found ...reports.Note) { notes = found }
-	if f.hasManifests() && !hasSameObjects(c.app, f, old) {
+	if f.hasManifests() && !hasSameObjects(c.app, &f, old) {
 		return false
 	}
-	for _, n := range notes {
+	for _, n := range slices.Concat(ofCluster, notes) {
 		n.Subject, n.Message = t.Name, t.Name+": "+n.Message
 		c.setAside = append(c.setAside, n)
 	}
@@ -68,20 +85,20 @@ func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
 
 // hasSameCluster compares the cluster's file or folder, and the files that it names.
 func (c *targetChanges) hasSameCluster(f *drillFlags) bool {
-	if same, known := c.sameCluster[f.cluster]; known {
-		return same
+	if known, ok := c.clusters[f.cluster]; ok {
+		return known.same
 	}
 	var err error
 	c.app.cluster = nil // Its files must be read now.
 	files := c.boundary.Record(func() { _, err = c.app.clusterSource(&runFlags{changes: changes{cluster: f.cluster}}, 0) })
-	same := err == nil && f.from.version.Same(f.cluster)
+	same := f.from.version.Same(f.cluster)
 	for file := range files {
 		same = same && f.from.version.Same(file)
 	}
-	if c.sameCluster == nil {
-		c.sameCluster = map[string]bool{}
+	if c.clusters == nil {
+		c.clusters = map[string]comparedCluster{}
 	}
-	c.sameCluster[f.cluster] = same
+	c.clusters[f.cluster] = comparedCluster{same: same, err: err}
 	return same
 }
 

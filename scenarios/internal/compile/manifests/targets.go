@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 )
 
 // Target is one of several deployments of a repository, among which a change is followed. Its manifests are read only when a question
@@ -41,7 +42,7 @@ func (from source) holdings() *holdings {
 	if len(from.files)+len(o.Kustomizations) == 0 && o.Chart == "" {
 		return h
 	}
-	o.ofChange = true
+	o.ofChange, o.variant.flaws = true, flaws.Any() // The drill of the target reports its new mistakes.
 	s := &format.Scenario{SkipUnknownKinds: true, FromCluster: true}
 	s.Spec.AssumeAddOns, s.Spec.Kubernetes = true, o.Kubernetes
 	in, err := readInputs(s, from.files, o, nil)
