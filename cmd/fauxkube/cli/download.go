@@ -76,10 +76,8 @@ func (d shippedDownloads) Get(s scenarios.RemoteSource) (folder, refusal string,
 	return result.Folder, result.Refusal, err
 }
 
-// restrictDownloads allows only the repositories that the old versions of the targets name. It must precede any reading of the present
-// version.
-func restrictDownloads(a *app, targets ...*drillFlags) {
-	defer a.downloads.Restrict()
+// allowOldRepositories allows the repositories that the old versions of the targets name.
+func allowOldRepositories(a *app, targets ...*drillFlags) {
 	for _, f := range targets {
 		if !f.download.enabled || !f.hasManifests() {
 			continue
@@ -87,13 +85,13 @@ func restrictDownloads(a *app, targets ...*drillFlags) {
 		flags := f.runFlags
 		flags.cluster = ""                                                         // Its file is part of the change.
 		if o, err := manifestOptions(a, &flags, new([]reports.Note)); err == nil { // The drill reports the error.
-			scenarios.NameOldSources(f.manifests, o, f.from.old())
+			a.downloads.Learn(func() { scenarios.NameOldSources(f.manifests, o, f.from.old()) })
 		}
 	}
 }
 
-// restrictDownloads takes the targets from the old version of the project's file, if there is one.
-func (d *projectDrill) restrictDownloads() {
+// allowOldRepositories takes the targets from the old version of the project's file, if there is one.
+func (d *projectDrill) allowOldRepositories() {
 	if d.changes == nil {
 		return
 	}
@@ -105,5 +103,5 @@ func (d *projectDrill) restrictDownloads() {
 	for i := range entries {
 		targets = append(targets, targetFlags(d.project, &entries[i], d.flags))
 	}
-	restrictDownloads(d.app, targets...)
+	allowOldRepositories(d.app, targets...)
 }

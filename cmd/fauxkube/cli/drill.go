@@ -105,7 +105,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 	defer f.from.close()
 	f.from.notes = f.from.version.Behind(ctx)
 	if f.from.version != nil {
-		restrictDownloads(a, f)
+		allowOldRepositories(a, f)
 	}
 	if a.split.Sharding() {
 		_, _, err := runDrill(ctx, a, f)

@@ -116,7 +116,7 @@ func (d *projectDrill) open() (err error) {
 func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	end := d.boundary.Enforce()
 	defer end()
-	d.restrictDownloads()
+	d.allowOldRepositories()
 	var outcomes []*project.Outcome
 	var problems []error
 	read := map[string]bool{}

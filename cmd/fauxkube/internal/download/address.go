@@ -22,7 +22,7 @@ var (
 	versionForm = regexp.MustCompile(`^([\w*^~<>=!][\w*^~<>=!.,|+/@ -]*|sha256:[0-9a-f]{64})?$`)
 )
 
-var errNoAddress = errors.New("want a repository's full address without credentials, with https, http, oci, ssh or git, or as git@HOST:PATH")
+var errNoAddress = errors.New("want a full address without credentials, with https, http, oci, ssh or git, or as git@HOST:PATH")
 
 // address is that of a repository on a server.
 type address struct {

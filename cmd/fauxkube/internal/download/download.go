@@ -1,8 +1,8 @@
 // Package download gets charts and git repositories for --download. It runs the user's own helm and git, which have the credentials.
 //
 // One Downloader serves a whole command. It answers each question once, so that a range or a branch means the same in both versions of a
-// change. For a change, the command first reads the old version, and then calls Restrict: from then on, only the repositories that have
-// been named are contacted. The author of a change therefore cannot choose where the user's programs connect.
+// change. For a change, the command calls Restrict, and reads the old version within Learn. Only the repositories that this
+// names are contacted. The author of a change therefore cannot choose where the user's programs connect.
 package download
 
 import (
@@ -65,10 +65,19 @@ func (d *Downloader) Name(s Source) {
 }
 
 // Restrict refuses all repositories that Allow, Name and Get have not been given so far.
-func (d *Downloader) Restrict() {
+func (d *Downloader) Restrict() { d.setClosed(true) }
+
+// Learn lifts the restriction while readOld runs, which must read nothing of the present version.
+func (d *Downloader) Learn(readOld func()) {
+	d.setClosed(false)
+	defer d.Restrict()
+	readOld()
+}
+
+func (d *Downloader) setClosed(isClosed bool) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	d.allowed.isClosed = true
+	d.allowed.isClosed = isClosed
 }
 
 // Has reports whether a path is in a folder that Get has returned.

@@ -17,7 +17,8 @@ func ReadOldVersion(files []string, o Options, run Runner, old OldVersion) {
 		return
 	}
 	o.GitOps = gitops.WithInputCheck(*o.GitOps, nil) // The check would read the present version, whose addresses must not count.
-	_, _ = readContents(files, o, run, nil) // Whoever needs the objects gets the same error.
+	o.ofChange, o.variant.isOld = true, true
+	_, _, _ = readOld(source{files: files, options: o, run: run}) // Whoever needs the objects gets the same error.
 }
 
 func (r *reader) newGiven(path string, o Options) *gitops.Given {

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	notDownloaded = "this is remote, and nothing is downloaded: use a local copy, which kustomize localize makes, or --download for a git repository"
+	notDownloaded = "this is remote, and nothing is downloaded: use a local copy, which kustomize localize makes, or --download for git"
 	noHelm        = "charts are not rendered here, as in kubectl apply -k: use --chart, or give the output of kustomize build --enable-helm to -f"
 )
 
