@@ -43,7 +43,7 @@ func (c *change) adviseOnHook(cause *reports.RootCause) {
 	if cause == nil || cause.Kind != reports.CauseMissing {
 		return
 	}
-	for _, hook := range c.manifestVersions().HooksNeeding(cause.Object) {
+	for _, hook := range c.HooksNeeding(cause.Object) {
 		if strings.HasPrefix(cause.Witness.Name, hook.Name) {
 			origin := api.Deref(cause.Origin, reports.Origin{Kind: reports.OriginField, Object: cause.Object})
 			origin.Advice = fmt.Sprintf(text, nameOf(hook), nameOf(cause.Object))

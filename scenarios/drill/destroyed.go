@@ -16,13 +16,8 @@ import (
 // CodeDestroyed is the code of the finding that a change deletes data, the objects of others, or a Service that is still in use.
 const CodeDestroyed reports.Code = "destroyed-by-change"
 
-// manifestVersions returns nil if the scenario was not made of manifests.
-func (c *change) manifestVersions() *manifests.Versions {
-	return cmp.Or(c.versions, manifests.VersionsOf(c.Scenario))
-}
-
 func (c *change) remaining(deleted reports.Ref) manifests.Remaining {
-	return c.manifestVersions().Remaining(deleted, c.Changed)
+	return cmp.Or(c.versions, manifests.VersionsOf(c.Scenario)).Remaining(deleted, c.Changed)
 }
 
 // placeOf returns a place in a changed file for the first of some objects that the change touches, or else for the first of all.

@@ -106,7 +106,7 @@ func (h *holdings) specialNodes() []*needs.Nodes {
 	var ordinary []*corev1.Node
 	for _, zone := range zonesFor(h.in.all(), format.DefaultPool.Zones) {
 		labels := map[string]string{corev1.LabelOSStable: "linux", corev1.LabelArchStable: "amd64", corev1.LabelTopologyZone: zone}
-		ordinary = append(ordinary, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Labels: labels}})
+		ordinary = append(ordinary, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-" + zone, Labels: labels}})
 	}
 	return h.needs().Nodes(ordinary)
 }

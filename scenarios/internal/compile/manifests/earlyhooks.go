@@ -8,12 +8,12 @@ import (
 )
 
 // HooksNeeding returns the hooks that need an object which the manifests have, with all its keys. If such a hook lacks it in a run, it has
-// come too early. v may be nil.
-func (v *Versions) HooksNeeding(ref reports.Ref) (all []reports.Ref) {
-	if v == nil {
+// come too early.
+func (c *Change) HooksNeeding(ref reports.Ref) (all []reports.Ref) {
+	in := c.deployed
+	if in == nil {
 		return nil
 	}
-	in := v.present.in
 	given := in.needs(&format.Scenario{}).Get(ref)
 	if given == nil || references.IsStub(given) {
 		return nil

@@ -105,3 +105,10 @@ func RemovalOf(t *Target) (*Removal, error) {
 	r.Places = placesOfChange(old.scenario.Places, r.Rows)
 	return r, nil
 }
+
+// addDropped adds the kinds for which the present version cannot be read, because it has lost their definitions. The drill judges that.
+func (k *known) addDropped(old *inputs, err error) bool {
+	kinds := slices.DeleteFunc(appendUndefined(nil, err), func(kind string) bool { return !slices.Contains(old.definedKinds(), kind) })
+	k.inactive = slices.Concat(k.inactive, kinds)
+	return len(kinds) > 0
+}

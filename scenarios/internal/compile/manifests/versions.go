@@ -121,6 +121,9 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 		present.options.Release = r.name // It stays even if the chart's own name changes.
 	}
 	v, err := k.readPresent(present)
+	if k.addDropped(before.in, err) {
+		v, err = k.readPresent(present)
+	}
 	if err != nil {
 		return nil, err
 	}
