@@ -49,6 +49,7 @@ func (f *fromFlag) open(a *app, origins []string) (err error) {
 		a.oldTrees = f.version.Folders()
 		f.edits, err = editsSince(a.ctx, f.version)
 		f.version.IsShared = a.downloads.Has
+		f.version.Downloads = flagValue(a.command, "download") == "true"
 		a.downloads.Restrict()
 	}
 	return err

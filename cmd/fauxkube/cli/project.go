@@ -133,7 +133,9 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		}
 		outcomes = append(outcomes, o)
 	}
-	outcomes = append(outcomes, d.changes.judgeRemoved()...)
+	removed, failures := d.changes.judgeRemoved()
+	outcomes = append(outcomes, removed...)
+	problems = append(problems, failures...)
 	var old *project.Project
 	if d.changes != nil {
 		old = d.changes.old

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/download"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -59,12 +61,13 @@ func (c *targetChanges) isUnchangedOnce(t *project.Target, f *drillFlags) bool {
 	return c.unchanged[t]
 }
 
-// judgeRemoved returns an outcome for each target that is removed with its files. One that cannot be read only gets a note. c may be nil.
-func (c *targetChanges) judgeRemoved() (all []*project.Outcome) {
+// judgeRemoved returns an outcome for each target that is removed with its files. One that cannot be read only gets a note,
+// unless a download has failed. c may be nil.
+func (c *targetChanges) judgeRemoved() (all []*project.Outcome, problems []error) {
 	if c == nil {
-		return nil
+		return nil, nil
 	}
-	repeat := layout.Command("fauxkube", "drill", "--from", c.flags.from.name)
+	repeat := layout.Command(append([]string{"fauxkube", "drill", "--from", c.flags.from.name}, c.flags.download.words()...)...)
 	accepted, _ := c.project.Weaknesses(&project.Target{}, c.old) // The entries were checked when the file was read.
 	for _, entry := range c.project.Removed(c.old) {
 		if c.linked[entry] == nil {
@@ -72,7 +75,10 @@ func (c *targetChanges) judgeRemoved() (all []*project.Outcome) {
 		}
 		if found, err := drill.Removal(c.linked[entry], drill.Options{Seed: 1, Repeat: repeat, Accept: accepted}); err == nil {
 			all = append(all, &project.Outcome{Name: entry.Name, Repeat: repeat, Drill: found})
+		} else if errors.As(err, new(*download.Error)) {
+			all = append(all, &project.Outcome{Name: entry.Name, Repeat: repeat, Problem: new(findingOf(err))})
+			problems = append(problems, err)
 		}
 	}
-	return all
+	return all, problems
 }

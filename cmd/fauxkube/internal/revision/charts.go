@@ -81,7 +81,10 @@ func (v *Version) noteOutdated(chart string) {
 		isChanged := !slices.Contains(declaredIn(old), d) || d.lockedIn(old) != wanted
 		if isChanged && len(all) > 0 && !slices.ContainsFunc(all, func(b built) bool { return wanted.allows(b.version) }) {
 			const text = "the version %s of the dependency %s is not judged, because the chart has %s; run helm dependency update %s"
-			v.gaps = append(v.gaps, gap{folder: chart, text: fmt.Sprintf(text, wanted.Version, d.Name, all[0].version, fromCurrent(chart))})
+			v.gaps = append(v.gaps, gap{
+				folder: chart, text: fmt.Sprintf(text, wanted.Version, d.Name, all[0].version, fromCurrent(chart)),
+				isRemote: d.Repository != "" && !strings.HasPrefix(d.Repository, "file://"),
+			})
 		}
 	}
 }

@@ -18,11 +18,16 @@ const (
 type gap struct {
 	// folder is the present path of what is affected.
 	folder, text string
+	// isRemote says that it is a dependency in a repository of charts.
+	isRemote bool
 }
 
 // Gaps returns a note for each input that is not at hand, if it affects one of the paths that the present version uses.
 func (v *Version) Gaps(used []string) (notes []reports.Note) {
 	for _, g := range v.gaps {
+		if g.isRemote && v.Downloads {
+			continue
+		}
 		if slices.ContainsFunc(used, func(path string) bool { return isBelow(absolute(path), g.folder) }) {
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeNotAtHand, Subject: g.text, Message: g.text})
 		}

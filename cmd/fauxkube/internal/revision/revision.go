@@ -16,6 +16,8 @@ import (
 type Version struct {
 	// Name is what the user has called it.
 	Name string
+	// Downloads says that remote dependencies are downloaded, so that an outdated copy of one is no gap.
+	Downloads bool
 	// IsShared, if not nil, names paths that belong to no version, such as downloads in a cache within the checkout.
 	IsShared func(path string) bool
 	// base is the present tree, and root the old one. Both are absolute.
