@@ -30,7 +30,7 @@ func TestFlagsAgreeWithTheRows(t *testing.T) {
 			"set all-heartbeats instance-types cost-table":                             row.inputs&readsSettings != 0,
 			"file f recursive R kustomize k namespace n create-namespaces retry nodes": row.inputs&readsManifests != 0,
 			"external-control-plane csi-drivers accept-inactive accept-unready":        row.inputs&readsManifests != 0,
-			"chart values release":                                 row.inputs&readsManifests != 0,
+			"chart values release":                        row.inputs&readsManifests != 0,
 			"prune source skip-source skip-unknown-kinds": row.inputs&readsDeployments != 0,
 			"seed":   row.seeds != noSeeds,
 			"seeds":  row.seeds != noSeeds,
