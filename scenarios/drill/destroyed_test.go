@@ -10,8 +10,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
 const (
@@ -85,7 +85,7 @@ func TestAnEntryLetsARefusedObjectBeCreatedAgain(t *testing.T) {
 	})
 	checkFirstRuns(t, accepting(t, "recreated: deployment/web"), []changeCase{
 		{name: "entry", old: plain(shop), present: plain(reselected)},
-		{name: "further mistake", old: plain(shop), present: plain(with(reselected, "targetPort: 8080", "targetPort: 9")), says: "targetPort"},
+		{name: "mistake", old: plain(shop), present: plain(with(reselected, "targetPort: 8080", "targetPort: 9")), says: "targetPort"},
 	})
 	checkFirstRuns(t, accepting(t, "recreated: persistentvolumeclaim/data"), []changeCase{
 		{name: "claim", old: plain(stored), present: plain(with(stored, "WriteOnce", "WriteOncePod")), says: "with the data on its volume"},

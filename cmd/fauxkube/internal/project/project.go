@@ -215,7 +215,8 @@ func (p *Project) Weaknesses(t *Target, old *Project) (*drill.Accepted, error) {
 		earlier = slices.Concat(before.Accept, earlier)
 	}
 	isSpent := func(entry Acceptance) bool {
-		return (entry.Trial == "Change" || entry.Deleted+entry.Recreated != "") && slices.ContainsFunc(earlier, func(other Acceptance) bool {
+		countsOnce := entry.Trial == "Change" || entry.Deleted+entry.Recreated != ""
+		return countsOnce && slices.ContainsFunc(earlier, func(other Acceptance) bool {
 			other.Line = entry.Line
 			return other == entry
 		})

@@ -24,7 +24,7 @@ func (d *Deletion) losesData(claim *corev1.PersistentVolumeClaim) bool {
 	if v, isKnown := latest[refs.To(api.PersistentVolumes, claim.Spec.VolumeName)].(*corev1.PersistentVolume); isKnown && !refs.IsStub(v) {
 		return cmp.Or(v.Spec.PersistentVolumeReclaimPolicy, corev1.PersistentVolumeReclaimRetain) != corev1.PersistentVolumeReclaimRetain
 	}
-	if name := claim.Spec.StorageClassName; name != nil && *name == "" { // Its volume was made by hand, and Retain is the default for those.
+	if name := claim.Spec.StorageClassName; name != nil && *name == "" { // Retain is the default for volumes that are made by hand.
 		return refs.IsStub(claim)
 	}
 	class, isKnown := latest[refs.To(api.StorageClasses, claims.Class(claim))].(*storagev1.StorageClass)

@@ -62,7 +62,8 @@ func settingsOf(workload api.Object, objects map[reports.Ref]api.Object) (all []
 		values := data(needed.Resource, needed.Name)
 		for _, key := range api.SortedKeys(values) {
 			if len(needed.Keys) == 0 || slices.Contains(needed.Keys, key) {
-				all = append(all, setting{fmt.Sprintf("the key %s of %s %s", key, needed.Resource.Kind, needed.Name), key + "=" + values[key]})
+				where := fmt.Sprintf("the key %s of %s %s", key, needed.Resource.Kind, needed.Name)
+				all = append(all, setting{where, key + "=" + values[key]})
 			}
 		}
 	}

@@ -20,7 +20,8 @@ func targetWith(name, old, present string) *Target {
 
 func TestWhatFollowsFromOtherTargets(t *testing.T) {
 	pod := func(name, fields string) string {
-		return "---\n{apiVersion: v1, kind: Pod, metadata: {name: " + name + "}, spec: {containers: [{name: a, image: a}], " + fields + "}}\n"
+		return "---\n{apiVersion: v1, kind: Pod, metadata: {name: " + name +
+			"}, spec: {containers: [{name: a, image: a}], " + fields + "}}\n"
 	}
 	const secret = "---\n{apiVersion: v1, kind: Secret, metadata: {name: login}}\n"
 	const reads, selects = "volumes: [{name: a, secret: {secretName: login}}]", "nodeSelector: {pool: shop}"
