@@ -110,6 +110,8 @@ func (r *comparer) explain(o *diff.Object) {
 		o.NotJudged = "this deployment does not write it"
 	case !r.applied[o.Ref], slices.Contains(r.inactive, o.Ref.Kind):
 		o.NotJudged = "its kind is not simulated"
+	case o.Action == diff.Dropped && r.isNowSkipped(o.Ref):
+		o.NotJudged = sourceSkipped
 	case o.Action == diff.Dropped:
 		o.NotJudged = "it has left the manifests, but nothing prunes it"
 	case slices.Contains(r.change.Unready, o.Ref):
@@ -118,6 +120,17 @@ func (r *comparer) explain(o *diff.Object) {
 		r.Open = append(r.Open, o)
 	}
 	diff.JudgeThrough(o, diff.Rows(r.Diff, configured...))
+}
+
+// isNowSkipped reports whether the present version skips the unit that had an object.
+func (r *comparer) isNowSkipped(ref reports.Ref) bool {
+	return slices.ContainsFunc(r.old.groups, func(g group) bool {
+		if g.unit == nil || !slices.Contains(g.objects, ref) {
+			return false
+		}
+		skipped, _ := r.unitsOf(unitRef(g.unit))
+		return skipped != nil
+	})
 }
 
 // isLeftAlone reports whether an installation would write an object.
