@@ -97,12 +97,16 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		}
 		given = append(given, objects...)
 	}
+	read := folders.WithFixedLayout(r.scenario.Read)
 	r.units, err = gitops.Follow(given, gitops.Environment{
-		Options: *o.GitOps, Read: r.scenario.Read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
+		Options: *o.GitOps, Read: read, Capabilities: r.capabilities(), Inactive: o.AcceptInactive, Note: r.scenario.AddNote,
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision, Flaws: r.flaws,
 		Earlier: r.variant.previous.units(), RaisesVersions: r.variant.raisesVersions, Resumed: r.variant.resumed,
 	})
+	for i := range files {
+		files[i].Data = gitops.WithoutUnfinished(files[i], r.units)
+	}
 	for _, u := range r.units {
 		r.doubtWithheld(u)
 		r.doubtLackedInputs(u)

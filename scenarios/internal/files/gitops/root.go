@@ -9,8 +9,11 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -35,7 +38,7 @@ func buildRoot(o Options, remote kustomize.Remote, read folders.Read, w *kustomi
 	if checkout == "" {
 		return data, leftOut, err
 	}
-	r := givenRoot{&tree{root: checkout, disk: read}, folder}
+	r := givenRoot{&tree{root: checkout, disk: folders.WithFixedLayout(read)}, folder}
 	whole, lacking, wholeErr := w.BuildRemote(remote, r.checkout.read, folder, types.LoadRestrictionsNone)
 	isSame := err == nil && bytes.Equal(data, whole)
 	switch {
@@ -102,6 +105,38 @@ func (r givenRoot) isFreedByCheckout() (found bool) {
 		return !found && !strings.HasPrefix(filepath.Base(name), "."), nil
 	})
 	return found
+}
+
+// WithoutUnfinished returns a given file without the objects that a given Kustomization applies only after it has decrypted them or
+// replaced their variables. The other documents keep their lines.
+func WithoutUnfinished(file folders.File, units []*Unit) []byte {
+	isUnfinished := func(text []byte) bool {
+		return bytes.Contains(text, []byte("ENC[")) || bytes.Contains(text, []byte("${"))
+	}
+	if !isUnfinished(file.Data) {
+		return file.Data
+	}
+	all := stream.Split(format.Text(file.Data))
+	rest := slices.DeleteFunc(slices.Clone(all), func(d stream.Document) bool {
+		if !isUnfinished(d.Text) {
+			return false
+		}
+		objects, _ := parseDocument(file.Path, d, true) // The reader of the rest reports errors.
+		return len(objects) == 1 && slices.ContainsFunc(units, func(u *Unit) bool { return u.finishes(objects[0]) })
+	})
+	if len(rest) == len(all) {
+		return file.Data
+	}
+	return flaws.Join(rest...)
+}
+
+func (u *Unit) finishes(given Object) bool {
+	if given.GetKind() == "Namespace" || given.GetKind() == definitionKind { // The other given objects may need it first.
+		return false
+	}
+	return u.Parent == nil && u.GetKind() == Kustomization && slices.ContainsFunc(u.Objects, func(o Object) bool {
+		return o.Reference() == given.Reference() && !bytes.Equal(encode(o.Object), encode(given.Object))
+	})
 }
 
 // FailsForDependency reports whether an error of helm may come from a dependency that is left out. values are the chart's files of values.

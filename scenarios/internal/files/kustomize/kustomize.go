@@ -21,19 +21,14 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
-// builds has the latest results, because a scenario is compiled for each of its runs. The mutex also guards the library, which keeps
-// its OpenAPI schema in a global variable.
-var builds struct {
-	sync.Mutex
-	latest []build
-}
-
-// keptBuilds limits the memory of builds.
-const keptBuilds = 16
+var (
+	// library guards kustomize, which keeps its OpenAPI schema in a global variable.
+	library sync.Mutex
+	builds  kept[build]
+	origins kept[*Origins]
+)
 
 type build struct {
-	folder   string
-	inputs   []input
 	output   []byte
 	warnings []warning
 }
@@ -48,17 +43,8 @@ func (w *Warnings) Build(read folders.Read, folder string) ([]byte, error) {
 	if isRemote(folder) {
 		return nil, &format.Error{File: folder, What: notDownloaded}
 	}
-	builds.Lock()
-	defer builds.Unlock()
-	files := newFileSystem(read)
-	for _, b := range builds.latest {
-		if b.folder == folder && !slices.ContainsFunc(b.inputs, files.differs) {
-			w.add(b.warnings...)
-			return b.output, nil
-		}
-	}
 	var own Warnings
-	output, err := run(files, folder, types.LoadRestrictionsRootOnly, &own)
+	output, err := own.BuildSource(read, folder, types.LoadRestrictionsRootOnly)
 	if err == nil && len(bytes.TrimSpace(output)) == 0 {
 		err = &format.Error{File: folder, What: "kustomize: the result has no objects"}
 	}
@@ -66,16 +52,24 @@ func (w *Warnings) Build(read folders.Read, folder string) ([]byte, error) {
 		return nil, err
 	}
 	w.add(own.all...)
-	builds.latest = slices.Insert(builds.latest[:min(len(builds.latest), keptBuilds-1)], 0, build{folder, files.inputs, output, own.all})
 	return output, nil
 }
 
 // BuildSource is Build for Argo CD and Flux. The result may be empty, and without restrictions only read confines the files.
 func (w *Warnings) BuildSource(read folders.Read, folder string, restrictions types.LoadRestrictions) ([]byte, error) {
-	builds.Lock()
-	defer builds.Unlock()
+	library.Lock()
+	defer library.Unlock()
+	files := newFileSystem(read)
+	if b, found := builds.find(request{folder, restrictions}, files); found {
+		w.add(b.warnings...)
+		return b.output, nil
+	}
 	var own Warnings
-	output, err := run(newFileSystem(read), folder, restrictions, &own)
+	output, err := run(files, folder, restrictions, &own)
+	output = slices.Clip(output)
+	if err == nil {
+		builds.add(request{folder, restrictions}, files, build{output, own.all})
+	}
 	w.add(own.all...)
 	return output, err
 }

@@ -40,6 +40,9 @@ type declaration struct {
 // OriginsIn reads the kustomization in a folder. It passes over what cannot be read, which the build reports.
 func OriginsIn(read folders.Read, folder string) *Origins {
 	w := &walker{files: newFileSystem(read)}
+	if o, found := origins.find(request{folder: folder}, w.files); found {
+		return o
+	}
 	root := w.files.resolve(inside(folder))
 	o := &Origins{byKind: map[string][]declaration{}}
 	if f, found := w.kustomizationIn(root); found {
@@ -49,6 +52,7 @@ func OriginsIn(read folders.Read, folder string) *Origins {
 		o.byKind[d.kind] = append(o.byKind[d.kind], d)
 	}
 	o.patches = w.patches
+	origins.add(request{folder: folder}, w.files, o)
 	return o
 }
 
