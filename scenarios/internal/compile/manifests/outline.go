@@ -13,7 +13,7 @@ import (
 
 // Outline says what manifests consist of. Users know the type as scenarios.Outline.
 type Outline struct {
-	// Objects are those that could be read, except for the objects of Argo CD and Flux. Units counts those of the latter that deploy others.
+	// Objects are those that could be read, except for those of Argo CD and Flux. Units counts the latter if they deploy others.
 	Objects []reports.Ref
 	Units   int
 	// Partial says that a part of a given chart or kustomization is left out.
