@@ -81,7 +81,7 @@ func TestChangesOfWhatIsSetAside(t *testing.T) {
 	reads := with(shop, "env: []", "envFrom: [{configMapRef: {name: settings}}]")
 	checkFirstRun(t, "same mistake", plain(invalid), plain(with(invalid, "web:1", "web:2")), false)
 	checkFirstRun(t, "further mistake", plain(invalid), plain(with(invalid, "name: migrate, image", "name: M, image")), true)
-	checkFirstRun(t, "mistake beside it", plain(invalid), plain(with(invalid, "matchLabels: {app: web}", "matchLabels: {track: one}")), true)
+	checkFirstRun(t, "other object", plain(invalid), plain(with(invalid, "matchLabels: {app: web}", "matchLabels: {track: one}")), true)
 	checkFirstRun(t, "repair", plain(invalid), plain(shop+migration), false)
 	checkFirstRun(t, "repair of a user", plain(shop+with(needy, "batch/v1", "batch/v0")), plain(shop+needy), false)
 	checkFirstRun(t, "new user", plain(shop+brokenObjects["wrong type"]), plain(reads+brokenObjects["wrong type"]), false)
@@ -96,6 +96,14 @@ func TestOldWorkloadsGetTheirNodesDriversAndVolumes(t *testing.T) {
 	if r := d.finish(); len(r.Findings)+len(d.options.change.Unready) > 0 {
 		t.Errorf("unready: %v\n%s", d.options.change.Unready, textOf(t, r))
 	}
+}
+
+func TestNodesOfTheManifestsExist(t *testing.T) {
+	old := with(shop, "      containers:", "      nodeSelector: {disk: ssd}\n      containers:") +
+		"\n---\n{apiVersion: v1, kind: Node, metadata: {name: a.example.com, labels: {disk: ssd}}}"
+	updated := with(old, "web:1", "web:2")
+	checkFirstRun(t, "new image", withArgo("", "", old), withArgo("", "", updated), false)
+	checkFirstRun(t, "lost label", withArgo("", "", old), withArgo("", "", with(updated, "labels: {disk: ssd}", "labels: {}")), true)
 }
 
 // readChange returns the notes about what is set aside, and whether the versions are the same.

@@ -1,6 +1,8 @@
 package manifests
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -8,8 +10,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // This file has the nodes and drivers that the old version shows the user's cluster to have, without a run.
@@ -62,5 +66,33 @@ func tolerateLargeNodes(document map[string]any) {
 			tolerations, _ := spec["tolerations"].([]any)
 			spec["tolerations"] = append(tolerations, map[string]any{"key": needs.LargeKey, "operator": "Exists"})
 		}
+	}
+}
+
+// assumesMachines reports whether the manifests are a version of a change on the default cluster.
+func (o Options) assumesMachines() bool {
+	return o.variant.flaws != nil && o.Cluster == nil && o.Nodes == 0
+}
+
+// defaultNodeName matches the names that the default cluster uses.
+var defaultNodeName = regexp.MustCompile(`^(cp|` + format.DefaultPool.Name + `)-\d+$`)
+
+// addMachines takes the Nodes in the manifests to exist. A repository has them for their labels and taints, which its steps apply.
+func (in *inputs) addMachines(o Options) {
+	if !o.assumesMachines() {
+		return
+	}
+	seen := map[string]bool{}
+	for _, object := range objectsIn(in.all()) {
+		n, isNode := object.(*corev1.Node)
+		if !isNode || seen[n.Name] || defaultNodeName.MatchString(n.Name) || len(validation.IsDNS1123Subdomain(n.Name)) > 0 {
+			continue
+		}
+		seen[n.Name] = true
+		zones := format.DefaultPool.Zones
+		zone := cmp.Or(n.Labels[corev1.LabelTopologyZone], zones[sim.HashString(n.Name)%uint64(len(zones))])
+		machine := &corev1.Node{}
+		machine.Name, machine.Labels = n.Name, map[string]string{corev1.LabelTopologyZone: zone}
+		in.machines = append(in.machines, machine)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
@@ -62,6 +63,8 @@ type inputs struct {
 	refused []flaws.Flaw
 	// asideObjects are those of unapplied that are set aside.
 	asideObjects []reports.Ref
+	// machines are those that the Nodes among the objects get.
+	machines []*corev1.Node
 	// sync is nil unless Argo CD or Flux decides the order of plain.
 	sync *syncPlan
 	// completed are the given charts and kustomizations for which downloads were allowed.
@@ -180,7 +183,7 @@ func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
 	}
 	r.plain = plain
 	r.rewritten = r.rewritten || len(r.flaws.Found()) > 0
-	s.AddNote(slices.Concat(nodeNotes(r.all()), notes)...)
+	s.AddNote(slices.Concat(nodeNotes(r.all(), o), notes)...)
 	if err := r.assumeReferences(ran, cluster); err != nil {
 		return nil, err
 	}
@@ -335,8 +338,8 @@ func (r *reader) decodeStrictly(file folders.File, explicit, generated bool) ([]
 }
 
 // nodeNotes says that Nodes in manifests do not get machines.
-func nodeNotes(objects []kubectl.Manifest) []reports.Note {
-	if !slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Nodes }) {
+func nodeNotes(objects []kubectl.Manifest, o Options) []reports.Note {
+	if o.assumesMachines() || !slices.ContainsFunc(objects, func(m kubectl.Manifest) bool { return m.Resource() == api.Nodes }) {
 		return nil
 	}
 	return []reports.Note{{Kind: reports.Skipped, Code: codeNodesApplied, Message: "the Nodes in the manifests get no machines; use --cluster FILE to run on these nodes"}}

@@ -153,6 +153,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	run.mayHaveDefinitions = run.mayHaveDefinitions || run.previous != nil
 	in.sortStubs(s, run.Cluster)
 	chooseCluster(s, in, o, run)
+	in.addMachines(o)
 	in.addPools(s)
 	if err := errors.Join(in.assumeSkipped(s, run.Cluster, run.previous), in.freeAddresses(s, run.Cluster)); err != nil {
 		return nil, nil, err

@@ -26,7 +26,7 @@ func (in *inputs) addPools(s *format.Scenario) {
 	if s.DefaultNodes {
 		added = in.wellKnownPools(s)
 	}
-	added = append(added, stubPools(in.platform.nodes)...)
+	added = append(added, stubPools(slices.Concat(in.platform.nodes, in.machines))...)
 	if len(added) > 0 && len(c.NodePools) == 0 && c.From == "" {
 		c.NodePools = []format.NodePool{format.DefaultPool}
 	}

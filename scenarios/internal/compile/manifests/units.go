@@ -213,7 +213,8 @@ func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 // withoutUndefined takes the errors about custom kinds out of those of a file, if a skipped source may define them.
 func (r *reader) withoutUndefined(path string, err error) error {
 	var joined interface{ Unwrap() []error }
-	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, func(u *gitops.Unit) bool { return u.Skipped && !u.SetAside }) {
+	isSkipped := func(u *gitops.Unit) bool { return u.Skipped && !u.SetAside }
+	if !errors.As(err, &joined) || !r.partial && !slices.ContainsFunc(r.units, isSkipped) {
 		return err
 	}
 	var others []error
