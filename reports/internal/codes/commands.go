@@ -24,6 +24,7 @@ var drills = []Row{
 	{Code: "input-not-at-hand", Meaning: "a chart, revision or submodule is not at hand in the version that a commit asks for"},
 	{Code: "branch-behind", Meaning: "the revision of `--from` has commits that `HEAD` lacks, so the change seems to undo them"},
 	{Code: "old-version-unused", Meaning: "the old version cannot be installed, so everything is judged"},
+	{Code: "set-aside", Meaning: "something is wrong in both versions of a change, so it does not count"},
 	{Code: "change-not-judged", Meaning: "the change touches objects that are not simulated"},
 	{Code: "nothing-tried", Kind: Finding, Meaning: "no workload can be drilled"},
 	{Code: "not-tried", Class: Assumption, Topic: Unjudged, Meaning: "some trials were left out"},
