@@ -17,15 +17,15 @@ spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}`
 }
 
 func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
-	huge := with(shop, "env: []", "env: []\n        resources: {requests: {cpu: 9000}}")
+	stuck := with(shop, "env: []", "env: []\n        startupProbe: {tcpSocket: {port: absent}}")
 	reads := func(text string) string { return with(text, "env: []", "envFrom: [{configMapRef: {name: settings}}]") }
 	shared, harmed := withSharedClaim(shop, "files"), []string{"harmed-by-change"}
 	classed := with(shared, "spec: {accessModes", "spec: {storageClassName: files, accessModes")
 	checkChanges(t, []changeCase{
-		{name: "new image", old: plain(huge), present: plain(with(huge, "web:1", "web:2")), says: "a part of the change cannot be judged"},
-		{name: "new reference", old: plain(huge), present: plain(reads(huge)), want: harmed, says: "needs configmap/settings"},
-		{name: "reference that both lack", old: plain(reads(huge)), present: plain(with(reads(huge), "web:1", "web:2"))},
-		{name: "removed object", old: plain(reads(huge) + settings), present: plain(reads(huge)), want: harmed},
+		{name: "new image", old: plain(stuck), present: plain(with(stuck, "web:1", "web:2")), says: "nothing of the change can be judged"},
+		{name: "new reference", old: plain(stuck), present: plain(reads(stuck)), want: harmed, says: "needs configmap/settings"},
+		{name: "reference that both lack", old: plain(reads(stuck)), present: plain(with(reads(stuck), "web:1", "web:2"))},
+		{name: "removed object", old: plain(reads(stuck) + settings), present: plain(reads(stuck)), want: harmed},
 		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")),
 			says: "does not make the workload worse"},
 		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")),
@@ -145,5 +145,5 @@ spec:
   selector: {matchLabels: {app: web}}
   workloadRef: {apiVersion: apps/v1, kind: Deployment, name: web}
   strategy: {canary: {steps: [{analysis: {templates: [{templateName: outside, clusterScope: true}]}}]}}`
-	checkChanges(t, []changeCase{{name: "image", old: plain(app), present: plain(with(app, "web:1", "web:2")), says: "cannot be judged"}})
+	checkChanges(t, []changeCase{{name: "image", old: plain(app), present: plain(with(app, "web:1", "web:2")), says: "not judged"}})
 }

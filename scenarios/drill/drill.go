@@ -102,6 +102,9 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		traceFirstRun(ctx, d)
 		return d.finish(), nil
 	}
+	if d.isInert {
+		d.plan = nil
+	}
 	if err = d.try(ctx, d.options.change.drillBefore()); o.Batch.Split.Sharding() {
 		return nil, err
 	}
@@ -141,6 +144,8 @@ type drill struct {
 	lacksNodeLoss bool
 	// completedJob is true if a Job has completed in the first run, and hasIdle if a workload has no ready pod at its end.
 	completedJob, hasIdle bool
+	// isInert is true if no trial can depend on the change.
+	isInert bool
 	// baseline is nil unless the drill is compared with another one.
 	baseline *baseline
 

@@ -84,6 +84,7 @@ func TestChangesOfWhatIsSetAside(t *testing.T) {
 	checkFirstRun(t, "other object", plain(invalid), plain(with(invalid, "matchLabels: {app: web}", "matchLabels: {track: one}")), true)
 	checkFirstRun(t, "repair", plain(invalid), plain(shop+migration), false)
 	checkFirstRun(t, "repair of a user", plain(shop+with(needy, "batch/v1", "batch/v0")), plain(shop+needy), false)
+	checkFirstRun(t, "name in a comment", plain(shop+"\n---\n[ # no settings"), plain(reads), true)
 	checkFirstRun(t, "new user", plain(shop+brokenObjects["wrong type"]), plain(reads+brokenObjects["wrong type"]), false)
 }
 

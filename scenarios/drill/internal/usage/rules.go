@@ -21,7 +21,19 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-const noUser = "no simulated pod depends on it"
+const (
+	noUser    = "no simulated pod depends on it"
+	noProgram = "the programs that need permissions do not run"
+)
+
+// IsInert reports whether a change only has rows that no trial can depend on either. Judge must have seen them.
+func IsInert(rows *manifests.Rows) bool {
+	mayMatter := func(row *diff.Object) bool {
+		losesKey := slices.ContainsFunc(row.Fields, func(f diff.Field) bool { return f.New == "" })
+		return row.NotJudged != noProgram && (row.NotJudged != diff.ForApplication || losesKey)
+	}
+	return len(rows.Objects) > 0 && rows.JudgesNothing() && !slices.ContainsFunc(rows.Simulated, mayMatter)
+}
 
 // Judge gives a reason to each open row on which the run has not depended, and marks the workloads that were restarted.
 func (r *Record) Judge(rows *manifests.Rows) {
@@ -97,7 +109,7 @@ func (r *Record) ofOther(o api.Object) string {
 	case *networkingv1.NetworkPolicy:
 		return "the connections of the application are not known"
 	case *rbacv1.Role, *rbacv1.RoleBinding, *rbacv1.ClusterRole, *rbacv1.ClusterRoleBinding:
-		return "the programs that need permissions do not run"
+		return noProgram
 	case *api.Custom:
 		return unless(r.used[refs.Of(o)], "the effect of its kind is not tested")
 	}

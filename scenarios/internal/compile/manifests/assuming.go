@@ -56,6 +56,11 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 	if !anyOf(k.confirmRefusals(refused), k.addExisting(missing...)) {
 		return nil, nil
 	}
+	for _, m := range missing {
+		for _, user := range m.NeededBy {
+			k.doubts = append(k.doubts, doubt{user, "it needs " + m.Object.String() + ", which may or may not exist"})
+		}
+	}
 	return v.knowing(*k)
 }
 

@@ -63,7 +63,7 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	}
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
 	c.Unready, c.deployed = v.known.unready, forward.last.in
-	c.doubts = slices.Concat(forward.last.in.doubts, old.in.doubts)
+	c.doubts = slices.Concat(v.known.doubts, forward.last.in.doubts, old.in.doubts)
 	c.Scenario.Places = placesOfChange(c.Scenario.Places, v.Rows(c))
 	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)
 	past := v.known.addTo(*v.old)

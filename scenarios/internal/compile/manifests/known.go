@@ -24,6 +24,8 @@ type known struct {
 	inactive []string
 	unready  []reports.Ref
 	refused  []refusal
+	// doubts are about the objects whose needs are only guessed to exist.
+	doubts []doubt
 	allowances
 }
 
@@ -86,6 +88,7 @@ func (k known) note(from string) []reports.Note {
 func (k known) clipped() *known {
 	k.existing, k.inactive = slices.Clip(k.existing), slices.Clip(k.inactive)
 	k.unready, k.stuck = slices.Clip(k.unready), slices.Clip(k.stuck)
+	k.doubts = slices.Clip(k.doubts)
 	return &k
 }
 

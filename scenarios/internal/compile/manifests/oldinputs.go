@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -13,7 +14,7 @@ const codeInputNotAtHand reports.Code = "input-not-at-hand"
 
 // IsAboutComparison reports whether a note says how the versions are compared. The old version's run has it too, but it is news.
 func IsAboutComparison(n reports.Note) bool {
-	return n.Code == CodeSetAside || n.Code == codeInputNotAtHand || n.Code == "branch-behind"
+	return slices.Contains([]reports.Code{CodeSetAside, CodeOldVersionUnused, codeInputNotAtHand, "branch-behind"}, n.Code)
 }
 
 // presentInputs says which charts and revisions the units of the present version get.

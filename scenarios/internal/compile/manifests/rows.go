@@ -28,6 +28,8 @@ type Rows struct {
 	*diff.Diff
 	// Open are the rows of objects that steps write or delete, and that are judged if the run depends on them.
 	Open []*diff.Object
+	// Simulated are the rows of all objects that steps write and components handle, whether they can be judged or not.
+	Simulated []*diff.Object
 	// Secrets has the Secret that an object of an add-on stands for.
 	Secrets map[reports.Ref]reports.Ref
 }
@@ -54,6 +56,9 @@ func (v *Versions) Rows(c *Change) *Rows {
 	for _, o := range r.Objects {
 		r.setAction(o)
 		r.explain(o)
+		if r.applied[o.Ref] && !slices.Contains(r.inactive, o.Ref.Kind) {
+			r.Simulated = append(r.Simulated, o)
+		}
 	}
 	r.addFiles(v.earlier.edits, v.present.in.edits)
 	r.addUnread(v.earlier.edits, folders.Record(slices.Concat(v.files, v.options.Kustomizations)).Resolved())

@@ -69,6 +69,20 @@ func setAsideNotes(found []flaws.Flaw) []reports.Note {
 	return []reports.Note{{Kind: reports.Skipped, Code: CodeSetAside, Message: message}}
 }
 
+// uncomparedNotes name the parts of the old version that cannot be read, although the next version can.
+func (in *inputs) uncomparedNotes(next *inputs, from string) (notes []reports.Note) {
+	const text = "judged as a new installation, because its version of %s cannot be read: %s"
+	remaining := flaws.SetOf(next.flaws.Found())
+	for _, f := range in.flaws.Found() {
+		isOfOneObject := slices.Contains(in.asideObjects, f.Ref) || errors.As(f.Err, new(unknownFieldError))
+		if f.LeftOut != nil && !isOfOneObject && !remaining.Has(f) {
+			message := fmt.Sprintf(text, from, describeFlaw(f))
+			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Subject: f.File, Message: message})
+		}
+	}
+	return notes
+}
+
 //wording:allow It only avoids repeating a name.
 func describeFlaw(f flaws.Flaw) string {
 	text := layout.OneLine(f.Err.Error())
@@ -84,7 +98,7 @@ func isAccountedFor(m reports.Missing, old *inputs) bool {
 	if old.provided()[m.Object] {
 		return false
 	}
-	name := regexp.MustCompile(`(^|[^\w./-])` + regexp.QuoteMeta(m.Object.Name) + `($|[^\w./-])`)
+	name := regexp.MustCompile(`(?m)^([^#\n]*[^#\w./-])?` + regexp.QuoteMeta(m.Object.Name) + `($|[^\w./-])`)
 	return slices.ContainsFunc(slices.Concat(old.flaws.Found(), old.refused), func(f flaws.Flaw) bool {
 		isUser := func(user reports.Ref) bool { return user.Kind == f.Ref.Kind && user.Name == f.Ref.Name }
 		switch {

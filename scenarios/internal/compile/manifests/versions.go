@@ -133,6 +133,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	v.source, v.old, v.From, v.known = present, &past, old.Name, k
 	s = v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))
+	s.AddNote(before.in.uncomparedNotes(v.present.in, old.Name)...)
 	s.AddNote(before.in.sync.refusedInputNotes()...)
 	s.Source = fmt.Appendf(s.Source, "\n# from\n%s", before.scenario.Source)
 	return s, nil
