@@ -49,7 +49,7 @@ func destructionOf(ref reports.Ref, text string) reports.Finding {
 }
 
 func (d *drill) addLoss(loss destruction.Loss, place reports.Place) {
-	f := destructionOf(loss.Object, "the change deletes it "+loss.Text)
+	f := destructionOf(loss.Object, "the change deletes "+loss.Text)
 	f.Objects, f.Place = append(f.Objects, loss.Others...), place
 	entry := d.options.Accept.deleting(loss.Object)
 	if entry == nil {
@@ -91,6 +91,9 @@ func (r *Result) addDestruction(s *sheet.Sheet) {
 		if f.Code == CodeDestroyed {
 			losses = append(losses, lossOnSheet(f))
 		}
+	}
+	if len(losses) > 0 {
+		s.Reason = losses[0].Text
 	}
 	s.Findings = append(losses, s.Findings...)
 }

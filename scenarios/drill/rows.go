@@ -75,6 +75,11 @@ func (r *Result) settleRows() {
 			}
 		}
 	}
+	for _, row := range r.Diff.Objects {
+		if r.hasNote(func(n reports.Note) bool { return n.Code == manifests.CodeHandover && n.Subject == row.Ref.String() }) {
+			row.NotJudged = ""
+		}
+	}
 	diff.Resolve(r.Diff)
 	if r.NotReady == nil { // Otherwise the reason for most rows is that the deployment has failed.
 		r.Notes = slices.Concat(r.Notes, diff.ObjectNotes(r.Diff), r.Diff.FileNotes())

@@ -83,3 +83,24 @@ spec: {interval: 1m, suspend: true, chart: {spec: {chart: cache, sourceRef: {kin
 		t.Errorf("a ConfigMap that pods need is deleted:\n%s", textOf(t, r))
 	}
 }
+
+func TestHarmThatNoRunShows(t *testing.T) {
+	const namespace = "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: shop}}"
+	late := with(shop, "namespace: default", "namespace: shop")
+	client := with(shop, "env: []", "env: [{name: PEER, value: 'web:80'}]")
+	mounted := withSharedClaim(shop, "files")
+	for _, c := range []struct{ name, old, present, says string }{
+		{"a namespace that comes late", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
+		{"a named port", client, with(client, "{port: 80,", "{port: 81,"), "the change deletes its port 80"},
+		{"a claim", mounted, with(mounted, "persistentVolumeClaim: {claimName: files}", "emptyDir: {}"), "no longer mounts"},
+		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			r := drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: withoutTrials})
+			if text := textOf(t, r); !strings.Contains(text, c.says) {
+				t.Errorf("the result lacks %q:\n%s", c.says, text)
+			}
+		})
+	}
+}

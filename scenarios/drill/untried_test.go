@@ -33,7 +33,7 @@ func TestADrillWithoutTheLossOfANodeIsNotDecided(t *testing.T) {
 		want     sheet.Status
 	}{
 		{name: "a dump whose nodes are down", scenario: d.scenario(t), want: sheet.Undecided},
-		{name: "only a DaemonSet", scenario: manifests, want: sheet.Undecided},
+		{name: "only a DaemonSet", scenario: manifests, want: sheet.Held},
 		{name: "only roll-outs are wanted", scenario: manifests, options: Options{Skip: allBut(RollOut)}, want: sheet.Held},
 		{name: "a shard", scenario: manifests, options: Options{Batch: shard}, want: sheet.Held},
 	} {

@@ -106,6 +106,7 @@ func (d *projectDrill) open() (err error) {
 			d.boundary.Open(folder)
 		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
+		d.project.FollowRenames(d.flags.from.edits)
 		d.changes.linkTargets()
 		return d.project.CheckAbsent(d.changes.old)
 	}

@@ -10,6 +10,8 @@ import (
 type absentPath struct {
 	path    string
 	problem error
+	// renamed is its new path, or empty.
+	renamed string
 }
 
 // ReadChanged is Read for a change, which may delete the manifests of a target. The caller must call CheckAbsent.
@@ -18,7 +20,7 @@ func ReadChanged(file string, b *Boundary) (*Project, error) { return read(file,
 // postpone leaves the last problem to CheckAbsent.
 func (c *checker) postpone(path string) {
 	last := len(c.problems) - 1
-	c.project.absent = append(c.project.absent, absentPath{path, c.problems[last]})
+	c.project.absent = append(c.project.absent, absentPath{path: path, problem: c.problems[last]})
 	c.problems = c.problems[:last]
 }
 
@@ -38,6 +40,9 @@ func (p *Project) CheckAbsent(old *Project) error {
 func (p *Project) absentNotes() (notes []reports.Note) {
 	for _, a := range p.absent {
 		message := a.path + " no longer exists, and counts as deleted: remove it from " + p.File + ", or give its new path"
+		if a.renamed != "" {
+			message = a.path + " seems to be renamed to " + a.renamed + ", which is checked instead: update " + p.File
+		}
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRemoved, Subject: a.path, Message: message})
 	}
 	return notes

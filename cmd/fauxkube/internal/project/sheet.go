@@ -71,7 +71,8 @@ func (o *Outcome) sheet(withDrawings bool) (s *sheet.Sheet, err error) {
 		o.addLeveled(s)
 	}
 	if o.Problem != nil {
-		s.Findings = append(s.Findings, sheet.Finding{Text: o.Problem.Message, Place: o.Problem.Place.String()})
+		text := strings.NewReplacer(":\n", ": ", "\n", "; ").Replace(o.Problem.Message)
+		s.Findings = append(s.Findings, sheet.Finding{Text: text, Place: o.Problem.Place.String()})
 	}
 	return s, err
 }
@@ -237,13 +238,15 @@ func (p part) word() string {
 	return string(p.Verdict)
 }
 
-// addSections adds the target's own sections, folded. The script of a page can serve only one map of a cluster.
+// addSections adds the target's own sections, folded except for its changed objects.
+// The script of a page can serve only one map of a cluster.
 func (p part) addSections(s *sheet.Sheet) {
 	isSecondMap := s.Script != "" && p.sheet.Script != ""
 	s.Style, s.Script = cmp.Or(s.Style, p.sheet.Style), cmp.Or(s.Script, p.sheet.Script)
-	for _, section := range p.sheet.Sections {
+	for i, section := range p.sheet.Sections {
+		hasChangedObjects := i == slices.IndexFunc(p.sheet.Sections, isVerbose) && p.Drill.Diff != nil
 		section.Title = strings.TrimSuffix(p.Name+": "+section.Title, ": ")
-		if section.Shown != sheet.InPage {
+		if section.Shown != sheet.InPage && !hasChangedObjects {
 			section.Shown = sheet.Folded
 		}
 		if section.HTML == "" || !isSecondMap {
@@ -251,6 +254,8 @@ func (p part) addSections(s *sheet.Sheet) {
 		}
 	}
 }
+
+func isVerbose(s sheet.Section) bool { return s.Shown == sheet.Verbose }
 
 // briefLines is the most that a terminal shows of a change that holds.
 const briefLines = 5

@@ -80,9 +80,17 @@ func headOf(file string) head {
 
 // isTemplate reports whether a file only becomes YAML when a program has filled it in.
 func isTemplate(data []byte) bool {
-	if !bytes.Contains(data, []byte("{{")) && !bytes.Contains(data, []byte("{%")) {
-		return false
-	}
+	return (bytes.Contains(data, []byte("{{")) || bytes.Contains(data, []byte("{%"))) && isNoYAML(data)
+}
+
+var beginsObject = regexp.MustCompile(`(?m)^apiVersion:`)
+
+// isBrokenManifest reports whether a file seems to be a manifest with a syntax error. It belongs to the target of its folder.
+func isBrokenManifest(data []byte) bool {
+	return beginsObject.Match(data) && isNoYAML(data) && !isTemplate(data)
+}
+
+func isNoYAML(data []byte) bool {
 	decoder := yaml.NewDecoder(bytes.NewReader(data))
 	for {
 		if err := decoder.Decode(new(any)); err != nil {

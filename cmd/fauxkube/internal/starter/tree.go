@@ -89,7 +89,7 @@ func (f *folder) addFile(file string) {
 	switch {
 	case len(objects) > 0 && objects[0].APIVersion == format.APIVersion && objects[0].Kind == format.Kind && listing.IsYAML(file):
 		f.scenarios = append(f.scenarios, file)
-	case slices.ContainsFunc(objects, head.isObject):
+	case slices.ContainsFunc(objects, head.isObject), len(objects) == 0 && isBrokenManifest(data):
 		f.manifests = append(f.manifests, manifest{file, objects})
 	default:
 		f.others = append(f.others, file)

@@ -22,16 +22,36 @@ func (d *Deletion) clientsOf(service *corev1.Service) (text string, clients []re
 	}
 	remaining := d.Remaining(ref)
 	all := slices.Concat(d.After, remaining.Objects)
-	latest := byRef(all)
-	if latest[ref] != nil || remaining.MayCreate != nil && remaining.MayCreate(ref) {
+	if byRef(all)[ref] != nil || remaining.MayCreate != nil && remaining.MayCreate(ref) {
 		return "", nil
 	}
+	return d.readersOf(all, func(text, namespace string) bool { return namesHost(text, namespace, service) })
+}
+
+// lostPorts returns the ports that a Service no longer has, although a workload names them. The clients of a headless one need none.
+func (d *Deletion) lostPorts(old, present *corev1.Service) (all []Loss) {
+	for _, port := range old.Spec.Ports {
+		remains := slices.ContainsFunc(present.Spec.Ports, func(p corev1.ServicePort) bool { return p.Port == port.Port })
+		if remains || present.Spec.ClusterIP == corev1.ClusterIPNone || present.Spec.Type == corev1.ServiceTypeExternalName {
+			continue
+		}
+		names := func(text, namespace string) bool { return namesPort(text, namespace, old, port.Port) }
+		if text, clients := d.readersOf(slices.Concat(d.After, d.Remaining(refs.Of(old)).Objects), names); text != "" {
+			all = append(all, Loss{Object: refs.Of(old), Others: clients, Text: fmt.Sprintf("its port %d %s", port.Port, text)})
+		}
+	}
+	return all
+}
+
+// readersOf returns the remaining workloads with a setting that names something.
+func (d *Deletion) readersOf(all []api.Object, names func(text, namespace string) bool) (text string, clients []reports.Ref) {
+	latest := byRef(all)
 	for _, o := range all {
 		if latest[refs.Of(o)] != o || !isLastingWorkload(o) || slices.Contains(d.Intended, refs.Of(o)) {
 			continue
 		}
 		read := settingsOf(o, latest)
-		if i := slices.IndexFunc(read, func(s setting) bool { return namesHost(s.text, o.GetNamespace(), service) }); i >= 0 {
+		if i := slices.IndexFunc(read, func(s setting) bool { return names(s.text, o.GetNamespace()) }); i >= 0 {
 			text = cmp.Or(text, fmt.Sprintf("although %s still names it in %s", refs.Title(refs.Of(o)), read[i].where))
 			clients = append(clients, refs.Of(o))
 		}

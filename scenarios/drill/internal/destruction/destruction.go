@@ -22,7 +22,7 @@ type Loss struct {
 	Object reports.Ref
 	// Others are the objects that it harms. For the claim of a StatefulSet, that is the StatefulSet.
 	Others []reports.Ref
-	// Text continues "the change deletes it".
+	// Text continues "the change deletes".
 	Text string
 }
 
@@ -83,12 +83,16 @@ func byRef(objects []api.Object) map[reports.Ref]api.Object {
 
 // Losses returns the deletions that destroy something. Claims that go with their namespace are a part of its loss.
 func (d *Deletion) Losses() (all []Loss) {
+	after := byRef(d.After)
 	for _, o := range d.Before {
+		if present, isService := after[refs.Of(o)].(*corev1.Service); isService {
+			all = append(all, d.lostPorts(o.(*corev1.Service), present)...)
+		}
 		if !d.Gone[refs.Of(o)] {
 			continue
 		}
 		if text, others := d.harmOf(o); text != "" {
-			all = append(all, Loss{Object: refs.Of(o), Others: others, Text: text})
+			all = append(all, Loss{Object: refs.Of(o), Others: others, Text: "it " + text})
 		}
 	}
 	return all

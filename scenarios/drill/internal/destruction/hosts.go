@@ -45,6 +45,20 @@ func namesHost(text, namespace string, s *corev1.Service) bool {
 	return false
 }
 
+// namesPort reports whether such a text has the name of a Service with a certain port.
+func namesPort(text, namespace string, s *corev1.Service, port int32) bool {
+	for line := range strings.Lines(text) {
+		for _, at := range dottedName.FindAllStringIndex(line, -1) {
+			resolves, _ := resolvesTo(line[at[0]:at[1]], namespace, s)
+			found := portSuffix.FindStringSubmatch(line[at[1]:])
+			if resolves && found != nil && found[1] == fmt.Sprint(port) && !notContacted.MatchString(line[:at[0]]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // resolvesTo reports whether the cluster's DNS takes a name for a Service or for one of its pods.
 func resolvesTo(name, namespace string, s *corev1.Service) (resolves, isFull bool) {
 	qualified := s.Name + "." + s.Namespace

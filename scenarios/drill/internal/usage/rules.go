@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -53,11 +54,20 @@ func (r *Record) Judge(rows *manifests.Rows) {
 			row.NotJudged = r.ofWorkload(row)
 		case diff.HasOnlySettings(row) && !r.changesNamedKey(row):
 			row.NotJudged = diff.ForApplication
+		case row.Action == diff.Deleted && row.Ref.Kind == api.Namespaces.Kind:
+			row.NotJudged = unless(r.used[row.Ref], "it may hold objects or data that are not simulated")
+		case len(backendsOf(o)) > 0 && slices.ContainsFunc(row.Fields, replacesAddress):
+			row.NotJudged = "clients may still use its old hosts or paths"
 		default:
 			row.NotJudged = r.ofOther(o)
 		}
 	}
 }
+
+var address = regexp.MustCompile(`\.(host|hostnames|path|pathType|path\.value|path\.type)$`)
+
+// replacesAddress reports whether an Ingress or a route may stop to match some requests.
+func replacesAddress(f diff.Field) bool { return f.Old != "" && address.MatchString(f.Path) }
 
 func unless(isUsed bool, reason string) string {
 	if isUsed {

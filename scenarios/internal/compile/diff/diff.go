@@ -30,6 +30,9 @@ const (
 	NotRead        = "no target reads it"
 )
 
+// IsSkipped ends each reason that a download may remove.
+const IsSkipped = "is skipped"
+
 // Diff has the rows of a change.
 type Diff struct {
 	// From names the old version.

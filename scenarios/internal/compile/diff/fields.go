@@ -23,8 +23,10 @@ var (
 	isArgument   = regexp.MustCompile(`(ontainers\[\]\.(args|command|workingDir)|\.exec\.command|\.httpGet\.path)$`).MatchString
 	isData       = regexp.MustCompile(`^(data|stringData|binaryData)\b`).MatchString
 	isAnnotation = regexp.MustCompile(`^metadata\.annotations[.\[]`).MatchString
-	// isVersion matches the fields of Flux and Argo CD that name the version of a source.
-	isVersion = regexp.MustCompile(`^spec\.(chart\.spec\.(chart|version)|ref\.\w+|source(s\[\])?\.(chart|targetRevision))$`).MatchString
+	isOfTool     = regexp.MustCompile(`^(argocd\.argoproj\.io|(kustomize|helm)\.toolkit\.fluxcd\.io|helm\.sh)/`).MatchString
+	// isVersion and isLocation match the fields of Flux and Argo CD that say what is deployed, and where.
+	isLocation = regexp.MustCompile(`^spec\.((source\.)?path|\w+Namespace|releaseName|destination\.namespace)$`).MatchString
+	isVersion  = regexp.MustCompile(`^spec\.(chart\.spec\.(chart|version)|ref\.\w+|source(s\[\])?\.(chart|targetRevision))$`).MatchString
 	// isVersionLabel matches the labels that charts change on all their objects.
 	isVersionLabel = regexp.MustCompile(`^metadata\.labels(\.chart|\[helm\.sh/chart\]|\[app\.kubernetes\.io/version\])$`).MatchString
 )
@@ -35,7 +37,7 @@ func (c *comparison) add(at path, old, present any) {
 	switch {
 	case isVariable(at.general):
 		f.Setting = c.secrets.Redact(at.within)
-	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText:
+	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText && !isOfTool(at.last):
 		f.Setting = c.secrets.Redact(at.last)
 	}
 	c.fields = append(c.fields, f)
@@ -64,10 +66,16 @@ func (c *comparison) show(at path, value any) string {
 	if text == "" {
 		text = encode(value)
 	}
-	if isData(at.general) || !isVersion(at.general) && freetext.IsFree(c.ref.Group, c.ref.Kind, at.general, text) {
+	_, isSwitch := value.(bool)
+	isPublic := isSwitch || isVersion(at.general) || isLocation(at.general) && isToolGroup(c.ref.Group)
+	if isData(at.general) || !isPublic && freetext.IsFree(c.ref.Group, c.ref.Kind, at.general, text) {
 		return freetext.Mask
 	}
 	return c.secrets.Redact(text)
+}
+
+func isToolGroup(group string) bool {
+	return group == "argoproj.io" || strings.HasSuffix(group, ".toolkit.fluxcd.io")
 }
 
 // HasOnlySettings reports whether the simulation reads none of the changed values of an object.

@@ -30,8 +30,8 @@ func ObjectNotes(d *Diff) (notes []reports.Note) {
 	rest := slices.DeleteFunc(unjudged(d.Objects), hasOnlyVersionLabels)
 	for len(rest) > 0 {
 		first := rest[0]
-		isAlike := func(o *Object) bool { return o.NotJudged == first.NotJudged }
-		n := note(namesOf(rest, isAlike), first.NotJudged, first.Place)
+		isAlike := func(o *Object) bool { return o.NotJudged == first.NotJudged && verbOf(o) == verbOf(first) }
+		n := note(verbOf(first), namesOf(rest, isAlike), first.NotJudged, first.Place)
 		for _, o := range rest {
 			if isAlike(o) {
 				n.Objects = append(n.Objects, o.Ref)
@@ -54,14 +54,21 @@ func (d *Diff) FileNotes() (notes []reports.Note) {
 		}
 	}
 	for _, reason := range reasons {
-		notes = append(notes, note(paths[reason], reason, reports.Place{File: paths[reason][0], Line: 1}))
+		notes = append(notes, note(Changed, paths[reason], reason, reports.Place{File: paths[reason][0], Line: 1}))
 	}
 	return notes
 }
 
-func note(names []string, reason string, place reports.Place) reports.Note {
-	message := fmt.Sprintf("changed, but not judged: %s (%s)", format.Abridge(names), reason)
-	return reports.Note{Kind: reports.Skipped, Code: CodeNotJudged, Subject: reason, Place: place, Message: message}
+func verbOf(o *Object) Action {
+	if o.Action == Deleted || o.Action == Dropped {
+		return o.Action
+	}
+	return Changed
+}
+
+func note(verb Action, names []string, reason string, place reports.Place) reports.Note {
+	message := fmt.Sprintf("%s, but not judged: %s (%s)", verb, format.Abridge(names), reason)
+	return reports.Note{Kind: reports.Skipped, Code: CodeNotJudged, Subject: names[0], Place: place, Message: message}
 }
 
 func appendNew(all []string, text string) []string {
@@ -109,8 +116,12 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 		}
 	}
 	add("deleted", namesOf(d.Objects, func(o *Object) bool { return o.Action == Deleted }))
+	add("moved between targets, which are assumed to share a cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("values that only the application reads", settings(d))
+	if hasSkipped(d) {
+		add(sheet.Hint, []string{"--download gets remote charts and bases, so that they can be judged"})
+	}
 	s.Next = append(facts, s.Next...)
 	s.Extent = strings.Trim(extent(d)+"; "+s.Extent, "; ")
 	if s.Status == sheet.Held && d.JudgesNothing() {
@@ -121,6 +132,11 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 			n.Code += " " + n.Text
 		}
 	}
+}
+
+func hasSkipped(d *Diff) bool {
+	return slices.ContainsFunc(d.Objects, func(o *Object) bool { return strings.HasSuffix(o.NotJudged, IsSkipped) }) ||
+		slices.ContainsFunc(d.Files, func(f *File) bool { return strings.HasSuffix(f.NotJudged, IsSkipped) })
 }
 
 func extent(d *Diff) string {

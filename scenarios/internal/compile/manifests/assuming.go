@@ -134,22 +134,40 @@ func (l *learner) addMissing() bool {
 	return l.addExisting(all...)
 }
 
-// addNamespaces adds those that a step has not found, although the manifests may create them later.
+// addNamespaces adds those that a step has not found. One that the manifests create too late is created first.
 func (l *learner) addNamespaces() bool {
 	lacking := needs.List{Has: func(ref reports.Ref) bool {
 		return slices.ContainsFunc(l.existing, func(m reports.Missing) bool { return m.Object == ref })
 	}}
+	early := len(l.earlyNamespaces)
 	for _, f := range l.findings {
-		if f.Code == reports.CodeStepFailed && f.Cause != nil && f.Cause.Object.Kind == api.Namespaces.Kind && l.lacksNamespace(f) {
-			lacking.AddNamespace(nil, f.Cause.Object.Name)
+		for _, name := range l.lackedNamespaces(f) {
+			if l.given[refs(api.Namespaces, "", name)[0]] != nil {
+				l.earlyNamespaces = appendNew(slices.Clip(l.earlyNamespaces), name)
+			} else {
+				lacking.AddNamespace(nil, name)
+			}
 		}
 	}
-	return l.addNeeds(lacking.All)
+	return l.addNeeds(lacking.All) || len(l.earlyNamespaces) > early
 }
 
-// lacksNamespace tells a namespace that does not exist from one whose policy refuses an object.
-func (l *learner) lacksNamespace(f reports.Finding) bool {
-	return f.Reason == "NotFound" || slices.Contains(missingNamespaces(l.old.withPlatform()), f.Cause.Object.Name)
+// lackedNamespaces tells a namespace that does not exist from one whose policy refuses an object.
+func (l *learner) lackedNamespaces(f reports.Finding) (names []string) {
+	if f.Code != reports.CodeStepFailed {
+		return nil
+	}
+	missing := missingNamespaces(l.old.withPlatform())
+	if c := f.Cause; c != nil && c.Object.Kind == api.Namespaces.Kind && (f.Reason == "NotFound" || slices.Contains(missing, c.Object.Name)) {
+		names = []string{c.Object.Name}
+	}
+	for _, ref := range f.Objects {
+		isGiven := l.given[refs(api.Namespaces, "", ref.Namespace)[0]] != nil
+		if isGiven && (f.Reason == "NotFound" || slices.Contains(missing, ref.Namespace)) {
+			names = append(names, ref.Namespace)
+		}
+	}
+	return names
 }
 
 func (l *learner) addNeeds(all []*needs.Need) bool {

@@ -63,7 +63,7 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 	return rows
 }
 
-const partSkipped = "it may configure a chart or a base that is skipped"
+const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
 
 // changedPlace returns the first of an object's places that is in a changed file, or else the edit that is most likely to matter.
 func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {

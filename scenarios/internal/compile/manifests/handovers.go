@@ -17,7 +17,8 @@ import (
 
 // This file has the objects that a change deletes although the next version has them too.
 
-const codeHandover reports.Code = "deleted-in-handover"
+// CodeHandover is the code of the note that an object may be deleted while it moves to another unit.
+const CodeHandover reports.Code = "deleted-in-handover"
 
 // handovers returns a defect for each unit that may delete pods or data which another unit is to take over.
 func (in *inputs) handovers(next *inputs) (notes []reports.Note) {
@@ -45,7 +46,7 @@ func handoverNote(from *gitops.Unit, ref reports.Ref, next *inputs) reports.Note
 		text = "the change deletes %s, which may delete %s before its new owner has it; first make it keep its objects when it is deleted"
 	}
 	return reports.Note{
-		Kind: reports.Remark, Code: codeHandover, Subject: unitRef(from).String(), Objects: []reports.Ref{ref},
+		Kind: reports.Remark, Code: CodeHandover, Subject: unitRef(from).String(), Objects: []reports.Ref{ref},
 		Message: fmt.Sprintf(text, from, references.Title(ref)),
 	}
 }

@@ -138,6 +138,7 @@ func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
 	r.flaws = cmp.Or(o.variant.ledger, flaws.NewLedger(o.variant.flaws))
 	r.continueFrom(o.variant.previous)
 	r.decodeStubs(o.variant.assumed)
+	r.platform.earlyNamespaces = o.variant.earlyNamespaces
 	if o.follows() {
 		r.roots = &roots{}
 	}

@@ -36,6 +36,8 @@ type allowances struct {
 	// stuck are the units that cannot be deployed here, and large the workloads that get nodes of their own.
 	stuck, large []reports.Ref
 	drivers      []string
+	// earlyNamespaces are those of the manifests that exist before all other objects.
+	earlyNamespaces []string
 }
 
 // addTo returns a source that assumes all this.

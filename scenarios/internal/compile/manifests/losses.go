@@ -24,7 +24,7 @@ const codeClaimsLeft reports.Code = "claims-left-behind"
 
 // lossesBy returns the defects of a change to the next version.
 func (in *inputs) lossesBy(next *inputs) []reports.Note {
-	return slices.Concat(in.deletedClaims(next), in.leftClaims(next), in.handovers(next))
+	return slices.Concat(in.deletedClaims(next), in.leftClaims(next), in.unmountedClaims(next), in.handovers(next))
 }
 
 // successorOf returns a workload in the next version, or else a new one of its kind that runs the same program. It may return nil.
@@ -68,6 +68,34 @@ func (in *inputs) leftClaims(next *inputs) (notes []reports.Note) {
 		}
 	}
 	return notes
+}
+
+// unmountedClaims returns a defect for each claim that stays, although no workload mounts it any more.
+func (in *inputs) unmountedClaims(next *inputs) (notes []reports.Note) {
+	const text = "%s no longer mounts %s; it goes on without the data that is there"
+	var needed []reports.Ref
+	for _, o := range objectsIn(next.lasting()) {
+		needed = append(needed, needsOf(o)...)
+	}
+	for _, o := range objectsIn(next.withPlatform()) {
+		claim := refOf(o)
+		if claim.Kind != api.PersistentVolumeClaims.Kind || slices.Contains(needed, claim) {
+			continue
+		}
+		if user := in.remainingUser(claim, next); user != nil && !mountsClaim(user, claim.Name) {
+			notes = append(notes, reports.Note{
+				Kind: reports.Remark, Code: codeClaimsLeft, Subject: claim.String(), Objects: []reports.Ref{refOf(user), claim},
+				Message: fmt.Sprintf(text, references.Title(refOf(user)), references.Title(claim)),
+			})
+		}
+	}
+	return notes
+}
+
+func mountsClaim(workload api.Object, name string) bool {
+	return slices.ContainsFunc(api.PodSpecOf(workload).Volumes, func(v corev1.Volume) bool {
+		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == name
+	})
 }
 
 // needsOf returns the objects that an object names.

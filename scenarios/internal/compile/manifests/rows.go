@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
@@ -13,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
-const sourceSkipped = "its source is skipped"
+const sourceSkipped = "its source " + diff.IsSkipped
 
 // earlier is the version that the rows of a change compare with.
 type earlier struct {
@@ -86,9 +88,23 @@ func (r *comparer) setAction(o *diff.Object) {
 	switch {
 	case slices.Contains(r.change.Moved, o.Ref) && o.Action != diff.Changed:
 		o.Action = diff.Moved
-	case o.Action == diff.Dropped && slices.Contains(r.change.Removed, o.Ref):
+	case o.Action == diff.Dropped && (slices.Contains(r.change.Removed, o.Ref) || !r.applied[o.Ref] && r.wouldDelete(o.Ref)):
 		o.Action = diff.Deleted
 	}
+}
+
+// wouldDelete reports whether its tool deletes a dropped object that is not simulated.
+func (r *comparer) wouldDelete(ref reports.Ref) bool {
+	var next []*gitops.Unit
+	for _, g := range r.present.groups {
+		if g.unit != nil {
+			next = append(next, g.unit)
+		}
+	}
+	o := &unstructured.Unstructured{Object: r.old.all[r.old.index[ref]].Content}
+	return !r.old.hooks[ref] && slices.ContainsFunc(r.old.groups, func(g group) bool {
+		return slices.Contains(g.objects, ref) && (g.unit == nil || g.unit.Deletes(o, next))
+	})
 }
 
 // explain gives a row its reason, or leaves that to the run.
@@ -104,7 +120,7 @@ func (r *comparer) explain(o *diff.Object) {
 		o.NotJudged = sourceSkipped
 		return
 	case skipped != nil && len(diff.Rows(r.Diff, configured...)) == 0:
-		o.NotJudged = "it configures " + unitRef(skipped).String() + ", whose source is skipped"
+		o.NotJudged = "it configures " + unitRef(skipped).String() + ", whose source " + diff.IsSkipped
 	case isTool && len(configured) > 0 && slices.ContainsFunc(o.Fields, isAboutOrder):
 	case isTool:
 		o.NotJudged = "it configures Flux or Argo CD, and changes no object that is judged"

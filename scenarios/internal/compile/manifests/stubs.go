@@ -20,6 +20,8 @@ import (
 
 // platform is what exists before the manifests are applied: the user's stubs, and what skipped sources are assumed to create.
 type platform struct {
+	// earlyNamespaces are those of allowances.
+	earlyNamespaces []string
 	// objects do not include the Nodes.
 	objects []kubectl.Manifest
 	nodes   []*corev1.Node
@@ -148,6 +150,9 @@ func (in *inputs) withPlatform() []kubectl.Manifest {
 // the manifests wins, because it has the marks of its owner.
 func (in *inputs) platformNamespaces() (all []kubectl.Manifest) {
 	wanted := map[string]bool{}
+	for _, name := range in.platform.earlyNamespaces {
+		wanted[name] = true
+	}
 	for _, m := range in.platform.objects {
 		wanted[m.Object().GetNamespace()] = true
 		if m.Resource() == api.Namespaces {

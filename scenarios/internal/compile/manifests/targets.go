@@ -84,6 +84,9 @@ var environments = [][]string{
 	{"preprod", "nonprod"}, {"prod", "production", "prd"}, {"staging", "stage", "stg"}, {"dev", "development"}, {"qa"}, {"uat"},
 }
 
+// clusterFolder matches the part of a name that usually stands for one cluster.
+var clusterFolder = regexp.MustCompile(`\b(clusters|regions|environments|envs)/[^/]+`)
+
 var wordPattern = regexp.MustCompile(`[a-z]+`)
 
 // environment returns an index of environments, or -1.
@@ -97,6 +100,9 @@ func (t *Target) environment() int {
 // isApartFrom reports whether two targets cannot be in one cluster.
 func (t *Target) isApartFrom(other *Target) bool {
 	if a, b := t.environment(), other.environment(); a >= 0 && b >= 0 && a != b {
+		return true
+	}
+	if a, b := clusterFolder.FindString(t.Name), clusterFolder.FindString(other.Name); a != "" && b != "" && a != b {
 		return true
 	}
 	shares := func(a, b *holdings) bool {

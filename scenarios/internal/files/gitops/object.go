@@ -70,6 +70,9 @@ func (o Object) Problem(field, text string, arguments ...any) error {
 			problem.Cause = cause
 		}
 	}
+	if o.document.Text == nil && o.Place.Line > 0 {
+		problem.File, problem.Line = o.Place.File, o.Place.Line
+	}
 	if o.document.Text != nil {
 		node, _ := o.document.Node()
 		for name := range strings.SplitSeq(field, ".") {

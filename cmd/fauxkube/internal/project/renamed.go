@@ -1,0 +1,58 @@
+package project
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+// FollowRenames gives the targets the new paths of files and folders that a change has renamed without updating the project's file.
+// Their objects would otherwise count as deleted.
+func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
+	for i, a := range p.absent {
+		found := newPathOf(p.Path(a.path), edits)
+		renamed, err := filepath.Rel(filepath.Dir(p.File), found)
+		isListed := slices.ContainsFunc(p.Targets, func(t Target) bool { return slices.Contains(t.origins(), renamed) })
+		if found == "" || err != nil || isListed {
+			continue
+		}
+		p.absent[i].renamed = renamed
+		for n := range p.Targets {
+			p.Targets[n].replacePath(a.path, renamed)
+		}
+	}
+}
+
+func (t *Target) replacePath(old, renamed string) {
+	if t.Chart == old {
+		t.Chart = renamed
+	}
+	for _, paths := range []Paths{t.Files, t.Kustomize, t.Values} {
+		if i := slices.Index(paths, old); i >= 0 {
+			paths[i] = renamed
+		}
+	}
+}
+
+// newPathOf returns the only new path that has a deleted file of an old path with the same text, or "".
+func newPathOf(old string, edits []scenarios.FileEdit) string {
+	var found []string
+	for _, deleted := range edits {
+		rest, isBelow := strings.CutPrefix(deleted.Path, old)
+		if !isBelow || rest != "" && rest[0] != filepath.Separator || len(deleted.Old) == 0 {
+			continue
+		}
+		for _, added := range edits {
+			if path, ok := strings.CutSuffix(added.Path, rest); ok && added.Old == nil && bytes.Equal(added.Present, deleted.Old) {
+				found = append(found, path)
+			}
+		}
+	}
+	if found = slices.Compact(found); len(found) != 1 {
+		return ""
+	}
+	return found[0]
+}
