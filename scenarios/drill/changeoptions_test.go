@@ -133,7 +133,8 @@ func TestToolsUpdateInTheirWay(t *testing.T) {
 	refused, stuck := []string{"step-failed"}, []string{"not-ready"}
 	checkDeployments(t, []changeCase{
 		{name: "Job that is created once", old: withFlux(pruning, seeded), present: withFlux(pruning, update(seeded)), says: "IfNotPresent"},
-		{name: "key that is never written", old: withFlux(pruning, configured), present: withFlux(pruning, newKey(configured)), want: stuck},
+		{name: "key that is never written", old: withFlux(pruning, configured), present: withFlux(pruning, newKey(configured)),
+			want: stuck},
 		{name: "ignored data", old: ignoring(shop + settings), present: ignoring(newKey(shop + settings)), want: stuck},
 		{name: "forced at each sync", old: withArgo("", "", recreated), present: withArgo("", "", with(recreated, "a: b", "a: c")),
 			want: []string{"service-cut-off"}},

@@ -34,6 +34,10 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	for _, loss := range deletion.Losses() {
 		d.addLoss(loss, c.placeOf(append([]reports.Ref{loss.Object}, loss.Others...)...))
 	}
+	for _, loss := range deletion.Endangered(c.Endangered) {
+		d.addLoss(loss, c.placeOf(loss.Others...))
+	}
+	d.judgeCuts(deletion)
 	for _, ref := range c.Recreated {
 		if entry := d.options.Accept.recreating(ref); entry != nil {
 			d.addWeakness(d.excusedBy(entry), destructionOf(ref, "it is deleted and created again"))

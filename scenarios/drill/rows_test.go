@@ -90,7 +90,7 @@ func TestHarmThatNoRunShows(t *testing.T) {
 	client := with(shop, "env: []", "env: [{name: PEER, value: 'web:80'}]")
 	mounted := withSharedClaim(shop, "files")
 	for _, c := range []struct{ name, old, present, says string }{
-		{"a namespace that comes late", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
+		{"a late namespace", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
 		{"a named port", client, with(client, "{port: 80,", "{port: 81,"), "the change deletes its port 80"},
 		{"a claim", mounted, with(mounted, "persistentVolumeClaim: {claimName: files}", "emptyDir: {}"), "no longer mounts"},
 		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},

@@ -152,8 +152,8 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		s.Subject, s.Sections, s.Notes = r.name, slices.DeleteFunc(s.Sections, isTableInTerminal), nil
 		reports.AddNotesOfVerdict(s, r.Findings, r.Notes...)
 	}
-	r.addDestruction(s)
 	s.Status, s.Reason, s.Digest = r.status(), why+", so nothing was tried", ""
+	r.addDestruction(s)
 	return s
 }
 

@@ -31,6 +31,18 @@ func (d *Deletion) losesData(claim *corev1.PersistentVolumeClaim) bool {
 	return !isKnown || api.Deref(class.ReclaimPolicy, "") != corev1.PersistentVolumeReclaimRetain
 }
 
+// Endangered returns the claims that may lose their data with a deleted unit. units has that unit for claims and namespaces.
+func (d *Deletion) Endangered(units map[reports.Ref]reports.Ref) (all []Loss) {
+	for _, claim := range ofType[*corev1.PersistentVolumeClaim](d.Before) {
+		unit := cmp.Or(units[refs.Of(claim)], units[refs.To(api.Namespaces, claim.Namespace)])
+		if unit.Name != "" && !d.Gone[refs.Of(claim)] && d.losesData(claim) {
+			text := refs.Title(unit) + ", which may delete this claim and its data before the new owner has it"
+			all = append(all, Loss{Object: refs.Of(claim), Others: []reports.Ref{unit}, Text: text})
+		}
+	}
+	return all
+}
+
 // isScratchOfHook reports whether a claim is a hook that only Jobs use. Each deployment replaces those.
 func (d *Deletion) isScratchOfHook(claim *corev1.PersistentVolumeClaim) bool {
 	isClaim := func(v corev1.Volume) bool {

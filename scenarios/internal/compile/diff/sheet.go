@@ -116,7 +116,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 		}
 	}
 	add("deleted", namesOf(d.Objects, func(o *Object) bool { return o.Action == Deleted }))
-	add("moved between targets, which are assumed to share a cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
+	add("moved to a target that is assumed to share the cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("values that only the application reads", settings(d))
 	if hasSkipped(d) {

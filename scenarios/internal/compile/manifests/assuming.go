@@ -158,7 +158,8 @@ func (l *learner) lackedNamespaces(f reports.Finding) (names []string) {
 		return nil
 	}
 	missing := missingNamespaces(l.old.withPlatform())
-	if c := f.Cause; c != nil && c.Object.Kind == api.Namespaces.Kind && (f.Reason == "NotFound" || slices.Contains(missing, c.Object.Name)) {
+	c := f.Cause
+	if c != nil && c.Object.Kind == api.Namespaces.Kind && (f.Reason == "NotFound" || slices.Contains(missing, c.Object.Name)) {
 		names = []string{c.Object.Name}
 	}
 	for _, ref := range f.Objects {

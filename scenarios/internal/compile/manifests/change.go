@@ -26,6 +26,8 @@ type Change struct {
 	Moved []reports.Ref
 	// Recreated are those that the user deletes first. See Versions.Recreating.
 	Recreated []reports.Ref
+	// Endangered has, for objects that move to another unit, the deleted unit that may delete them first.
+	Endangered map[reports.Ref]reports.Ref
 	// Unready are the objects that do not work here in the old version, and therefore need not work in the new one.
 	Unready []reports.Ref
 	// KeepReplicas are the workloads whose tool does not write their number of replicas, although the steps do.
@@ -39,6 +41,9 @@ type Change struct {
 	deployed *inputs
 	doubts   []doubt
 }
+
+// Written returns the objects of the present version. c must be a result of Versions.Change.
+func (c *Change) Written() []api.Object { return objectsIn(c.deployed.all()) }
 
 // sequence is a scenario with one deployment after another.
 type sequence struct {
@@ -63,6 +68,7 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	}
 	c.Changed, c.Removed = changedObjects(old.in, v.present.in), forward.last.in.removedRefs()
 	c.Unready, c.deployed = v.known.unready, forward.last.in
+	c.Endangered = old.in.endangeredBy(forward.last.in)
 	c.doubts = slices.Concat(v.known.doubts, forward.last.in.doubts, old.in.doubts)
 	c.Scenario.Places = placesOfChange(c.Scenario.Places, v.Rows(c))
 	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)

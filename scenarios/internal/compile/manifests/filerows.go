@@ -137,7 +137,7 @@ func (r *comparer) addUnread(edits []diff.Edit, given folders.Record) {
 func placesOfChange(places reports.Places, rows *Rows) reports.Places {
 	places = maps.Clone(places)
 	for _, o := range rows.Objects {
-		if places[o.Ref].File != "" && o.Place.File != "" {
+		if places != nil && o.Place.File != "" {
 			places[o.Ref] = o.Place
 		}
 	}

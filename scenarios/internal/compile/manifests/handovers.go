@@ -20,8 +20,34 @@ import (
 // CodeHandover is the code of the note that an object may be deleted while it moves to another unit.
 const CodeHandover reports.Code = "deleted-in-handover"
 
+// handover is an object that a unit may delete before another one has taken it over.
+type handover struct {
+	object reports.Ref
+	from   *gitops.Unit
+}
+
 // handovers returns a defect for each unit that may delete pods or data which another unit is to take over.
 func (in *inputs) handovers(next *inputs) (notes []reports.Note) {
+	for _, h := range in.handoversTo(next) {
+		if !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == unitRef(h.from).String() }) {
+			notes = append(notes, handoverNote(h.from, h.object, next))
+		}
+	}
+	return notes
+}
+
+// endangeredBy returns the deleted unit for each object that may go with it, although the next version has that object.
+func (in *inputs) endangeredBy(next *inputs) map[reports.Ref]reports.Ref {
+	units := map[reports.Ref]reports.Ref{}
+	for _, h := range in.handoversTo(next) {
+		if h.from.IsGone(next.units()) {
+			units[h.object] = unitRef(h.from)
+		}
+	}
+	return units
+}
+
+func (in *inputs) handoversTo(next *inputs) (all []handover) {
 	remaining, owners := refSet(next.all()), map[reports.Ref][]*gitops.Unit{}
 	for _, m := range next.applied() {
 		owners[refOf(m.Object())] = append(owners[refOf(m.Object())], m.unit)
@@ -33,11 +59,11 @@ func (in *inputs) handovers(next *inputs) (notes []reports.Note) {
 			continue
 		}
 		u := m.unit.EarlyDeleter(o, owners[refOf(o)], next.units())
-		if u != nil && !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == unitRef(u).String() }) {
-			notes = append(notes, handoverNote(u, refOf(o), next))
+		if u != nil {
+			all = append(all, handover{refOf(o), u})
 		}
 	}
-	return notes
+	return all
 }
 
 func handoverNote(from *gitops.Unit, ref reports.Ref, next *inputs) reports.Note {

@@ -1,0 +1,33 @@
+package drill
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAPolicyMustNotCutANamedConnection(t *testing.T) {
+	workload, _, _ := strings.Cut(shop, "\n---")
+	old := shop + "\n---" + with(workload, "web", "client", "env: []", "env: [{name: URL, value: 'http://web'}]")
+	const policy = "\n---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: p}\nspec:\n  podSelector: {}\n  "
+	const egress = "policyTypes: [Egress]\n  egress: [{to: [{podSelector: {}}]}"
+	for name, c := range map[string]struct {
+		rules string
+		fails bool
+	}{
+		"another client":    {"ingress: [{from: [{podSelector: {matchLabels: {app: other}}}]}]", true},
+		"this client":       {"ingress: [{from: [{podSelector: {matchLabels: {app: client}}}], ports: [{port: http}]}]", false},
+		"unknown addresses": {"ingress: [{from: [{ipBlock: {cidr: 172.16.0.0/12}}]}]", false},
+		"no DNS":            {egress + "]", true},
+		"DNS":               {egress + ", {to: [{namespaceSelector: {}}], ports: [{port: 53, protocol: UDP}]}]", false},
+	} {
+		checkFirstRun(t, name, plain(old), plain(old+policy+c.rules), c.fails)
+	}
+}
+
+func TestARenamedUnitMustNotRiskData(t *testing.T) {
+	for fields, fails := range map[string]bool{"prune: true": true, "prune: true, deletionPolicy: Orphan": false} {
+		old, present := withFlux(fields, withSharedClaim(shop, "files")), withFlux(fields, withSharedClaim(shop, "files"))
+		present["app.yaml"] = with(present["app.yaml"], "Kustomization\nmetadata: {name: shop", "Kustomization\nmetadata: {name: store")
+		checkFirstRun(t, fields, old, present, fails)
+	}
+}
