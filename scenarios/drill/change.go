@@ -153,6 +153,9 @@ func (c *change) markKnown(notes []reports.Note) {
 			old = ofAllRuns
 		}
 		n.Known = n.Known || slices.ContainsFunc(old, func(other reports.Note) bool {
+			if n.Code == "kinds-skipped" { // Rows name the changed objects of such kinds.
+				return other.Code == n.Code
+			}
 			isNew := func(ref reports.Ref) bool { return !slices.Contains(other.Objects, ref) }
 			isAlike := other.Subject == n.Subject || !n.IsDefect() && (len(n.Objects) > 0 || n.Kind == reports.Assumed)
 			return other.Code == n.Code && isAlike && (n.IsDefect() && n.Subject != "" || !slices.ContainsFunc(n.Objects, isNew))

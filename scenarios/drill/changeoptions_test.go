@@ -132,7 +132,8 @@ func TestToolsUpdateInTheirWay(t *testing.T) {
 	stored := with(withSharedClaim(shop, "a"), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", "replicas: 1") + settings
 	refused, stuck := []string{"step-failed"}, []string{"not-ready"}
 	checkDeployments(t, []changeCase{
-		{name: "Job that is created once", old: withFlux(pruning, seeded), present: withFlux(pruning, update(seeded)), says: "IfNotPresent"},
+		{name: "Job that is created once", old: withFlux(pruning, seeded), present: withFlux(pruning, update(seeded)),
+			says: "IfNotPresent"},
 		{name: "key that is never written", old: withFlux(pruning, configured), present: withFlux(pruning, newKey(configured)),
 			want: stuck},
 		{name: "ignored data", old: ignoring(shop + settings), present: ignoring(newKey(shop + settings)), want: stuck},

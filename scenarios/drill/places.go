@@ -1,6 +1,8 @@
 package drill
 
 import (
+	"slices"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -9,6 +11,9 @@ import (
 // setPlaces gives the drill's own findings and notes their places. Those that come from a run have them already.
 func (r *Result) setPlaces() {
 	l := &refs.Locator{Objects: r.places}
+	if r.Change != nil {
+		l.Changed = slices.Concat(r.Change.Changed, r.Change.Removed)
+	}
 	for _, f := range r.Findings {
 		if f.Place.File == "" {
 			l.Blame(&f.Finding, blamedFor(r.causeOf(f))...)

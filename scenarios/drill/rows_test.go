@@ -104,3 +104,28 @@ func TestHarmThatNoRunShows(t *testing.T) {
 		})
 	}
 }
+
+func TestAnImageInArgosOverridesIsDeployed(t *testing.T) {
+	t.Parallel()
+	withTag := func(tag string) tree {
+		files := withArgo("", "", shop)
+		files["apps/kustomization.yaml"] = "resources: [shop.yaml]"
+		files["apps/.argocd-source-shop.yaml"] = "kustomize: {images: ['web:" + tag + "']}"
+		return files
+	}
+	r := drillChange(t, changeOfTrees(t, withTag("2"), withTag("3")), Options{Skip: withoutTrials})
+	if rows := r.Diff.Objects; len(rows) != 1 || !rows[0].Restarted || rows[0].Fields[0].New != "web:3" {
+		t.Errorf("got:\n%s", textOf(t, r))
+	}
+}
+
+func TestAFindingPointsAtTheChangedObject(t *testing.T) {
+	t.Parallel()
+	const namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: shop, labels: {pod-security.kubernetes.io/enforce: baseline}}}"
+	old := namespace + "\n---" + with(shop, "namespace: default", "namespace: shop")
+	present := with(old, "env: []", "securityContext: {privileged: true}")
+	r := drillChange(t, changeOfTrees(t, plain(old), plain(present)), Options{Skip: withoutTrials})
+	if text := textOf(t, r); !r.Failed() || r.Findings[0].Place.Line != 3 || strings.Contains(text, "app.yaml:1)") {
+		t.Errorf("got:\n%s", text)
+	}
+}

@@ -50,6 +50,8 @@ type Scenario struct {
 	Versions interface{ HasOld() bool } `json:"-"`
 	// Places says where the objects of generated steps are written. Copies of a scenario share it, so add to it with AddPlaces.
 	Places reports.Places `json:"-"`
+	// Changed are the objects that differ from an old version. Findings point at them before others.
+	Changed []reports.Ref `json:"-"`
 }
 
 // Metadata names a scenario.

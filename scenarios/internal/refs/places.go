@@ -16,6 +16,8 @@ type Locator struct {
 	Parts map[Part]reports.Place
 	// Setting returns the place of a field of spec.cluster. It may be nil.
 	Setting func(field string) reports.Place
+	// Changed are the objects of a change. They are blamed before those that have stayed the same.
+	Changed []reports.Ref
 	// Store shows who owns an object. It may be nil.
 	Store *cluster.Store
 }
@@ -42,9 +44,13 @@ func (l *Locator) Blame(f *reports.Finding, first ...reports.Ref) {
 		}
 	}
 	add(l.confirmed(f.Cause))
+	var written []reports.Ref
 	for _, ref := range slices.Concat(first, suspects(f)) {
-		written := l.written(ref, mostOwners)
-		add(l.Objects[written], Title(written))
+		written = append(written, l.written(ref, mostOwners))
+	}
+	changed := slices.DeleteFunc(slices.Clone(written), func(ref reports.Ref) bool { return !slices.Contains(l.Changed, ref) })
+	for _, ref := range append(changed, written...) {
+		add(l.Objects[ref], Title(ref))
 	}
 	add(l.Parts[Part{Source: f.Source, ID: f.Subject}], "the "+string(f.Source))
 	if f.Cause != nil {

@@ -31,7 +31,15 @@ const (
 func IsInert(rows *manifests.Rows) bool {
 	mayMatter := func(row *diff.Object) bool {
 		losesKey := slices.ContainsFunc(row.Fields, func(f diff.Field) bool { return f.New == "" })
-		return row.NotJudged != noProgram && (row.NotJudged != diff.ForApplication || losesKey)
+		switch row.NotJudged {
+		case noProgram:
+			return false
+		case diff.ForApplication:
+			return losesKey
+		case noUser:
+			return row.Action != diff.Added || row.Ref.Kind != api.Secrets.Kind && row.Ref.Kind != api.ConfigMaps.Kind
+		}
+		return true
 	}
 	return len(rows.Objects) > 0 && rows.JudgesNothing() && !slices.ContainsFunc(rows.Simulated, mayMatter)
 }

@@ -59,6 +59,7 @@ func TestFilesThatNoTargetReads(t *testing.T) {
 		{"mkdocs.yml", "a: 2", noRow},
 		{"tests/drain.yaml", "apiVersion: fauxkube.dev/v1alpha1", noRow},
 		{".deploy/web.yaml", "apiVersion: v1", NotRead},
+		{"apps/.overrides.yaml", "a: 2", NotRead},
 		{"values-prod.yaml", "a: 2", NotRead},
 		{"environments/prod.yaml", "a: 2", NotRead},
 		{"environments/prod.yaml", "{a: 1} # a comment", ""},

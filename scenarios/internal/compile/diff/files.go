@@ -25,7 +25,7 @@ type Edit struct {
 var (
 	isDocumentation = regexp.MustCompile(`(?i)(\.(md|md\.gotmpl|rst|adoc|png|jpe?g|svg|gif)|^notes\.txt|^license|owners)$`).MatchString
 	isConfiguration = regexp.MustCompile(`\.(ya?ml|jsonnet|libsonnet|cue|tpl|tmpl|gotmpl|j2|tgz)$`).MatchString
-	isOfDeployment  = regexp.MustCompile(`(?i)values|helmfile|sonnet$`).MatchString
+	isOfDeployment  = regexp.MustCompile(`(?i)values|helmfile|argocd|sonnet$`).MatchString
 	hasObject       = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`).Match
 	isOwnFormat     = regexp.MustCompile(`apiVersion"?:\s*"?fauxkube\.dev/`).Match
 )
@@ -47,7 +47,7 @@ func (e Edit) has(match func([]byte) bool) bool {
 	return match(format.Text(e.Old)) || match(format.Text(e.Present))
 }
 
-// mayBeDeployed is true if in doubt. Hidden files, and YAML at the top of a repository, usually configure the tools of developers.
+// mayBeDeployed is true if in doubt. Hidden folders, and YAML at the top of a repository, usually configure the tools of developers.
 func (e Edit) mayBeDeployed() bool {
 	parts := slices.DeleteFunc(strings.Split(filepath.ToSlash(e.Path), "/"), func(part string) bool { return part == ".." })
 	name := filepath.Base(e.Path)
@@ -58,7 +58,7 @@ func (e Edit) mayBeDeployed() bool {
 		return false
 	case isSubmodule, isBuildFile(name), e.has(hasObject) && (isConfiguration(name) || filepath.Ext(name) == ".json"):
 		return true
-	case slices.ContainsFunc(parts, func(part string) bool { return strings.HasPrefix(part, ".") }):
+	case slices.ContainsFunc(parts[:len(parts)-1], func(part string) bool { return strings.HasPrefix(part, ".") }):
 		return false
 	case isConfiguration(name):
 		return len(parts) > 1 || isOfDeployment(name)

@@ -119,6 +119,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 	add("moved to a target that is assumed to share the cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("values that only the application reads", settings(d))
+	add("not judged, and only a version label differs", namesOf(unjudged(d.Objects), hasOnlyVersionLabels))
 	if hasSkipped(d) {
 		add(sheet.Hint, []string{"--download gets remote charts and bases, so that they can be judged"})
 	}

@@ -147,6 +147,10 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 }
 
 func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tree) ([]Object, error) {
+	s, err := s.withOverrides(u, t)
+	if err != nil {
+		return nil, err
+	}
 	d := cmp.Or(s.Directory, &argoDirectory{})
 	helm, kustomize, plain := isSet(s.Helm), isSet(s.Kustomize), d.Recurse || d.Include != "" || d.Exclude != ""
 	if helm && kustomize || plain && (helm || kustomize) {
@@ -171,9 +175,6 @@ func (f *follower) generate(u *Unit, s argoSource, t *tree, refs map[string]*tre
 	folder, err := t.folder(u, "spec.source.path", s.Path)
 	if err != nil {
 		return nil, err
-	}
-	if file := t.find(folder, ".argocd-source.yaml", ".argocd-source-"+u.GetName()+".yaml"); file != "" {
-		f.notFollowed(u.Object, file)
 	}
 	switch {
 	case s.Plugin != nil:
