@@ -77,7 +77,10 @@ metadata: {name: cache, namespace: default}
 spec: {interval: 1m, suspend: true, chart: {spec: {chart: cache, sourceRef: {kind: GitRepository, name: shop, namespace: flux-system}}}}`
 	user := with(shop, "env: []", "envFrom: [{configMapRef: {name: settings}}]")
 	beside := func(text string) tree { return withFlux("prune: true", text+release) }
-	checkChanges(t, []changeCase{{name: "new", old: beside(shop), present: beside(user), says: "it now needs configmap default/settings"}})
+	checkChanges(t, []changeCase{
+		{name: "new", old: beside(shop), present: beside(user), says: "it now needs configmap default/settings"},
+		{name: "deleted release", old: beside(shop), present: withFlux("prune: true", shop), says: "deleted: helmrelease/default/cache"},
+	})
 	r := drillChange(t, changeOfTrees(t, beside(user+settings), beside(user)), Options{Skip: allBut(RollOut)})
 	if !r.Failed() {
 		t.Errorf("a ConfigMap that pods need is deleted:\n%s", textOf(t, r))

@@ -3,6 +3,7 @@ package project
 import (
 	"bytes"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,7 +17,7 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 		found := newPathOf(p.Path(a.path), edits)
 		renamed, err := filepath.Rel(filepath.Dir(p.File), found)
 		isListed := slices.ContainsFunc(p.Targets, func(t Target) bool { return slices.Contains(t.origins(), renamed) })
-		if found == "" || err != nil || isListed {
+		if found == "" || err != nil || isListed || isRetired(renamed) {
 			continue
 		}
 		p.absent[i].renamed = renamed
@@ -25,6 +26,9 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 		}
 	}
 }
+
+// isRetired matches the paths to which people move what they no longer deploy.
+var isRetired = regexp.MustCompile(`(?i)(\b|_)(archived?|attic|backup|bak|deprecated|disabled|old|retired|unused)(\b|_)`).MatchString
 
 func (t *Target) replacePath(old, renamed string) {
 	if t.Chart == old {

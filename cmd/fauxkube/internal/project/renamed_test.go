@@ -7,14 +7,16 @@ import (
 )
 
 func TestARenamedFolderIsFollowed(t *testing.T) {
-	for text, want := range map[string]string{"same": "production", "other": "prod"} {
+	for _, c := range []struct{ folder, text, want string }{
+		{"production", "same", "production"}, {"production", "other", "prod"}, {"archive/prod", "same", "prod"},
+	} {
 		p := &Project{File: FileName, Targets: []Target{{Kustomize: Paths{"prod"}}}, absent: []absentPath{{path: "prod"}}}
 		p.FollowRenames([]scenarios.FileEdit{
 			{Path: "prod/db.yaml", Old: []byte("same")},
-			{Path: "production/db.yaml", Present: []byte(text)},
+			{Path: c.folder + "/db.yaml", Present: []byte(c.text)},
 		})
-		if got := p.Targets[0].Kustomize[0]; got != want {
-			t.Errorf("with the %s text: got %s, want %s", text, got, want)
+		if got := p.Targets[0].Kustomize[0]; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }

@@ -19,7 +19,7 @@ const (
 	Added   Action = "added"
 	Changed Action = "changed"
 	Deleted Action = "deleted"
-	Moved   Action = "moved"   // to or from another target
+	Moved   Action = "moved"   // to or from another target or unit
 	Dropped Action = "dropped" // from the manifests; the simulation does not delete it
 )
 

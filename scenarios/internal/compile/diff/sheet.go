@@ -116,7 +116,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 		}
 	}
 	add("deleted", namesOf(d.Objects, func(o *Object) bool { return o.Action == Deleted }))
-	add("moved to a target that is assumed to share the cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
+	add("moved, assumed to stay in the same cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("values that only the application reads", settings(d))
 	add("not judged, and only a version label differs", namesOf(unjudged(d.Objects), hasOnlyVersionLabels))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -130,4 +131,29 @@ func changesFixedStorage(live, wanted api.Object) bool {
 		return a.ServiceName != b.ServiceName || !same(a.Selector, b.Selector) || !same(a.VolumeClaimTemplates, b.VolumeClaimTemplates)
 	}
 	return false
+}
+
+// addHandedOver adds rows for the objects that go to another unit without a change.
+func (r *comparer) addHandedOver() {
+	before, after := r.old.owners(), r.present.owners()
+	for _, d := range r.present.all[:r.present.installed] {
+		stays := slices.ContainsFunc(before[d.Ref], func(unit reports.Ref) bool { return slices.Contains(after[d.Ref], unit) })
+		if len(before[d.Ref]) > 0 && len(after[d.Ref]) > 0 && !stays && len(diff.Rows(r.Diff, d.Ref)) == 0 {
+			r.Objects = append(r.Objects, &diff.Object{Ref: d.Ref, Action: diff.Moved, Place: d.Place})
+		}
+	}
+}
+
+// owners returns the units that apply each object.
+func (d *documents) owners() map[reports.Ref][]reports.Ref {
+	units := map[reports.Ref][]reports.Ref{}
+	for _, g := range d.groups {
+		if g.unit == nil {
+			continue
+		}
+		for _, ref := range g.objects {
+			units[ref] = append(units[ref], unitRef(g.unit))
+		}
+	}
+	return units
 }

@@ -54,6 +54,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: diff.Compare(r.old.all, r.present.all)}
 	r.addArrived()
+	r.addHandedOver()
 	r.addApplied(v.earlier.in, cmp.Or(r.change.deployed, v.present.in))
 	for _, o := range r.Objects {
 		r.setAction(o)
@@ -132,7 +133,8 @@ func (r *comparer) explain(o *diff.Object) {
 	case !r.applied[o.Ref], slices.Contains(r.inactive, o.Ref.Kind):
 		o.NotJudged = "its kind is not simulated"
 	case o.Action == diff.Dropped && r.isNowSkipped(o.Ref):
-		o.NotJudged = sourceSkipped
+		o.Action = diff.Changed
+		o.NotJudged = "its new version cannot be read"
 	case o.Action == diff.Dropped:
 		o.NotJudged = "it has left the manifests, but nothing prunes it"
 	case slices.Contains(r.change.Unready, o.Ref):

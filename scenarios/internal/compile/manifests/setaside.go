@@ -71,7 +71,7 @@ func setAsideNotes(found []flaws.Flaw) []reports.Note {
 
 // uncomparedNotes name the parts of the old version that cannot be read, although the next version can.
 func (in *inputs) uncomparedNotes(next *inputs, from string) (notes []reports.Note) {
-	const text = "judged as a new installation, because its version of %s cannot be read: %s"
+	const text = "a part of the version of %s cannot be read, so its objects count as new: %s"
 	remaining := flaws.SetOf(next.flaws.Found())
 	for _, f := range in.flaws.Found() {
 		isOfOneObject := slices.Contains(in.asideObjects, f.Ref) || errors.As(f.Err, new(unknownFieldError))

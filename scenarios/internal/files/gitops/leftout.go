@@ -18,6 +18,8 @@ var errSkipped = errors.New("the source is skipped")
 // absentError says that a source lacks a file or folder that a unit names.
 type absentError struct{ error }
 
+func (e absentError) Unwrap() error { return e.error }
+
 // need is a thing without which units are incomplete. One that is mappable can be given with --source.
 type need struct {
 	users    []string

@@ -18,6 +18,8 @@ import (
 // missingError says that a unit refers to an object that has not been seen. Another unit may still bring it.
 type missingError struct{ error }
 
+func (e missingError) Unwrap() error { return e.error }
+
 // errWaiting is a missingError before the stage giveUp, in which nobody reads it.
 var errWaiting = missingError{errors.New("an object has not been seen yet")}
 

@@ -62,7 +62,7 @@ func (u *Unit) OrphaningOption() string {
 func (u *Unit) ignores(o metav1.Object) bool {
 	ref := Reference{Namespace: o.GetNamespace(), Name: o.GetName()}
 	switch o := o.(type) {
-	case *Unit:
+	case interface{ GetKind() string }:
 		ref.Kind = o.GetKind()
 	case api.Object:
 		ref.Kind = api.ResourceOf(o).Kind
