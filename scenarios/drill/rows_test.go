@@ -91,11 +91,14 @@ func TestHarmThatNoRunShows(t *testing.T) {
 	const namespace = "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: shop}}"
 	late := with(shop, "namespace: default", "namespace: shop")
 	client := with(shop, "env: []", "env: [{name: PEER, value: 'web:80'}]")
+	keyed := with(shop, "env: []", "env: [{name: A, valueFrom: {configMapKeyRef: {name: settings, key: absent}}}]")
 	mounted := withSharedClaim(shop, "files")
 	for _, c := range []struct{ name, old, present, says string }{
 		{"a late namespace", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
 		{"a named port", client, with(client, "{port: 80,", "{port: 81,"), "the change deletes its port 80"},
 		{"a claim", mounted, with(mounted, "persistentVolumeClaim: {claimName: files}", "emptyDir: {}"), "no longer mounts"},
+		{"a repair", with(shop, "replicas: 3", "replicas: -3"), shop, "judged 1 of 1 changed object"},
+		{"a key", shop + settings, keyed + settings, "give configmap/settings the keys"},
 		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

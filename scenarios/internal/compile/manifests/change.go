@@ -72,6 +72,7 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	c.doubts = slices.Concat(v.known.doubts, forward.last.in.doubts, old.in.doubts)
 	c.Scenario.Places = placesOfChange(c.Scenario.Places, v.Rows(c))
 	c.Scenario.Changed = slices.Concat(c.Changed, c.Removed)
+	c.Scenario.AddNote(old.in.repairedNotes(forward.last.in)...)
 	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)
 	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)

@@ -110,8 +110,9 @@ func (r *comparer) wouldDelete(ref reports.Ref) bool {
 
 // explain gives a row its reason, or leaves that to the run.
 func (r *comparer) explain(o *diff.Object) {
+	applies := func(d doubt) bool { return d.ref == o.Ref && (d.reason != reasonSetAside || !r.applied[o.Ref]) } // See repairedNotes.
 	doubts := slices.Concat(r.change.doubts, r.present.doubts, r.old.doubts)
-	if i := slices.IndexFunc(doubts, func(d doubt) bool { return d.ref == o.Ref }); i >= 0 {
+	if i := slices.IndexFunc(doubts, applies); i >= 0 {
 		o.NotJudged = doubts[i].reason
 		return
 	}

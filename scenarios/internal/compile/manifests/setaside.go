@@ -83,6 +83,23 @@ func (in *inputs) uncomparedNotes(next *inputs, from string) (notes []reports.No
 	return notes
 }
 
+// repairedNotes names the objects that only the old version sets aside. They are judged as new ones.
+func (in *inputs) repairedNotes(next *inputs) []reports.Note {
+	n := reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Subject: "repaired objects"}
+	var names []string
+	for _, o := range objectsIn(next.all()) {
+		if slices.Contains(in.asideObjects, refOf(o)) {
+			n.Objects = append(n.Objects, refOf(o))
+			names = append(names, refOf(o).String())
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	n.Message = "judged as new, and not as an update, because the old version is refused: " + format.Abridge(names)
+	return []reports.Note{n}
+}
+
 //wording:allow It only avoids repeating a name.
 func describeFlaw(f flaws.Flaw) string {
 	text := layout.OneLine(f.Err.Error())

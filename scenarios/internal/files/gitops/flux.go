@@ -82,7 +82,7 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 			return nil, err
 		}
 		if err := v.substitute(o); err != nil {
-			return nil, u.Problem("spec.postBuild", "%s: %v", o, err)
+			return nil, placedAt(o.Place, u.Problem("spec.postBuild", "%s: %v", o, err))
 		}
 	}
 	spec.CommonMetadata.addTo(objects...)

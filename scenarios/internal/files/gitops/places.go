@@ -2,9 +2,11 @@ package gitops
 
 import (
 	"cmp"
+	"errors"
 	"path/filepath"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 )
@@ -43,4 +45,12 @@ func (t *tree) onDisk(place reports.Place) reports.Place {
 	}
 	place.File = cmp.Or(t.copies[place.File], place.File)
 	return place
+}
+
+// placedAt moves a result of Problem to the place of the object that the unit refuses, if that is known.
+func placedAt(place reports.Place, err error) error {
+	if problem, ok := errors.AsType[*format.Error](err); ok && place.Line > 0 {
+		problem.File, problem.Line = place.File, place.Line
+	}
+	return err
 }

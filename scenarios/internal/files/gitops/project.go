@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -72,16 +73,18 @@ func (p *projectSpec) keepDefaults() {
 // checkNamespaces refuses an Application that has objects in namespaces which its project does not permit.
 func (f *follower) checkNamespaces(u *Unit, ref Reference, project *projectSpec, d destination) error {
 	var refused []string
+	var first reports.Place
 	for _, o := range f.synced(u) {
 		d.Namespace = cmp.Or(o.GetNamespace(), u.Target)
 		if namespaced, _ := f.scopeOf(o); namespaced && d.Namespace != "" && !project.permitsDestination(d) {
+			first = cmp.Or(first, o.Place)
 			refused = append(refused, o.GetKind()+" "+o.GetName()+" in "+d.Namespace)
 		}
 	}
 	if len(refused) == 0 {
 		return nil
 	}
-	return u.Problem("spec.project", "the destinations of %s do not permit %s", ref, format.Abridge(refused))
+	return placedAt(first, u.Problem("spec.project", "the destinations of %s do not permit %s", ref, format.Abridge(refused)))
 }
 
 // permitsRepository follows IsSourcePermitted of Argo CD's AppProject.

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -48,16 +49,18 @@ func (r kindRules) refusal(o Object, namespaced bool) string {
 // checkKinds refuses an Application that has objects which its project does not permit. Kinds of unknown scope are not checked.
 func (f *follower) checkKinds(u *Unit, project Reference, rules kindRules) error {
 	var refused []string
+	var first reports.Place
 	for _, o := range f.synced(u) {
 		namespaced, known := f.scopeOf(o)
 		if reason := rules.refusal(o, namespaced); known && reason != "" {
+			first = cmp.Or(first, o.Place)
 			refused = append(refused, o.GetKind()+" "+o.GetName()+" ("+reason+")")
 		}
 	}
 	if len(refused) == 0 {
 		return nil
 	}
-	return u.Problem("spec.project", "%s does not permit %s", project, format.Abridge(refused))
+	return placedAt(first, u.Problem("spec.project", "%s does not permit %s", project, format.Abridge(refused)))
 }
 
 // synced returns the objects whose permission Argo CD checks. A namespace of CreateNamespace is among them unless it exists.

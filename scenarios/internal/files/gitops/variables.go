@@ -66,8 +66,8 @@ func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
 			applies: func() bool {
 				return certain && (f.flux.has(gate+"=true") || f.flux.minor >= 9 && !f.flux.has(gate+"=false"))
 			},
-			problem: u.Problem("spec.postBuild", "%s: ${%s} is undefined, which this Flux refuses: define it, or write $${%[2]s}",
-				o, name),
+			problem: placedAt(o.Place, u.Problem("spec.postBuild",
+				"%s: ${%s} is undefined, which this Flux refuses: define it, or write $${%[2]s}", o, name)),
 			warning: "undefined variables are left empty, but Flux refuses them since 2.9", name: "${" + name + "} in " + u.String(),
 		})
 	}
