@@ -92,6 +92,7 @@ func TestHarmThatNoRunShows(t *testing.T) {
 	late := with(shop, "namespace: default", "namespace: shop")
 	client := with(shop, "env: []", "env: [{name: PEER, value: 'web:80'}]")
 	keyed := with(shop, "env: []", "env: [{name: A, valueFrom: {configMapKeyRef: {name: settings, key: absent}}}]")
+	secret := with(keyed+widget, "configMapKeyRef: {name: settings", "secretKeyRef: {name: w", "Widget", "VaultSecret")
 	mounted := withSharedClaim(shop, "files")
 	for _, c := range []struct{ name, old, present, says string }{
 		{"a late namespace", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
@@ -99,6 +100,7 @@ func TestHarmThatNoRunShows(t *testing.T) {
 		{"a claim", mounted, with(mounted, "persistentVolumeClaim: {claimName: files}", "emptyDir: {}"), "no longer mounts"},
 		{"a repair", with(shop, "replicas: 3", "replicas: -3"), shop, "judged 1 of 1 changed object"},
 		{"a key", shop + settings, keyed + settings, "give configmap/settings the keys"},
+		{"a key of an operator", secret, with(secret, "key: absent", "key: other"), "whose contents are not known"},
 		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -98,6 +98,10 @@ func (d *discovery) repeats(c *candidate) bool {
 }
 
 func (c *candidate) deploys(file string) bool {
+	namesSingleFiles := len(c.Files) > 0 && slices.Equal(c.Files, project.Paths(c.own))
+	if namesSingleFiles && path.Dir(file) == path.Join(c.folder.path, "flux-system") {
+		return false // It only looks there for Flux's version. That folder is the better root, because it also finds new files.
+	}
 	readsAll := c.Chart == "." && !c.mayDeployOthers // A chart may read all files of its folder.
 	return !readsAll && !c.isUnreadable() && c.files[outfile.Resolved(file)]
 }

@@ -43,7 +43,8 @@ func (v *Versions) Assuming(old *format.Scenario, findings []reports.Finding) (*
 	return v.knowing(*l.known)
 }
 
-// Excusing is like Assuming for the findings of the change. It only assumes away what is due to a flaw of the old version.
+// Excusing is like Assuming for the findings of the change. It only assumes away what is due to a flaw of the old version,
+// or to an operator that is not simulated.
 func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*Versions, error) {
 	k := v.known.clipped()
 	var refused []refusal
@@ -52,16 +53,27 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 		refused = append(refused, refusalsOfStep(f)...)
 		missing = append(missing, f.Missing...)
 	}
-	missing = slices.DeleteFunc(missing, func(m reports.Missing) bool { return !isAccountedFor(m, VersionsOf(old).present.in) })
+	missing = slices.DeleteFunc(missing, func(m reports.Missing) bool {
+		return !isAccountedFor(m, VersionsOf(old).present.in) && !v.present.in.mayBeFilled(m.Object)
+	})
 	if !anyOf(k.confirmRefusals(refused), k.addExisting(missing...)) {
 		return nil, nil
 	}
 	for _, m := range missing {
 		for _, user := range m.NeededBy {
-			k.doubts = append(k.doubts, doubt{user, "it needs " + m.Object.String() + ", which may or may not exist"})
+			k.doubts = append(k.doubts, doubt{user, "it needs " + m.Object.String() + ", whose contents are not known"})
 		}
 	}
 	return v.knowing(*k)
+}
+
+// mayBeFilled reports whether a Secret has the name of an object of an unknown operator for secrets, which then decides its keys.
+func (in *inputs) mayBeFilled(ref reports.Ref) bool {
+	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.skipped, func(s skippedObject) bool {
+		meta := fields(s.raw).at("metadata")
+		isForSecrets := strings.Contains(s.kind.Kind, "Secret") || strings.Contains(s.kind.Kind, "Password")
+		return isForSecrets && meta.text("name") == ref.Name && cmp.Or(meta.text("namespace"), ref.Namespace) == ref.Namespace
+	})
 }
 
 // MayBeOfUpgrade reports whether a finding is about something missing, or about a hook that an installation does not run.

@@ -129,16 +129,21 @@ func newReader(s *format.Scenario, o Options, cluster *Cluster) *reader {
 	}
 }
 
+// beginWith gives the reader what is known before it reads any file.
+func (r *reader) beginWith(v variant) {
+	r.variant, r.rewritten = v, v.inline
+	r.flaws = cmp.Or(v.ledger, flaws.NewLedger(v.flaws))
+	r.continueFrom(v.previous)
+	r.decodeStubs(v.assumed)
+	r.platform.earlyNamespaces = v.earlyNamespaces
+}
+
 func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
 	s, cluster := r.scenario, r.target
 	if cluster != nil {
 		cluster.Define(r.resources)
 	}
-	r.variant, r.rewritten = o.variant, o.variant.inline
-	r.flaws = cmp.Or(o.variant.ledger, flaws.NewLedger(o.variant.flaws))
-	r.continueFrom(o.variant.previous)
-	r.decodeStubs(o.variant.assumed)
-	r.platform.earlyNamespaces = o.variant.earlyNamespaces
+	r.beginWith(o.variant)
 	if o.follows() {
 		r.roots = &roots{}
 	}

@@ -74,8 +74,7 @@ func refusalsOfError(err error) (all []refusal) {
 var beforeAnswer = regexp.MustCompile(`^(.*?\bkubectl [^:]*: )?(error when \w+ "[^"]*": )?`)
 
 // refusalsOfStep returns the objects that a step could not write.
-//
-//wording:allow A finding has the API server's answers only as text, with a line for each object.
+// A finding has the API server's answers only as text, with a line for each object.
 func refusalsOfStep(f reports.Finding) (all []refusal) {
 	if f.Code != reports.CodeStepFailed || f.Reason == reports.ReasonTimedOut {
 		return nil
@@ -86,6 +85,7 @@ func refusalsOfStep(f reports.Finding) (all []refusal) {
 		if len(lines) == len(f.Objects) {
 			answer = lines[i]
 		}
+		//wording:allow The answer is only compared with that for the other version, whatever its words are.
 		answer = strings.ReplaceAll(beforeAnswer.ReplaceAllString(answer, ""), ref.Name, "")
 		all = append(all, refusal{ref: ref, answer: flaws.Signature(errors.New(answer))})
 	}

@@ -216,7 +216,7 @@ func (in *inputs) onlyConcernsSkipped(ref reports.Ref) (only bool) {
 func newNotes(old, present *format.Scenario) []reports.Note {
 	known := old.AllNotes()
 	return slices.DeleteFunc(present.AllNotes(), func(n reports.Note) bool {
-		return slices.ContainsFunc(known, func(other reports.Note) bool { return other.Message == n.Message })
+		return slices.ContainsFunc(known, func(other reports.Note) bool { return other.Code == n.Code && other.Subject == n.Subject })
 	})
 }
 
