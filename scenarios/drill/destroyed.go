@@ -37,12 +37,27 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	for _, loss := range deletion.Endangered(c.Endangered) {
 		d.addLoss(loss, c.placeOf(loss.Others...))
 	}
+	for _, loss := range c.replacedSets() {
+		d.addLoss(loss, c.placeOf(loss.Others...))
+	}
 	d.judgeCuts(deletion)
 	for _, ref := range c.Recreated {
 		if entry := d.options.Accept.recreating(ref); entry != nil {
 			d.addWeakness(d.excusedBy(entry), destructionOf(ref, "it is deleted and created again"))
 		}
 	}
+}
+
+// replacedSets returns the StatefulSets that come back under another name, and so without their data.
+func (c *change) replacedSets() (all []destruction.Loss) {
+	for _, n := range c.Scenario.AllNotes() {
+		i := slices.IndexFunc(c.Removed, func(ref reports.Ref) bool { return ref.String() == n.Subject })
+		if n.Code == manifests.CodeClaimsLeft && i >= 0 && c.Removed[i].Kind == api.StatefulSets.Kind {
+			text := "it, and " + nameOf(n.Objects[0]) + " starts in its place on new, empty volumes"
+			all = append(all, destruction.Loss{Object: c.Removed[i], Others: n.Objects, Text: text})
+		}
+	}
+	return all
 }
 
 func destructionOf(ref reports.Ref, text string) reports.Finding {
@@ -64,9 +79,10 @@ func (d *drill) addLoss(loss destruction.Loss, place reports.Place) {
 	d.addWeakness(d.excusedBy(entry), f)
 }
 
-// repeatsALoss reports whether a note is about a deleted claim that has a finding.
+// repeatsALoss reports whether a note is about lost data that has a finding.
 func (r *Result) repeatsALoss(n reports.Note) bool {
-	return n.Code == manifests.CodeClaimDeleted && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool {
+	isAboutData := n.Code == manifests.CodeClaimDeleted || n.Code == manifests.CodeClaimsLeft
+	return isAboutData && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool {
 		return f.Code == CodeDestroyed && slices.Contains(f.Objects, n.Objects[0])
 	})
 }

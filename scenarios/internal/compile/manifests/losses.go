@@ -20,7 +20,8 @@ import (
 // CodeClaimDeleted is the code of the note that a workload goes on without its claim. It matters even if the volume is retained.
 const CodeClaimDeleted reports.Code = "claim-deleted"
 
-const codeClaimsLeft reports.Code = "claims-left-behind"
+// CodeClaimsLeft is the code of the note that a workload goes on without claims that stay.
+const CodeClaimsLeft reports.Code = "claims-left-behind"
 
 // lossesBy returns the defects of a change to the next version.
 func (in *inputs) lossesBy(next *inputs) []reports.Note {
@@ -62,7 +63,7 @@ func (in *inputs) leftClaims(next *inputs) (notes []reports.Note) {
 		}
 		if successor := in.successorOf(o, next); successor != nil {
 			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeClaimsLeft, Subject: refOf(o).String(), Objects: []reports.Ref{refOf(successor)},
+				Kind: reports.Remark, Code: CodeClaimsLeft, Subject: refOf(o).String(), Objects: []reports.Ref{refOf(successor)},
 				Message: fmt.Sprintf(text, references.Title(refOf(o)), references.Title(refOf(successor))),
 			})
 		}
@@ -84,7 +85,7 @@ func (in *inputs) unmountedClaims(next *inputs) (notes []reports.Note) {
 		}
 		if user := in.remainingUser(claim, next); user != nil && !mountsClaim(user, claim.Name) {
 			notes = append(notes, reports.Note{
-				Kind: reports.Remark, Code: codeClaimsLeft, Subject: claim.String(), Objects: []reports.Ref{refOf(user), claim},
+				Kind: reports.Remark, Code: CodeClaimsLeft, Subject: claim.String(), Objects: []reports.Ref{refOf(user), claim},
 				Message: fmt.Sprintf(text, references.Title(refOf(user)), references.Title(claim)),
 			})
 		}
