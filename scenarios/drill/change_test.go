@@ -60,7 +60,11 @@ func renderTemplate(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
 	}
 	var all string
 	for document := range strings.SplitSeq(strings.ReplaceAll(string(text), "$VERSION", version), "\n---\n") {
-		all += "---\n# Source: shop/templates/all.yaml\n" + document + "\n"
+		folder := "templates"
+		if strings.Contains(document, "# in crds") {
+			folder = "crds"
+		}
+		all += "---\n# Source: shop/" + folder + "/all.yaml\n" + document + "\n"
 	}
 	return scenarios.RenderedChart{Manifests: []byte(all), Release: "shop", HelmMajor: 3}, err
 }
@@ -261,6 +265,8 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 	single := with(shop, "replicas: 3", "replicas: 1")
 	stored := inPod(single, "volumes: [{name: data, persistentVolumeClaim: {claimName: web}}]") + claim
 	stored = with(stored, "env: []", "volumeMounts: [{name: data, mountPath: /data}]")
+	anywhere := with(stored, "accessModes:", "storageClassName: any, accessModes:") +
+		"\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: any}, provisioner: driver.longhorn.io}"
 	recreated := with(stored, "replicas: 1", "replicas: 1\n  strategy: {type: Recreate}")
 	update := func(text string) tree { return plain(with(text, "web:1", "web:2")) }
 	never := []string{"not-ready"}
@@ -268,6 +274,7 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 		{name: "old anti-affinity", old: plain(spread), present: update(spread)},
 		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
 		{name: "old volume", old: plain(stored), present: update(stored), says: "1 known defect"},
+		{name: "old volume of no zone", old: plain(anywhere), present: update(anywhere), says: "its roll-out finishes only"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
 	})
 }

@@ -31,3 +31,18 @@ func TestARenamedUnitMustNotRiskData(t *testing.T) {
 		checkFirstRun(t, fields, old, present, fails)
 	}
 }
+
+func TestHelmDeletesADefinitionThatLeavesTheTemplates(t *testing.T) {
+	const old = shop + `
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: widgets.example.com}
+spec:
+  group: example.com
+  scope: Namespaced
+  names: {kind: Widget, plural: widgets}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]`
+	checkFirstRun(t, "moved", tree{"chart": old}, tree{"chart": old + " # in crds"}, true)
+	checkFirstRun(t, "removed", tree{"chart": old}, tree{"chart": shop}, false)
+}

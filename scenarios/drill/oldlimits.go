@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
@@ -27,6 +30,28 @@ func (d *drill) nodesForSurge(c *cluster.Cluster, first *reports.Report) (nodes 
 		}
 	}
 	return nodes
+}
+
+const needsSameNode = "its roll-out finishes only if the new pod comes to the node that has its volume"
+
+// waitingForOwnVolumes returns the workloads with unchanged rules whose new pod has come to another node than the pod with their volume.
+func (d *drill) waitingForOwnVolumes(c *cluster.Cluster) (all []reports.Ref) {
+	if !d.hasOldVersion() {
+		return nil
+	}
+	for _, w := range health.Of(c).Replicated() {
+		old := d.options.Baseline.inventory.find(w.Ref)
+		if old == nil || old.singleNode == "" || len(old.pods) == 0 || w.Desired > old.Replicas || !keepsOldPods(old.object) {
+			continue
+		}
+		waits := slices.ContainsFunc(w.Replicas, func(p *health.Replica) bool {
+			return p.Pod.Status.Phase == corev1.PodPending && p.Pod.Spec.NodeName != "" && p.Pod.Spec.NodeName != old.pods[0].Spec.NodeName
+		})
+		if waits && shapeOf(&Workload{object: w.Object, budgets: old.budgets}).placement == old.shape.placement {
+			all = append(all, w.Ref)
+		}
+	}
+	return all
 }
 
 // workloadsOf returns those that the findings of a run are about.
@@ -59,6 +84,9 @@ func (d *drill) keepOldVolumes(failed *reports.Report) {
 	}
 	const text = "a roll-out of %s never finishes if its new pod comes to another node; its volume %s is for one node, so use Recreate"
 	for _, w := range d.workloadsOf(failed) {
+		for _, row := range diff.Rows(d.result.Diff, w.ref) {
+			row.NotJudged = needsSameNode
+		}
 		d.result.Notes = append(d.result.Notes, reports.Note{
 			Kind: reports.Remark, Code: codeSameNode, Subject: w.Name, Objects: []reports.Ref{w.ref}, Known: true,
 			Message: fmt.Sprintf(text, w.Name, w.singleNode),

@@ -87,6 +87,9 @@ func (d *drill) withFurtherAssumptions(ctx context.Context, o Options) (*drill, 
 		c, findings := d.options.change, d.result.NotReady.Findings()
 		next, err := c.versions.Excusing(c.before.scenario, findings)
 		if next == nil && err == nil {
+			next = c.versions.Tolerating(d.awaitVolumes, needsSameNode)
+		}
+		if next == nil && err == nil {
 			next, err = c.assumingUpgrade(ctx, findings)
 		}
 		if next == nil || err != nil {

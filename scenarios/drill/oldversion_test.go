@@ -85,6 +85,9 @@ func TestChangesOfWhatIsSetAside(t *testing.T) {
 	checkFirstRun(t, "repair", plain(invalid), plain(shop+migration), false)
 	checkFirstRun(t, "repair of a user", plain(shop+with(needy, "batch/v1", "batch/v0")), plain(shop+needy), false)
 	checkFirstRun(t, "name in a comment", plain(shop+"\n---\n[ # no settings"), plain(reads), true)
+	const checked = "prune: true, healthChecks: [{apiVersion: batch/v1, kind: Job, name: migrate, namespace: default}]"
+	job := shop + with(migration, "Never", "Sometimes")
+	checkFirstRun(t, "health check", withFlux(checked, job), withFlux(checked, with(job, "replicas: 3", "replicas: 4")), false)
 	checkFirstRun(t, "new user", plain(shop+brokenObjects["wrong type"]), plain(reads+brokenObjects["wrong type"]), false)
 }
 

@@ -101,6 +101,7 @@ func TestHarmThatNoRunShows(t *testing.T) {
 		{"a repair", with(shop, "replicas: 3", "replicas: -3"), shop, "judged 1 of 1 changed object"},
 		{"a key", shop + settings, keyed + settings, "give configmap/settings the keys"},
 		{"a key of an operator", secret, with(secret, "key: absent", "key: other"), "whose contents are not known"},
+		{"a repaired image", with(shop, "web:1", "WEB::1"), shop, "judged 1 of 1 changed object"},
 		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

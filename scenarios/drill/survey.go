@@ -98,6 +98,9 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		d.adviseOnChange(report, before)
 		d.judgeDeletions(before, run.Cluster().Store())
 	}
+	if !ready && d.scenario.DefaultNodes {
+		d.awaitVolumes = d.waitingForOwnVolumes(run.Cluster())
+	}
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
 		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))
 	}

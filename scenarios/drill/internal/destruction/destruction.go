@@ -108,7 +108,11 @@ func (d *Deletion) harmOf(o api.Object) (text string, others []reports.Ref) {
 	case *corev1.Namespace:
 		return taking(d.heldByNamespace(o))
 	case *apiextensionsv1.CustomResourceDefinition:
-		return taking(d.heldByDefinition(o))
+		held := d.heldByDefinition(o)
+		if ref := refs.Of(o); len(held) == 0 && byRef(d.After)[ref] == nil && byRef(d.Remaining(ref).Objects)[ref] != nil {
+			return "with all objects of its kind, although a new installation still has it", nil
+		}
+		return taking(held)
 	case *corev1.Service:
 		return d.clientsOf(o)
 	}

@@ -49,6 +49,11 @@ func (r *Record) Judge(rows *manifests.Rows) {
 	for _, row := range rows.Objects {
 		row.Restarted = r.started[row.Ref] && r.stopped[row.Ref]
 	}
+	for _, row := range rows.Unready {
+		if o := r.object(row.Ref); o != nil && r.started[row.Ref] && api.ResourceOf(o).IsReady(o) {
+			row.NotJudged = ""
+		}
+	}
 	for _, row := range rows.Open {
 		secret, isOfAddOn := rows.Secrets[row.Ref]
 		switch o := r.object(row.Ref); {

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 )
 
 // learner extends what is known by the findings of a run of the old version. Its methods report whether they have added anything.
@@ -67,6 +68,22 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 	return v.knowing(*k)
 }
 
+// Tolerating returns versions in which some objects need not become ready, and are not judged. It returns nil if they are so already.
+func (v *Versions) Tolerating(objects []reports.Ref, reason string) *Versions {
+	next := *v
+	next.known = *v.known.clipped()
+	for _, ref := range objects {
+		if !slices.Contains(v.known.unready, ref) {
+			next.known.unready = append(next.known.unready, ref)
+			next.known.doubts = append(next.known.doubts, doubt{ref, reason})
+		}
+	}
+	if len(next.known.unready) == len(v.known.unready) {
+		return nil
+	}
+	return &next
+}
+
 // mayBeFilled reports whether a Secret has the name of an object of an unknown operator for secrets, which then decides its keys.
 func (in *inputs) mayBeFilled(ref reports.Ref) bool {
 	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.skipped, func(s skippedObject) bool {
@@ -108,11 +125,16 @@ func (v *Versions) knowing(k known) (*Versions, error) {
 	if slices.Equal(k.refused, v.known.refused) && slices.Equal(k.stuck, v.known.stuck) {
 		return &next, nil
 	}
-	present, err := k.addTo(v.source).buildAccepting()
-	old, oldErr := k.addTo(*v.old).buildAccepting()
+	k.flaws = flaws.Any() // What is set aside may leave references to it, such as health checks.
+	old, err := k.addTo(*v.old).buildAccepting()
+	if err != nil {
+		return nil, err
+	}
+	next.known.flaws = flaws.SetOf(slices.Concat(v.earlier.in.flaws.Found(), old.in.flaws.Found()))
+	present, err := next.known.addTo(v.source).buildAccepting()
 	next.present, next.earlier = present, new(*v.earlier)
 	next.earlier.deployment = old
-	return &next, cmp.Or(err, oldErr)
+	return &next, err
 }
 
 // anyOf is || for operands that must all be evaluated.

@@ -51,7 +51,12 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		for _, g := range readers {
 			rows = append(rows, diff.Rows(r.Diff, g.objects...)...)
 		}
-		if slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped }) {
+		isBroken := func(g group) bool { return g.unit != nil && g.unit.SetAside && g.files.Has(path) }
+		if slices.ContainsFunc(r.present.groups, isBroken) {
+			r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: "it is a part of something that neither version can build"})
+			return rows
+		}
+		if slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped && (g.unit == nil || !g.unit.SetAside) }) {
 			r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
 			return rows
 		}

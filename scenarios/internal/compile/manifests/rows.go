@@ -30,6 +30,8 @@ type Rows struct {
 	*diff.Diff
 	// Open are the rows of objects that steps write or delete, and that are judged if the run depends on them.
 	Open []*diff.Object
+	// Unready are those that need not work, and that are judged only if the change repairs them.
+	Unready []*diff.Object
 	// Simulated are the rows of all objects that steps write and components handle, whether they can be judged or not.
 	Simulated []*diff.Object
 	// Secrets has the Secret that an object of an add-on stands for.
@@ -55,6 +57,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: diff.Compare(r.old.all, r.present.all)}
 	r.addArrived()
 	r.addHandedOver()
+	r.addRemoved()
 	r.addApplied(v.earlier.in, cmp.Or(r.change.deployed, v.present.in))
 	for _, o := range r.Objects {
 		r.setAction(o)
@@ -85,11 +88,20 @@ func (r *comparer) addApplied(old, present *inputs) {
 	}
 }
 
+// addRemoved adds rows for the objects that an upgrade deletes, although an installation of the present version has them.
+func (r *comparer) addRemoved() {
+	for _, ref := range r.change.Removed {
+		if i, exists := r.present.index[ref]; exists && len(diff.Rows(r.Diff, ref)) == 0 {
+			r.Objects = append(r.Objects, &diff.Object{Ref: ref, Action: diff.Deleted, Place: r.present.all[i].Place})
+		}
+	}
+}
+
 func (r *comparer) setAction(o *diff.Object) {
 	switch {
 	case slices.Contains(r.change.Moved, o.Ref) && o.Action != diff.Changed:
 		o.Action = diff.Moved
-	case o.Action == diff.Dropped && (slices.Contains(r.change.Removed, o.Ref) || !r.applied[o.Ref] && r.wouldDelete(o.Ref)):
+	case slices.Contains(r.change.Removed, o.Ref), o.Action == diff.Dropped && !r.applied[o.Ref] && r.wouldDelete(o.Ref):
 		o.Action = diff.Deleted
 	}
 }
@@ -140,6 +152,7 @@ func (r *comparer) explain(o *diff.Object) {
 		o.NotJudged = "it has left the manifests, but nothing prunes it"
 	case slices.Contains(r.change.Unready, o.Ref):
 		o.NotJudged = "the old one does not work here either"
+		r.Unready = append(r.Unready, o)
 	default:
 		r.Open = append(r.Open, o)
 	}
@@ -216,7 +229,8 @@ func (in *inputs) onlyConcernsSkipped(ref reports.Ref) (only bool) {
 func newNotes(old, present *format.Scenario) []reports.Note {
 	known := old.AllNotes()
 	return slices.DeleteFunc(present.AllNotes(), func(n reports.Note) bool {
-		return slices.ContainsFunc(known, func(other reports.Note) bool { return other.Code == n.Code && other.Subject == n.Subject })
+		isSame := func(other reports.Note) bool { return other.Code == n.Code && other.Subject == n.Subject }
+		return !IsAboutComparison(n) && slices.ContainsFunc(known, isSame)
 	})
 }
 

@@ -83,6 +83,7 @@ func readContents(files []string, o Options, run Runner, edits []diff.Edit) (map
 func (c *contents) addInputs(in *inputs) {
 	c.addManifests("stub", in.platform.objects)
 	c.addManifests("object", in.all())
+	c.add("in the folder crds", in.chart.inCRDs)
 	for _, object := range in.skipped {
 		c.add("skipped", object.raw)
 	}

@@ -32,6 +32,8 @@ func (l *List) addStorage(user api.Object, claim *corev1.PersistentVolumeClaim) 
 	})
 	modes := claim.Spec.AccessModes
 	switch {
+	case class.Name == "local-path" && slices.Equal(modes, []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}):
+		class.Provisioner = "rancher.io/local-path" // k3s has this class.
 	case !slices.Contains(modes, corev1.ReadWriteMany) && !slices.Contains(modes, corev1.ReadOnlyMany):
 	case api.Deref(claim.Spec.VolumeMode, "") == corev1.PersistentVolumeBlock:
 		class.Provisioner = sharedDevicesDriver

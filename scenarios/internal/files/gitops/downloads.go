@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"cmp"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -86,7 +87,7 @@ func (u *Unit) aboutSource(err error) error {
 	if u.GetKind() == "" {
 		return &format.Error{File: u.File, What: err.Error(), Cause: err}
 	}
-	problem := u.Problem("spec", "%v", err).(*format.Error)
+	problem, _ := errors.AsType[*format.Error](u.Problem("spec", "%v", err)) // Problem returns no other type.
 	if problem.Line == 0 && u.Place.Line > 0 {
 		problem.File, problem.Line = u.Place.File, u.Place.Line
 	}
