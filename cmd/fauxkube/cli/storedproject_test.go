@@ -40,6 +40,8 @@ func checkStoredStubs(t *testing.T, s programFolder) {
 // One target fails, one is unchanged, and one is refused. If the fingerprint changed, GitHub would open the alert a second time.
 func checkStoredProjectDrill(t *testing.T, s programFolder) {
 	s.folder = s.path("project")
+	s.write(t, "broken.yaml", []byte("{")) // Only a target that the change breaks is refused.
+	s.replace(t, "fauxkube.yaml", "files: stubs.yaml", "files: broken.yaml")
 	const line = "drill --from ../old --no-fixes --sarif new.sarif --json"
 	storedOutput{file: "drill.json", line: line, status: statusBadInput}.check(t, s)
 	fingerprint := regexp.MustCompile(`"fauxkube/v1": "[^"]+"`).Find(read(t, s.path("drill.sarif")))
