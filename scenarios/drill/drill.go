@@ -109,7 +109,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		return nil, err
 	}
 	d.result.Causes = groupByCause(d.weaknesses)
-	if err == nil && d.isComplete() && !d.isInert {
+	if err == nil && d.isComplete() {
 		err = d.tryDeployments(batch.InStage(ctx, "deploying again"))
 	}
 	if err == nil && o.TryFixes && d.isComplete() && !o.Batch.Split.OfOtherBuild() {
