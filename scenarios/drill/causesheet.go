@@ -39,6 +39,8 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 		case f.Excuse != "", c == nil && r.wasThereAtFirst(&f.Finding):
 		case f.Code == CodeDestroyed:
 			all = append(all, lossOnSheet(f))
+		case f.Reason == reasonBlocked:
+			all = append(all, blockedOnSheet(f))
 		case f.Code == CodeServiceCutOff:
 			facts := []sheet.Fact{{Label: sheet.NotTried, Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
 			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Place: f.Place.String(), Facts: facts})

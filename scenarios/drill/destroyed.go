@@ -97,7 +97,7 @@ func lossOnSheet(f *reports.Tallied) sheet.Finding {
 	return sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{acceptance{Deleted: f.Subject}.fact()}}
 }
 
-// addDestruction adds the losses and the entries for refused objects to the sheet of a first run that has failed.
+// addDestruction adds the losses, blocked units and entries for refused objects to the sheet of a first run that has failed.
 func (r *Result) addDestruction(s *sheet.Sheet) {
 	for _, entry := range r.toAccept {
 		if entry.Recreated != "" && len(s.Findings) > 0 {
@@ -110,6 +110,8 @@ func (r *Result) addDestruction(s *sheet.Sheet) {
 	for _, f := range r.failing() {
 		if f.Code == CodeDestroyed {
 			losses = append(losses, lossOnSheet(f))
+		} else if f.Reason == reasonBlocked {
+			losses = append(losses, blockedOnSheet(f))
 		}
 	}
 	if len(losses) > 0 {

@@ -124,6 +124,9 @@ func readChange(t *testing.T, old, present tree) (notes []string, same bool, err
 	if err != nil {
 		return nil, false, err
 	}
+	if blocked := manifests.VersionsOf(s).Blocked(); len(blocked) > 0 { // It fails the drill too.
+		return nil, false, errors.New(blocked[0].Text)
+	}
 	for _, n := range s.AllNotes() {
 		if n.Code == manifests.CodeSetAside {
 			notes = append(notes, n.Message)

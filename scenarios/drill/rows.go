@@ -81,6 +81,7 @@ func (r *Result) settleRows() {
 		}
 	}
 	diff.Resolve(r.Diff)
+	r.judgeBlockingFiles()
 	if r.NotReady == nil { // Otherwise the reason for most rows is that the deployment has failed.
 		r.Notes = slices.Concat(r.Notes, diff.ObjectNotes(r.Diff), r.Diff.FileNotes())
 	}

@@ -94,6 +94,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	}
 	finishRows()
 	ready := d.isReady(run.Cluster(), report)
+	d.judgeUnits()
 	if d.options.change != nil {
 		d.adviseOnChange(report, before)
 		d.judgeDeletions(before, run.Cluster().Store())

@@ -83,6 +83,8 @@ type group struct {
 	files     folders.Record
 	objects   []reports.Ref
 	isSkipped bool
+	// unapplied says why edits of the files have no effect, if that is so.
+	unapplied string
 }
 
 // documents returns none for the zero value.
@@ -107,11 +109,11 @@ func (d deployment) documents() *documents {
 		all.tools[ref] = true
 	}
 	given := all.addAll(in.given.objects(), in.given.namespace)
-	all.groups = []group{{files: in.given.files.Resolved(), objects: given, isSkipped: in.given.isPartial}}
+	all.groups = []group{{files: in.given.files.Resolved(), objects: given, isSkipped: in.given.isPartial}, in.holds.group}
 	for _, u := range in.units() {
 		all.addChartName(u)
 		objects := all.addAll(slices.Concat(u.Objects, u.Ignored), u.Target)
-		g := group{unit: u, files: u.Files.Resolved(), objects: objects, isSkipped: u.Skipped}
+		g := group{unit: u, files: u.Files.Resolved(), objects: objects, isSkipped: u.Skipped, unapplied: in.whyUnapplied(u)}
 		for _, ref := range u.Configures {
 			g.objects = append(g.objects, tools[ref])
 		}

@@ -47,19 +47,20 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		return nil
 	}
 	rows := diff.Rows(r.Diff, written...)
-	if alone.NotJudged != "" && (len(written) == 0 || diff.IsKustomization(path)) {
+	mayConfigure := alone.NotJudged != "" && (len(written) == 0 || diff.IsKustomization(path))
+	if mayConfigure {
 		for _, g := range readers {
 			rows = append(rows, diff.Rows(r.Diff, g.objects...)...)
 		}
-		isBroken := func(g group) bool { return g.unit != nil && g.unit.SetAside && g.files.Has(path) }
-		if slices.ContainsFunc(r.present.groups, isBroken) {
-			r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: "it is a part of something that neither version can build"})
-			return rows
-		}
-		if slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped && (g.unit == nil || !g.unit.SetAside) }) {
-			r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
-			return rows
-		}
+	}
+	held := slices.IndexFunc(r.present.groups, func(g group) bool { return g.unapplied != "" && g.files.Has(path) })
+	if held >= 0 && (mayConfigure || alone.NotJudged != "" && len(rows) == 0) {
+		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: r.present.groups[held].unapplied})
+		return rows
+	}
+	if mayConfigure && slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped && (g.unit == nil || !g.unit.SetAside) }) {
+		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
+		return rows
 	}
 	if len(rows) > 0 {
 		alone = diff.NewFile(e.Path, rows)

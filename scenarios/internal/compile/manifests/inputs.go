@@ -58,6 +58,7 @@ type inputs struct {
 	// unapplied are those that were left out for another reason.
 	unapplied []unappliedObject
 	doubts    []doubt
+	holds     holds
 	// flaws is nil without an old version. refused is what variant.refused and variant.stuck have left out.
 	flaws   *flaws.Ledger
 	refused []flaws.Flaw
@@ -133,6 +134,7 @@ func newReader(s *format.Scenario, o Options, cluster *Cluster) *reader {
 func (r *reader) beginWith(v variant) {
 	r.variant, r.rewritten = v, v.inline
 	r.flaws = cmp.Or(v.ledger, flaws.NewLedger(v.flaws))
+	r.holds = v.holds
 	r.continueFrom(v.previous)
 	r.decodeStubs(v.assumed)
 	r.platform.earlyNamespaces = v.earlyNamespaces
@@ -147,7 +149,7 @@ func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
 	if o.follows() {
 		r.roots = &roots{}
 	}
-	paths, o = o.withoutDeleted(paths)
+	paths, o = r.holds.withoutUnbuilt(o).withoutDeleted(paths)
 	o.Read = r.given.recording(o)
 	sources := r.takeStubs(r.readFiles(paths, o))
 	var warnings kustomize.Warnings

@@ -25,6 +25,7 @@ type variant struct {
 	isOld   bool
 	refused []reports.Ref
 	allowances
+	holds holds
 	// ledger, if not nil, is used instead of a new one.
 	ledger *flaws.Ledger
 	// assumed are stubs that the user has not given.

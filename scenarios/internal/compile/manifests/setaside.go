@@ -75,7 +75,7 @@ func (in *inputs) uncomparedNotes(next *inputs, from string) (notes []reports.No
 	remaining := flaws.SetOf(next.flaws.Found())
 	for _, f := range in.flaws.Found() {
 		isOfOneObject := slices.Contains(in.asideObjects, f.Ref) || errors.As(f.Err, new(unknownFieldError))
-		if f.LeftOut != nil && !isOfOneObject && !remaining.Has(f) {
+		if f.LeftOut != nil && !isOfOneObject && !remaining.Has(f) && !next.holds.covers(f) {
 			message := fmt.Sprintf(text, from, describeFlaw(f))
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Subject: f.File, Message: message})
 		}

@@ -103,11 +103,15 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		KubeVersion: r.chartVersion(), Exists: func(ref reports.Ref) bool { return cluster.object(ref) != nil },
 		Stored: r.lookup, Releases: api.SortedKeys(r.installedReleases()), LastRevision: r.lastRevision, Flaws: r.flaws,
 		Earlier: r.variant.previous.units(), RaisesVersions: r.variant.raisesVersions, Resumed: r.variant.resumed,
+		Holds: r.variant.holds.units,
 	})
 	for i := range files {
 		files[i].Data = gitops.WithoutUnfinished(files[i], r.units)
 	}
 	for _, u := range r.units {
+		if u.Hold != nil {
+			r.doubtAbout(unitRef(u), u.Hold.Reason)
+		}
 		r.doubtWithheld(u)
 		r.doubtLackedInputs(u)
 		for _, object := range u.Objects {
@@ -165,7 +169,7 @@ func (r *reader) decodeUnits(p *syncPlan) {
 			r.noteHashes(u.String(), textOf(u))
 		}
 		err := r.flaws.Remaining(r.problems[before:]...)
-		r.problems = append(r.problems[:before], err)
+		r.problems = append(r.problems[:before], u.Fails(err))
 		if err != nil {
 			u.Refuse()
 		}

@@ -66,6 +66,7 @@ func (from source) build() (deployment, error) {
 		s.Spec.Cluster.CSIDrivers = appendNew(slices.Clip(s.Spec.Cluster.CSIDrivers), name)
 	}
 	in.doubtLeftOut()
+	s.AddNote(in.holds.notes...)
 	s.AddNote(setAsideNotes(slices.Concat(in.flaws.Found(), in.refused))...)
 	return deployment{s, in}, nil
 }
@@ -120,10 +121,8 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if r := before.in.chart.release; r != nil && past.options.Release+o.Release == "" {
 		present.options.Release = r.name // It stays even if the chart's own name changes.
 	}
-	v, err := k.readPresent(present)
-	if k.addDropped(before.in, err) {
-		v, err = k.readPresent(present)
-	}
+	edited := editsBetween(past, present, old.Edits)
+	v, err := k.readHolding(&present, before.in, edited)
 	if err != nil {
 		return nil, err
 	}

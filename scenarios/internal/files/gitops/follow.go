@@ -91,6 +91,8 @@ type Environment struct {
 	RaisesVersions bool
 	// Resumed are units that are read although they are suspended.
 	Resumed []Reference
+	// Holds has the units that do not apply their present version.
+	Holds map[Reference]*Hold
 	// Inactive are kinds that are not followed.
 	Inactive []string
 	Note     func(...reports.Note)
@@ -135,6 +137,8 @@ type Unit struct {
 	Skipped          bool
 	// SetAside says that it is skipped for a mistake that is excused. Nothing is assumed about its objects.
 	SetAside bool
+	// Hold is its entry of Environment.Holds, or nil.
+	Hold *Hold
 	// ServerSide says that an Application syncs, or a HelmRelease installs, with server-side apply.
 	ServerSide bool
 	// UpgradeServerSide is spec.upgrade.serverSideApply of a HelmRelease.
@@ -151,6 +155,8 @@ type reading struct {
 	dependencies  []Reference
 	variablesFrom []dataReference
 	server        string
+	// output is Objects with the tools' own.
+	output []Object
 	// uses is Reads with the given objects.
 	uses []Reference
 	// revision is the one that the checkout stands for. otherRevision says that its files may differ.
@@ -301,8 +307,8 @@ func readAll(given []Object, e Environment, withheld map[Reference][]string) (*f
 func (f *follower) checkReferences() {
 	for _, u := range f.units {
 		f.link(u)
-		if err := f.checkProject(u); err != nil {
-			f.refuse(u.Reference(), err)
+		if err := f.checkProject(u); err != nil && u.Hold == nil {
+			f.refuse(u.Reference(), u.Fails(refusedError{err}))
 		}
 	}
 	for _, ref := range f.others {
@@ -325,6 +331,9 @@ func (f *follower) pass(s stage) (progress bool) {
 		}
 		f.trace.Paths = nil
 		objects, err := f.expand(u)
+		if hold := f.Holds[u.Reference()]; hold != nil {
+			objects, err = hold.replace(u, err)
+		}
 		if errors.As(err, new(missingError)) && s < giveUp {
 			continue
 		}
@@ -347,13 +356,14 @@ func (f *follower) finish(u *Unit, objects []Object, err error) {
 	case f.setsAside(u, err):
 		u.Skipped, u.SetAside, objects = true, true, nil
 	case err != nil:
-		f.refuse(u.Reference(), err)
+		f.refuse(u.Reference(), u.Fails(err))
 		u.Skipped, u.hidden, objects = true, u.GetKind() != HelmRelease, nil
 	case len(objects) == 0 && !u.Skipped:
 		f.warn(CodeSkipped, "the source gives no objects", u.String())
 	}
 	u.expanded, u.partial = true, u.Skipped && len(objects) > 0
 	f.placeDownloaded(u, objects)
+	u.output = objects
 	f.add(u, objects)
 }
 

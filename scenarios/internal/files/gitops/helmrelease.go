@@ -219,7 +219,7 @@ func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
 	switch unquoted := strings.Trim(value, `"'`); {
 	case !ok && ref.Optional:
 	case !ok:
-		return u.Problem("spec.valuesFrom", "%s %s has no key %s", ref.Kind, ref.Name, key)
+		return refusedError{u.Problem("spec.valuesFrom", "%s %s has no key %s", ref.Kind, ref.Name, key)}
 	case ref.TargetPath != "" && len(unquoted) == len(value)-2:
 		c.Flags = append(c.Flags, "--set-string="+ref.TargetPath+"="+unquoted)
 	case ref.TargetPath != "":

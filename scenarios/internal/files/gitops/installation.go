@@ -84,6 +84,9 @@ type conditional struct {
 
 func (f *follower) judgeConditionals() {
 	for _, c := range f.conditional {
+		if f.Holds[c.object.Reference()] != nil && Blocks(c.problem) {
+			continue
+		}
 		if c.applies() {
 			f.refuse(c.object.Reference(), c.problem)
 		} else {

@@ -16,12 +16,15 @@ import (
 )
 
 // missingError says that a unit refers to an object that has not been seen. Another unit may still bring it.
-type missingError struct{ error }
+type missingError struct {
+	error
+	ref Reference
+}
 
 func (e missingError) Unwrap() error { return e.error }
 
 // errWaiting is a missingError before the stage giveUp, in which nobody reads it.
-var errWaiting = missingError{errors.New("an object has not been seen yet")}
+var errWaiting = missingError{error: errors.New("an object has not been seen yet")}
 
 // stage says what a unit does about an object that has not been seen. A stage is tried only if no unit can go on in an earlier one.
 type stage int
@@ -46,7 +49,7 @@ func (f *follower) missing(u *Unit, field string, ref Reference) error {
 	} else if found := f.search(u, ref, true); len(found) > 0 {
 		advice = ": " + found[0].File + " has it, but nothing applies that file; if it is applied by hand, give it with -f"
 	}
-	return missingError{u.Problem(field, "%s is not in the manifests%s", ref, advice)}
+	return missingError{u.Problem(field, "%s is not in the manifests%s", ref, advice), ref}
 }
 
 // similar returns a known object that a reference to nothing was probably meant for. The referrer, if given, is no candidate.
@@ -209,7 +212,7 @@ func (f *follower) link(u *Unit) {
 			f.Exists(reports.Ref{Group: u.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}):
 			f.warn(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
 		default:
-			f.refuse(ref, f.missing(u, "spec.dependsOn", ref))
+			f.refuse(ref, u.Fails(f.missing(u, "spec.dependsOn", ref)))
 		}
 	}
 }

@@ -129,8 +129,11 @@ func (f *follower) guess(u *Unit, s source) bool {
 	}
 	f.Sources[s.address()] = root
 	f.guesses = append(f.guesses, "--source "+quote(s.address()+"="+root))
-	f.problems = append(f.problems, u.Problem("spec", "its source %s is not known to be this checkout, which has the folder %s",
-		s.address(), s.path))
+	problem := u.Problem("spec", "its source %s is not known to be this checkout, which has the folder %s", s.address(), s.path)
+	if s.url == "" && !s.isBootstrap {
+		problem = u.Fails(missingError{problem, Reference{s.object.Kind, s.object.Namespace, s.object.Name}})
+	}
+	f.problems = append(f.problems, problem)
 	return true
 }
 
@@ -180,7 +183,7 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 		return nil, f.missing(u, field, ref)
 	}
 	if ref.Kind == "HelmRepository" && s.url != "" && strings.HasPrefix(s.url, "oci://") != (o.text("spec", "type") == "oci") {
-		return nil, u.Problem(field, "%s must have the type oci if, and only if, its URL begins with oci://", ref)
+		return nil, refusedError{u.Problem(field, "%s must have the type oci if, and only if, its URL begins with oci://", ref)}
 	}
 	if err != nil {
 		return nil, err

@@ -66,8 +66,8 @@ func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
 			applies: func() bool {
 				return certain && (f.flux.has(gate+"=true") || f.flux.minor >= 9 && !f.flux.has(gate+"=false"))
 			},
-			problem: placedAt(o.Place, u.Problem("spec.postBuild",
-				"%s: ${%s} is undefined, which this Flux refuses: define it, or write $${%[2]s}", o, name)),
+			problem: u.Fails(refusedError{placedAt(o.Place, u.Problem("spec.postBuild",
+				"%s: ${%s} is undefined, which this Flux refuses: define it, or write $${%[2]s}", o, name))}),
 			warning: "undefined variables are left empty, but Flux refuses them since 2.9", name: "${" + name + "} in " + u.String(),
 		})
 	}
@@ -82,7 +82,7 @@ func (v variables) substitute(o Object) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(v.values)) {
 		if !identifier().MatchString(name) {
-			return fmt.Errorf("%q is no valid name for a variable: want letters, digits and _", name)
+			return refusedError{fmt.Errorf("%q is no valid name for a variable: want letters, digits and _", name)}
 		}
 	}
 	data, err := yaml.Marshal(o.Object)
@@ -90,6 +90,9 @@ func (v variables) substitute(o Object) error {
 		return err
 	}
 	content, madeUp, err := v.evaluate(o, string(data))
+	if err != nil && len(madeUp) == 0 {
+		return refusedError{err}
+	}
 	if err == nil && len(madeUp) > 0 && !isDecodable(content) {
 		content, err = v.evaluateByType(o, string(data), madeUp)
 	}
