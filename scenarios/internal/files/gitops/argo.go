@@ -208,7 +208,7 @@ func (f *follower) argoKustomization(u *Unit, s argoSource, t *tree, folder stri
 	objects, err = f.build(u, t, folder, types.LoadRestrictionsNone, edit)
 	if err == nil {
 		const text = "reads files outside of its folder, which Argo CD refuses unless kustomize.buildOptions has LoadRestrictionsNone"
-		f.warn(CodeNotFollowed, text, u.String())
+		f.warnings.add(CodeNotFollowed, text, u.String())
 	}
 	return objects, err
 }
@@ -225,7 +225,7 @@ func (f *follower) plugin(u *Unit, s argoSource, t *tree, folder string) ([]Obje
 	if !strings.Contains(name, "kustomiz") || substitutes || len(s.Plugin) > 1 || !isPlain {
 		return nil, skipped
 	}
-	f.warn(CodeNotFollowed, "built with kustomize in place of the plugin "+name, u.String())
+	f.warnings.add(CodeNotFollowed, "built with kustomize in place of the plugin "+name, u.String())
 	return f.build(u, t, folder, types.LoadRestrictionsNone, func(*types.Kustomization) error { return nil })
 }
 
@@ -237,7 +237,7 @@ func (f *follower) buildEnvironment(u *Unit, s argoSource) func(string) string {
 	}
 	return func(name string) string {
 		if _, ok := variables[name]; !ok && (strings.HasPrefix(name, "ARGOCD_") || strings.HasPrefix(name, "KUBE_")) {
-			f.notFollowed(u.Object, "$"+name)
+			f.warnings.notFollowed(u.Object, "$"+name)
 			return placeholder
 		}
 		return variables[name]

@@ -60,21 +60,29 @@ func (f *follower) capabilities(u *Unit) []string {
 	return f.Capabilities.Without(f.withheld[u.Reference()])
 }
 
+// definitionOrder finds the definitions that come only after a chart is installed.
+type definitionOrder struct {
+	units      []*Unit
+	renderings []rendering
+	served     []string
+	render     func(Chart) ([]byte, error)
+}
+
 // prematureGroups returns the API groups that each chart has seen although they cannot exist yet. It has only the charts whose
 // output depends on them. Which groups these are is known only when all units have been read.
-func (f *follower) prematureGroups() map[Reference][]string {
+func (o definitionOrder) prematureGroups() map[Reference][]string {
 	all, defined := map[Reference][]string{}, map[*Unit][]string{}
-	for _, u := range f.units {
+	for _, u := range o.units {
 		defined[u] = definedGroups(u.Objects)
 	}
-	for _, r := range f.renderings {
-		groups := f.definedLater(r, defined)
+	for _, r := range o.renderings {
+		groups := o.definedLater(r, defined)
 		c := r.chart
-		c.APIVersions = Capabilities{Served: f.Capabilities.Served, Expected: c.APIVersions}.Without(groups)
+		c.APIVersions = Capabilities{Served: o.served, Expected: c.APIVersions}.Without(groups)
 		if len(c.APIVersions) == len(r.chart.APIVersions) {
 			continue
 		}
-		data, err := f.Render(c)
+		data, err := o.render(c)
 		if (err != nil) != r.failed || !bytes.Equal(data, r.data) {
 			all[r.unit.Reference()] = append(all[r.unit.Reference()], groups...)
 		}
@@ -83,14 +91,14 @@ func (f *follower) prematureGroups() map[Reference][]string {
 }
 
 // definedLater returns the groups that only the templates of a chart, or units that wait for it, define.
-func (f *follower) definedLater(r rendering, defined map[*Unit][]string) []string {
+func (o definitionOrder) definedLater(r rendering, defined map[*Unit][]string) []string {
 	if r.failed { // The chart may refuse to be installed beside its own definitions.
-		r.chart.APIVersions = f.Capabilities.Served
-		r.data, _ = f.Render(r.chart) // If it fails again, the first error counts.
+		r.chart.APIVersions = o.served
+		r.data, _ = o.render(r.chart) // If it fails again, the first error counts.
 	}
-	later, waiting := TemplatedGroups(r.data), f.waitingFor(r.unit)
+	later, waiting := TemplatedGroups(r.data), o.waitingFor(r.unit)
 	var earlier []string
-	for _, u := range f.units {
+	for _, u := range o.units {
 		switch {
 		case u == r.unit:
 		case waiting[u]:
@@ -99,16 +107,16 @@ func (f *follower) definedLater(r rendering, defined map[*Unit][]string) []strin
 			earlier = append(earlier, defined[u]...)
 		}
 	}
-	own := definedGroups(slices.DeleteFunc(slices.Clone(r.unit.Objects), func(o Object) bool { return !o.InCRDs }))
+	own := definedGroups(slices.DeleteFunc(slices.Clone(r.unit.Objects), func(d Object) bool { return !d.InCRDs }))
 	return slices.DeleteFunc(later, func(group string) bool { return slices.Contains(earlier, group) || slices.Contains(own, group) })
 }
 
 // waitingFor returns the units that cannot begin before one has been applied.
-func (f *follower) waitingFor(first *Unit) map[*Unit]bool {
+func (o definitionOrder) waitingFor(first *Unit) map[*Unit]bool {
 	waiting, unready := map[*Unit]bool{first: true}, map[*Unit]bool{first: true}
 	for known := 0; known < len(waiting)+len(unready); {
 		known = len(waiting) + len(unready)
-		for _, u := range f.units {
+		for _, u := range o.units {
 			if waiting[u.Parent] || slices.ContainsFunc(u.DependsOn, func(other *Unit) bool { return unready[other] }) {
 				waiting[u], unready[u] = true, true
 			}

@@ -66,7 +66,7 @@ func (f *follower) chart(u *Unit, t *tree, c Chart, r chartRequest) ([]Object, e
 	objects, err := f.render(u, t, c, r.skipCRDs)
 	if len(c.Without) > 0 && mayNeedDependency(err) {
 		const text = "left out, because the chart fails without its dependencies; run helm dependency build in"
-		f.warn(CodeSkipped, text, c.Path)
+		f.warnings.add(CodeSkipped, text, c.Path)
 		return nil, errSkipped
 	}
 	if err != nil && t.isPackage {
@@ -140,7 +140,7 @@ func (f *follower) checkVersion(u *Unit, file chartFile, wanted string) error {
 		return f.useChart(u, file.Name, "")
 	}
 	if version, err := semver.NewVersion(file.Version); err == nil && !constraint.Check(version) {
-		f.warn(CodeNotFollowed, "the local copy of a chart has another version than the one that is deployed",
+		f.warnings.add(CodeNotFollowed, "the local copy of a chart has another version than the one that is deployed",
 			file.Name+" "+file.Version+" in place of "+wanted+" for "+u.String())
 		return f.useChart(u, file.Name, wanted)
 	}

@@ -42,7 +42,7 @@ func (f *follower) lackedDependencies(u *Unit, t *tree, chart string, file chart
 		_ = f.useChart(u, c.Name, "") // What is at hand is never refused.
 	}
 	for _, d := range wanted {
-		f.name(d.remote())
+		f.downloads.name(d.remote())
 		isCopy := func(c chartFile) bool { return c.Name == d.Name }
 		isSame := func(other dependency) bool { return other.Name == d.Name && (f.Downloader == nil || other == d) }
 		if d.Repository != "" && !slices.ContainsFunc(copies, isCopy) && !slices.ContainsFunc(lacked, isSame) {

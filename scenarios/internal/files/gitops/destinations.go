@@ -22,20 +22,10 @@ func (d destination) cluster() string {
 	return cmp.Or(d.Server, d.Name)
 }
 
-// clusterSecrets returns the Secrets that register a cluster with Argo CD.
-func (f *follower) clusterSecrets() (all []Object) {
-	for _, ref := range f.ofKind("Secret") {
-		if o := f.known[ref]; o.GetLabels()["argocd.argoproj.io/secret-type"] == "cluster" {
-			all = append(all, o)
-		}
-	}
-	return all
-}
-
 // chooseCluster keeps the units of the cluster that gets the most objects, because a run has only one.
 func (f *follower) chooseCluster() {
 	servers := map[string]string{}
-	for _, o := range f.clusterSecrets() {
+	for _, o := range f.known.clusterSecrets() {
 		servers[o.data()["name"]] = o.data()["server"]
 	}
 	counts, chosen := map[string]int{}, ""
@@ -55,10 +45,10 @@ func (f *follower) chooseCluster() {
 			_ = f.leaveOut(u, u.server, false)
 			u.Objects, u.NewNamespace, u.partial = nil, nil, false
 			text := "a run has one cluster, here " + cmp.Or(chosen, "none") + " (--skip-source with that name chooses the next); left out"
-			f.warn(CodeSkipped, text, u.server)
+			f.warnings.add(CodeSkipped, text, u.server)
 		case chosen != localName:
 			const text = "deployed to another cluster (kubeConfig or destination), which here is the same as that of the given files"
-			f.warn(CodeNotFollowed, text, u.String())
+			f.warnings.add(CodeNotFollowed, text, u.String())
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
 // RemoteSource is a version of a chart or of a git repository, as a manifest names it. Its fields are not validated.
@@ -45,15 +46,24 @@ type Withheld struct {
 // fetched is a source that the Downloader has provided.
 type fetched struct{ address, folder string }
 
+// downloads gets remote sources, and remembers their folders.
+type downloads struct {
+	// from may be nil.
+	from     Downloader
+	read     folders.Read
+	warnings *warningList
+	fetched  []fetched
+}
+
 // canDownload is false for an address or version with a made-up value.
-func (f *follower) canDownload(s source) bool {
+func (d *downloads) canDownload(s source) bool {
 	r := s.remote
-	return f.Downloader != nil && r.URL != "" && !s.isBootstrap && !strings.Contains(r.URL+r.Chart+r.Version, placeholder)
+	return d.from != nil && r.URL != "" && !s.isBootstrap && !strings.Contains(r.URL+r.Chart+r.Version, placeholder)
 }
 
 // download returns the files of a source, or errSkipped.
-func (f *follower) download(u *Unit, s source) (*tree, error) {
-	folder, refusal, err := f.Downloader.Get(s.remote)
+func (d *downloads) download(u *Unit, s source) (*tree, error) {
+	folder, refusal, err := d.from.Get(s.remote)
 	address, _, _ := strings.Cut(s.address(), "?")
 	switch {
 	case err != nil:
@@ -63,13 +73,13 @@ func (f *follower) download(u *Unit, s source) (*tree, error) {
 		if w := (Withheld{Address: address, Reason: refusal, NamedBy: s.object}); !slices.Contains(u.Withheld, w) {
 			u.Withheld = append(u.Withheld, w)
 		}
-		f.warn(CodeSkipped, "not downloaded, and not tested ("+refusal+")", u.title())
+		d.warnings.add(CodeSkipped, "not downloaded, and not tested ("+refusal+")", u.title())
 		return nil, errSkipped
 	}
-	f.fetched = append(f.fetched, fetched{address: address, folder: folder})
-	t := &tree{root: folder, disk: f.Read, isPackage: !s.remote.IsGit}
+	d.fetched = append(d.fetched, fetched{address: address, folder: folder})
+	t := &tree{root: folder, disk: d.read, isPackage: !s.remote.IsGit}
 	if s.remote.IsGit && t.find(folder, ".gitmodules") != "" {
-		f.warn(CodeNotFollowed, "submodules are not downloaded", address)
+		d.warnings.add(CodeNotFollowed, "submodules are not downloaded", address)
 	}
 	return t, nil
 }
@@ -95,33 +105,33 @@ func (u *Unit) aboutSource(err error) error {
 }
 
 // placeDownloaded gives downloaded objects the place of their unit, which the user can edit.
-func (f *follower) placeDownloaded(u *Unit, objects []Object) {
+func (d *downloads) placeDownloaded(u *Unit, objects []Object) {
 	for i, o := range objects {
-		has := func(d fetched) bool {
-			return strings.HasPrefix(cmp.Or(o.Place.File, o.File), d.folder+string(filepath.Separator))
+		has := func(one fetched) bool {
+			return strings.HasPrefix(cmp.Or(o.Place.File, o.File), one.folder+string(filepath.Separator))
 		}
-		if slices.ContainsFunc(f.fetched, has) {
+		if slices.ContainsFunc(d.fetched, has) {
 			objects[i].Place = u.Place
 		}
 	}
 }
 
-func (f *follower) name(r RemoteSource) {
-	if f.Downloader != nil && !strings.Contains(r.URL, placeholder) {
-		f.Downloader.Name(r)
+func (d *downloads) name(r RemoteSource) {
+	if d.from != nil && !strings.Contains(r.URL, placeholder) {
+		d.from.Name(r)
 	}
 }
 
 // nameRepositories tells the Downloader of the addresses in an object of the tools.
-func (f *follower) nameRepositories(o Object) {
+func (d *downloads) nameRepositories(o Object) {
 	switch o.GetKind() {
 	case "GitRepository", "HelmRepository", "OCIRepository":
-		f.name(repositoryOf(o))
+		d.name(repositoryOf(o))
 	case Application:
 		var spec applicationSpec
 		_ = decode(o.Object["spec"], &spec) // Its unit reports mistakes.
 		for _, s := range spec.sources() {
-			f.name(s.remote())
+			d.name(s.remote())
 		}
 	}
 }

@@ -18,7 +18,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
@@ -218,24 +217,23 @@ const maxUnits = 2000
 type follower struct {
 	Environment
 	units []*Unit
-	known map[Reference]Object
+	known catalog
 	// others are the objects of the tools that are no units.
 	others []Reference
 	// given are the objects of the tools in the user's files.
-	given []Reference
-	stage stage
-	// expanding is the unit whose files are being read, or nil.
-	expanding *Unit
-	// assumed are objects that are taken to exist, and searched has the result of referable for each folder.
+	given    []Reference
+	stage    stage
+	recorder fileRecorder
+	// assumed are objects that are taken to exist.
 	assumed  map[Reference]bool
-	searched map[string][]Object
+	searched folderIndex
 	flux     installation
 	// needs, guesses and refused are for the flags that get past the problems.
 	needs       map[string]need
 	guesses     []string
 	refused     []Reference
 	conditional []conditional
-	warnings    []warning
+	warnings    warningList
 	problems    []error
 	ofKustomize kustomize.Warnings
 	notes       []reports.Note
@@ -243,14 +241,8 @@ type follower struct {
 	withheld   map[Reference][]string
 	renderings []rendering
 	// trace has what was read for the latest unit.
-	trace   *flaws.Trace
-	fetched []fetched
-}
-
-type warning struct {
-	code  reports.Code
-	text  string
-	names []string
+	trace     *flaws.Trace
+	downloads downloads
 }
 
 // Follow returns the units among the objects, and those that these apply, with parents first. It goes on after an error, so that it
@@ -261,7 +253,8 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 	if err != nil {
 		return nil, err
 	}
-	if withheld := f.prematureGroups(); len(withheld) > 0 {
+	order := definitionOrder{units: f.units, renderings: f.renderings, served: f.Capabilities.Served, render: f.Render}
+	if withheld := order.prematureGroups(); len(withheld) > 0 {
 		e.Flaws.Truncate(excused)
 		f, err = readAll(given, e, withheld)
 		if err != nil {
@@ -271,11 +264,9 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 	f.judgeConditionals()
 	f.chooseCluster()
 	for _, u := range f.units {
-		f.noteSkipped(u)
+		f.warnings.noteSkipped(u)
 	}
-	for _, w := range f.warnings {
-		e.Note(reports.Note{Kind: reports.Skipped, Code: w.code, Subject: w.text, Message: w.text + ": " + format.Abridge(w.names)})
-	}
+	f.warnings.report(e.Note)
 	if notes := append(f.notes, f.ofKustomize.Notes()...); notes != nil {
 		e.Note(notes...)
 	}
@@ -285,11 +276,12 @@ func Follow(given []Object, e Environment) ([]*Unit, error) {
 // readAll expands and links all units.
 func readAll(given []Object, e Environment, withheld map[Reference][]string) (*follower, error) {
 	f := &follower{
-		Environment: e, known: map[Reference]Object{}, assumed: map[Reference]bool{},
-		searched: map[string][]Object{}, needs: map[string]need{}, withheld: withheld,
+		Environment: e, known: catalog{}, assumed: map[Reference]bool{},
+		searched: folderIndex{}, needs: map[string]need{}, withheld: withheld,
 	}
-	f.trace = &flaws.Trace{Source: f.recording(e.Read)}
+	f.trace = &flaws.Trace{Source: f.recorder.recording(e.Read)}
 	f.Read = f.trace.Read
+	f.downloads = downloads{from: e.Downloader, read: f.Read, warnings: &f.warnings}
 	f.Sources = labels.Merge(e.Sources, nil)
 	f.Capabilities.Expected = slices.Clone(e.Capabilities.Expected)
 	f.add(nil, given)
@@ -359,10 +351,10 @@ func (f *follower) finish(u *Unit, objects []Object, err error) {
 		f.refuse(u.Reference(), u.Fails(err))
 		u.Skipped, u.hidden, objects = true, u.GetKind() != HelmRelease, nil
 	case len(objects) == 0 && !u.Skipped:
-		f.warn(CodeSkipped, "the source gives no objects", u.String())
+		f.warnings.add(CodeSkipped, "the source gives no objects", u.String())
 	}
 	u.expanded, u.partial = true, u.Skipped && len(objects) > 0
-	f.placeDownloaded(u, objects)
+	f.downloads.placeDownloaded(u, objects)
 	u.output = objects
 	f.add(u, objects)
 }
@@ -380,7 +372,7 @@ func (f *follower) excuseAbsence(u *Unit) error {
 }
 
 func (f *follower) expand(u *Unit) ([]Object, error) {
-	end := f.recordFor(u)
+	end := f.recorder.recordFor(u)
 	defer end()
 	if f.skips(u.Reference()) {
 		u.hidden = u.GetKind() != HelmRelease
@@ -400,7 +392,7 @@ func (f *follower) expand(u *Unit) ([]Object, error) {
 	}
 	switch {
 	case u.IsSuspended() && !slices.Contains(f.Resumed, u.Reference()):
-		f.warn(CodeSkipped, "suspended, so not applied, and assumed to be ready", u.String())
+		f.warnings.add(CodeSkipped, "suspended, so not applied, and assumed to be ready", u.String())
 		return nil, errSkipped
 	case u.GetKind() == Application:
 		return f.application(u)
@@ -436,7 +428,7 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			f.refuse(ref, parent.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", ref.Kind, ref.Name))
 		}
 		o.SetNamespace(ref.Namespace)
-		f.nameRepositories(o)
+		f.downloads.nameRepositories(o)
 		if parent != nil {
 			parent.Configures = append(parent.Configures, ref)
 		} else {
@@ -450,7 +442,7 @@ func (f *follower) add(parent *Unit, objects []Object) {
 		case !same.expanded && same.Parent == nil: // The tool overwrites what was applied by hand.
 			same.Object, same.validated = o, false
 		case !reflect.DeepEqual(same.UnstructuredContent()["spec"], o.UnstructuredContent()["spec"]):
-			f.warn(CodeNotFollowed, "given twice with different specs, of which the first is followed", o.String())
+			f.warnings.add(CodeNotFollowed, "given twice with different specs, of which the first is followed", o.String())
 		}
 	}
 }
@@ -471,7 +463,8 @@ func (f *follower) noteGivenTwice(ref Reference, o Object) {
 func (f *follower) addOther(parent *Unit, o Object) {
 	f.others = append(f.others, o.Reference())
 	if o.GetKind() == "AppProject" {
-		f.warn(CodeNotFollowed, "of a project's restrictions, only repositories, kinds and destination namespaces are checked", o.String())
+		const text = "of a project's restrictions, only repositories, kinds and destination namespaces are checked"
+		f.warnings.add(CodeNotFollowed, text, o.String())
 	}
 	if o.GetKind() != fluxInstance || f.skips(o.Reference()) {
 		return
@@ -491,14 +484,4 @@ func (f *follower) unit(ref Reference) *Unit {
 		return f.units[i]
 	}
 	return nil
-}
-
-// warn adds a name to the one warning that has this text.
-func (f *follower) warn(code reports.Code, text, name string) {
-	i := slices.IndexFunc(f.warnings, func(w warning) bool { return w.text == text })
-	if i < 0 {
-		f.warnings = append(f.warnings, warning{code, text, []string{name}})
-	} else if w := &f.warnings[i]; !slices.Contains(w.names, name) {
-		w.names = append(w.names, name)
-	}
 }

@@ -194,7 +194,7 @@ func (n generation) clusters(g *clusterGenerator) (sets []fields, err error) {
 		return nil, errWaiting
 	}
 	hasLocal := false
-	for _, o := range n.clusterSecrets() {
+	for _, o := range n.known.clusterSecrets() {
 		data := o.data()
 		hasLocal = hasLocal || data["server"] == localServer
 		if selects(g.Selector, o.GetLabels()) {

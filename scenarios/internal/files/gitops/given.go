@@ -5,8 +5,6 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 )
 
@@ -20,6 +18,7 @@ type Given struct {
 func NewGiven(path string, e Environment) *Given {
 	e.allowsInput = nil // There is no unit that could be left out.
 	f := &follower{Environment: e, needs: map[string]need{}}
+	f.downloads = downloads{from: e.Downloader, read: e.Read, warnings: &f.warnings}
 	u := &Unit{Object: newObject(path, nil)}
 	root, _ := f.checkout(u)
 	t := &tree{root: cmp.Or(root, filepath.Join(path, "..")), disk: e.Read}
@@ -46,11 +45,9 @@ func (g *Given) Build(w *kustomize.Warnings) ([]byte, error) {
 func (g *Given) finish(err error) error {
 	p := g.parts
 	for _, what := range p.unit.leftOut {
-		p.warn(CodeSkipped, "left out of "+g.Path+" because of --skip-source", what)
+		p.warnings.add(CodeSkipped, "left out of "+g.Path+" because of --skip-source", what)
 	}
-	for _, w := range p.warnings {
-		p.Note(reports.Note{Kind: reports.Skipped, Code: w.code, Subject: w.text, Message: w.text + ": " + format.Abridge(w.names)})
-	}
+	p.warnings.report(p.Note)
 	return errors.Join(err, p.needsError())
 }
 
@@ -62,7 +59,7 @@ func (g *Given) Withheld() []Withheld { return g.parts.unit.Withheld }
 
 // Downloaded returns the addresses of the others.
 func (g *Given) Downloaded() (addresses []string) {
-	for _, d := range g.parts.fetched {
+	for _, d := range g.parts.downloads.fetched {
 		addresses = append(addresses, d.address)
 	}
 	return addresses

@@ -178,7 +178,7 @@ func (f *follower) findChart(u *Unit, spec *releaseSpec, c *Chart, r *chartReque
 	}
 	f.packageChart(u, chart, readChartFile(t, c.Path), c)
 	if !hasDefaults {
-		f.warn(CodeNotFollowed, "the chart's values.yaml is used, although valuesFiles replace it", u.String())
+		f.warnings.add(CodeNotFollowed, "the chart's values.yaml is used, although valuesFiles replace it", u.String())
 	}
 	return t, nil
 }
@@ -227,7 +227,7 @@ func (f *follower) addValuesFrom(u *Unit, ref dataReference, c *Chart) error {
 	case value != placeholder:
 		c.Values = append(c.Values, []byte(value))
 	case data != nil:
-		f.warn(codeUnknown, "rendered without its encrypted values", u.String())
+		f.warnings.add(codeUnknown, "rendered without its encrypted values", u.String())
 	}
 	return nil
 }

@@ -90,7 +90,7 @@ func (f *follower) judgeConditionals() {
 		if c.applies() {
 			f.refuse(c.object.Reference(), c.problem)
 		} else {
-			f.warn(CodeNotFollowed, c.warning, c.name)
+			f.warnings.add(CodeNotFollowed, c.warning, c.name)
 		}
 	}
 }

@@ -48,17 +48,6 @@ func (f *follower) leaveOut(u *Unit, what string, mappable bool) error {
 	return errSkipped
 }
 
-// noteSkipped adds a unit to the one warning about --skip-source.
-func (f *follower) noteSkipped(u *Unit) {
-	name := u.String()
-	if u.partial {
-		name += " (only " + strings.Join(u.leftOut, " and ") + ")"
-	}
-	if len(u.leftOut) > 0 {
-		f.warn(CodeSkipped, "not tested, and assumed to be ready, because of --skip-source", name)
-	}
-}
-
 // skips reports whether the flags name an object.
 func (f *follower) skips(ref Reference) bool {
 	return slices.ContainsFunc(f.Skip, func(name string) bool {

@@ -9,9 +9,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/sim/sorting"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -44,7 +42,7 @@ func (f *follower) missing(u *Unit, field string, ref Reference) error {
 	advice := ": add it"
 	if mistake := f.mistake(ref); mistake != "" && (ref.Kind == "Secret" || ref.Kind == "ConfigMap") {
 		advice = mistake
-	} else if similar, ok := f.similar(ref, u.Reference()); ok {
+	} else if similar, ok := f.known.similar(ref, u.Reference()); ok {
 		advice = "; did you mean " + similar.String() + "?"
 	} else if found := f.search(u, ref, true); len(found) > 0 {
 		advice = ": " + found[0].File + " has it, but nothing applies that file; if it is applied by hand, give it with -f"
@@ -52,45 +50,12 @@ func (f *follower) missing(u *Unit, field string, ref Reference) error {
 	return missingError{u.Problem(field, "%s is not in the manifests%s", ref, advice), ref}
 }
 
-// similar returns a known object that a reference to nothing was probably meant for. The referrer, if given, is no candidate.
-func (f *follower) similar(ref Reference, referrer ...Reference) (Reference, bool) {
-	const longestSuffix = 8
-	candidates := slices.DeleteFunc(f.ofKind(ref.Kind), func(other Reference) bool { return slices.Contains(referrer, other) })
-	for _, other := range candidates {
-		if other.Namespace == ref.Namespace && IsMisspelling(other.Name, ref.Name) {
-			return other, true
-		}
-	}
-	for _, other := range candidates {
-		suffix, extends := strings.CutPrefix(ref.Name, other.Name)
-		isClose := format.Nearest(ref.Name, []string{other.Name}) != "" || extends && len(suffix) <= longestSuffix
-		// ConfigMaps of one name in several namespaces are usual.
-		if other.Namespace == ref.Namespace && isClose || other.Name == ref.Name && ref.Kind != "ConfigMap" {
-			return other, true
-		}
-	}
-	return Reference{}, false
-}
-
-// ofKind returns the names of the known objects of a kind, sorted.
-func (f *follower) ofKind(kind string) (all []Reference) {
-	for ref := range f.known { //sim:unordered sorted below
-		if ref.Kind == kind {
-			all = append(all, ref)
-		}
-	}
-	sorting.Sort(all, func(a, b Reference) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Namespace, b.Namespace))
-	})
-	return all
-}
-
 // mayBeHidden reports whether an object may come from a unit that is named by --skip-source or has failed, or from a ResourceSet.
 func (f *follower) mayBeHidden(ref Reference) bool {
-	if !slices.ContainsFunc(f.units, func(u *Unit) bool { return u.hidden }) && len(f.ofKind("ResourceSet")) == 0 {
+	if !slices.ContainsFunc(f.units, func(u *Unit) bool { return u.hidden }) && len(f.known.ofKind("ResourceSet")) == 0 {
 		return false
 	}
-	_, hasSimilar := f.similar(ref)
+	_, hasSimilar := f.known.similar(ref)
 	return !hasSimilar
 }
 
@@ -105,7 +70,7 @@ func (f *follower) adopt(u *Unit, ref Reference) bool {
 	o.SetNamespace(ref.Namespace)
 	o.redact()
 	f.known[ref] = o
-	f.warn(CodeNotFollowed, "not in the manifests, and assumed to be applied when Flux is installed", ref.String()+" of "+o.File)
+	f.warnings.add(CodeNotFollowed, "not in the manifests, and assumed to be applied when Flux is installed", ref.String()+" of "+o.File)
 	return true
 }
 
@@ -119,7 +84,7 @@ func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 	if root == "" {
 		return nil
 	}
-	end := f.recordFor(nil)
+	end := f.recorder.recordFor(nil)
 	defer end()
 	if recorder, ok := inputs.CurrentGuard().(useRecorder); ok {
 		resume := recorder.Pause()
@@ -127,7 +92,7 @@ func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 	}
 	t := &tree{root: root, disk: f.trace.Source}
 	for _, folder := range t.above(f.folderOf(u.root().File)) {
-		found := slices.DeleteFunc(slices.Clone(f.referable(t, folder)), func(o Object) bool {
+		found := slices.DeleteFunc(slices.Clone(f.searched.referable(t, folder)), func(o Object) bool {
 			return Reference{o.GetKind(), cmp.Or(o.GetNamespace(), ref.Namespace), o.GetName()} != ref
 		})
 		if len(found) > 0 || !widen {
@@ -137,9 +102,12 @@ func (f *follower) search(u *Unit, ref Reference, widen bool) []Object {
 	return nil
 }
 
+// folderIndex has the result of referable for each folder.
+type folderIndex map[string][]Object
+
 // referable returns the objects in the files below a folder that have sources or ConfigMaps.
-func (f *follower) referable(t *tree, folder string) []Object {
-	all, searched := f.searched[folder]
+func (i folderIndex) referable(t *tree, folder string) []Object {
+	all, searched := i[folder]
 	if searched {
 		return all
 	}
@@ -148,7 +116,7 @@ func (f *follower) referable(t *tree, folder string) []Object {
 		switch extension := filepath.Ext(name); {
 		case strings.HasPrefix(filepath.Base(name), "."):
 		case isFolder:
-			all = append(all, f.referable(t, file)...)
+			all = append(all, i.referable(t, file)...)
 		case extension == ".yaml" || extension == ".yml":
 			data, _ := t.read(file)
 			if bytes.Contains(data, []byte("source.toolkit.fluxcd.io/v")) || bytes.Contains(data, []byte("kind: ConfigMap")) {
@@ -158,7 +126,7 @@ func (f *follower) referable(t *tree, folder string) []Object {
 		}
 		return false, nil
 	})
-	f.searched[folder] = all
+	i[folder] = all
 	return all
 }
 
@@ -182,7 +150,7 @@ func (f *follower) assumesConfigMap(u *Unit, ref Reference) bool {
 	if slices.Contains(f.Skip, Remote) && len(f.search(u, ref, true)) == 0 {
 		return true
 	}
-	if _, hasSimilar := f.similar(ref); hasSimilar || u.GetKind() != Kustomization {
+	if _, hasSimilar := f.known.similar(ref); hasSimilar || u.GetKind() != Kustomization {
 		return false
 	}
 	return u.Parent == nil || len(f.search(u, ref, true)) == 0 && slices.ContainsFunc(f.units, func(other *Unit) bool {
@@ -204,13 +172,13 @@ func (f *follower) link(u *Unit) {
 			u.DependsOn = append(u.DependsOn, other)
 			continue
 		}
-		_, hasSimilar := f.similar(ref, u.Reference())
+		_, hasSimilar := f.known.similar(ref, u.Reference())
 		incomplete := slices.ContainsFunc(f.units, func(other *Unit) bool { return other.mayHaveUnits(ref.Namespace) })
 		switch {
 		case ref == Reference{Kustomization, bootstrap, bootstrap}:
 		case incomplete && !hasSimilar, f.mayBeHidden(ref), f.skips(ref),
 			f.Exists(reports.Ref{Group: u.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}):
-			f.warn(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
+			f.warnings.add(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
 		default:
 			f.refuse(ref, u.Fails(f.missing(u, "spec.dependsOn", ref)))
 		}

@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"bytes"
 	"slices"
 	"strings"
 
@@ -45,7 +44,7 @@ func HasHash(name, base string) bool {
 // Otherwise it returns "".
 func (f *follower) mistake(ref Reference) (advice string) {
 	isIncomplete := slices.ContainsFunc(f.units, func(u *Unit) bool { return u.hidden })
-	for _, other := range f.ofKind(ref.Kind) {
+	for _, other := range f.known.ofKind(ref.Kind) {
 		switch {
 		case other == ref:
 			return ""
@@ -57,7 +56,7 @@ func (f *follower) mistake(ref Reference) (advice string) {
 			advice = ": it is in the namespace " + other.Namespace + ", but Flux reads it only from " + ref.Namespace
 		}
 	}
-	if advice == "" || f.mayBeCreated(ref) || f.Exists(reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) {
+	if advice == "" || f.known.mayBeCreated(ref) || f.Exists(reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}) {
 		return ""
 	}
 	return advice
@@ -67,18 +66,4 @@ func (f *follower) mistake(ref Reference) (advice string) {
 func (o Object) isReplicated() bool {
 	text := string(encode(o.GetAnnotations()))
 	return strings.Contains(text, "reflect") || strings.Contains(text, "replicat") || strings.Contains(text, "/sync\"")
-}
-
-// mayBeCreated reports whether a custom object, such as an ExternalSecret or a policy, names an object, so that its operator may
-// create it.
-func (f *follower) mayBeCreated(ref Reference) bool {
-	for other, o := range f.known { //sim:unordered any match gives the same result
-		group := o.GroupVersionKind().Group
-		isCustom := strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") && !o.ofTool(nil)
-		reaches := other.Namespace == ref.Namespace || strings.HasPrefix(other.Kind, "Cluster")
-		if isCustom && reaches && bytes.Contains(encode(o.Object), encode(ref.Name)) {
-			return true
-		}
-	}
-	return false
 }

@@ -245,7 +245,7 @@ func readSpec[Spec any](f *follower, o Object) (spec Spec, err error) {
 		return spec, o.Problem("spec", "%v", err)
 	}
 	for _, field := range otherFields(o.Object["spec"], reflect.TypeFor[Spec](), "spec") {
-		f.notFollowed(o, field)
+		f.warnings.notFollowed(o, field)
 	}
 	return spec, nil
 }
@@ -267,10 +267,6 @@ func fieldsOnPath(t reflect.Type, path string) (named string) {
 		}
 	}
 	return named
-}
-
-func (f *follower) notFollowed(o Object, what string) {
-	f.warn(CodeNotFollowed, what+" is not followed, so the real result may differ", o.String())
 }
 
 func otherFields(value any, t reflect.Type, path string) (others []string) {

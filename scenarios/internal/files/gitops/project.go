@@ -42,7 +42,8 @@ func (f *follower) checkProject(u *Unit) error {
 			return u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", canonical(s.RepoURL), ref)
 		}
 	}
-	return cmp.Or(f.checkKinds(u, ref, project.kindRules), f.checkNamespaces(u, ref, &project, spec.Destination))
+	c := contentCheck{known: f.known, units: f.units, exists: f.Exists}
+	return cmp.Or(c.checkKinds(u, ref, project.kindRules), c.checkNamespaces(u, ref, &project, spec.Destination))
 }
 
 // assumeProject takes a project that is not in the manifests to exist, unless its name is a typo.
@@ -50,10 +51,10 @@ func (f *follower) assumeProject(u *Unit, ref Reference) error {
 	if ref.Name == "default" {
 		return nil
 	}
-	if similar, ok := f.similar(ref); ok && similar.Name != ref.Name {
+	if similar, ok := f.known.similar(ref); ok && similar.Name != ref.Name {
 		return f.missing(u, "spec.project", ref)
 	}
-	f.warn(CodeNotFollowed, "not in the manifests, and assumed to exist and to permit its Applications", ref.String())
+	f.warnings.add(CodeNotFollowed, "not in the manifests, and assumed to exist and to permit its Applications", ref.String())
 	return nil
 }
 
@@ -71,12 +72,12 @@ func (p *projectSpec) keepDefaults() {
 }
 
 // checkNamespaces refuses an Application that has objects in namespaces which its project does not permit.
-func (f *follower) checkNamespaces(u *Unit, ref Reference, project *projectSpec, d destination) error {
+func (c contentCheck) checkNamespaces(u *Unit, ref Reference, project *projectSpec, d destination) error {
 	var refused []string
 	var first reports.Place
-	for _, o := range f.synced(u) {
+	for _, o := range c.synced(u) {
 		d.Namespace = cmp.Or(o.GetNamespace(), u.Target)
-		if namespaced, _ := f.scopeOf(o); namespaced && d.Namespace != "" && !project.permitsDestination(d) {
+		if namespaced, _ := c.known.scopeOf(o); namespaced && d.Namespace != "" && !project.permitsDestination(d) {
 			first = cmp.Or(first, o.Place)
 			refused = append(refused, o.GetKind()+" "+o.GetName()+" in "+d.Namespace)
 		}

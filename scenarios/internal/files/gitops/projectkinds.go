@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster/addons"
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -46,12 +44,19 @@ func (r kindRules) refusal(o Object, namespaced bool) string {
 	return ""
 }
 
+// contentCheck compares the objects of an Application with what its project permits.
+type contentCheck struct {
+	known  catalog
+	units  []*Unit
+	exists func(reports.Ref) bool
+}
+
 // checkKinds refuses an Application that has objects which its project does not permit. Kinds of unknown scope are not checked.
-func (f *follower) checkKinds(u *Unit, project Reference, rules kindRules) error {
+func (c contentCheck) checkKinds(u *Unit, project Reference, rules kindRules) error {
 	var refused []string
 	var first reports.Place
-	for _, o := range f.synced(u) {
-		namespaced, known := f.scopeOf(o)
+	for _, o := range c.synced(u) {
+		namespaced, known := c.known.scopeOf(o)
 		if reason := rules.refusal(o, namespaced); known && reason != "" {
 			first = cmp.Or(first, o.Place)
 			refused = append(refused, o.GetKind()+" "+o.GetName()+" ("+reason+")")
@@ -64,50 +69,29 @@ func (f *follower) checkKinds(u *Unit, project Reference, rules kindRules) error
 }
 
 // synced returns the objects whose permission Argo CD checks. A namespace of CreateNamespace is among them unless it exists.
-func (f *follower) synced(u *Unit) []Object {
+func (c contentCheck) synced(u *Unit) []Object {
 	all := slices.DeleteFunc(slices.Clone(u.Objects), func(o Object) bool {
 		return strings.HasPrefix(o.GetAnnotations()["helm.sh/hook"], "test") || o.GetAnnotations()["argocd.argoproj.io/hook"] == "Skip"
 	})
-	for _, child := range f.units {
+	for _, child := range c.units {
 		if child.Parent == u {
 			all = append(all, child.Object)
 		}
 	}
-	if u.NewNamespace != nil && !f.mayHaveNamespace(u) {
+	if u.NewNamespace != nil && !c.mayHaveNamespace(u) {
 		all = append(all, *u.NewNamespace)
 	}
 	return all
 }
 
 // mayHaveNamespace reports whether the target of an Application may exist without it.
-func (f *follower) mayHaveNamespace(u *Unit) bool {
-	if u.Target == "default" || strings.HasPrefix(u.Target, "kube-") || f.Exists(reports.Ref{Kind: "Namespace", Name: u.Target}) {
+func (c contentCheck) mayHaveNamespace(u *Unit) bool {
+	if u.Target == "default" || strings.HasPrefix(u.Target, "kube-") || c.exists(reports.Ref{Kind: "Namespace", Name: u.Target}) {
 		return true
 	}
-	return slices.ContainsFunc(f.ofKind("Namespace"), func(ref Reference) bool { return ref.Name == u.Target }) ||
-		slices.ContainsFunc(f.units, func(other *Unit) bool {
+	return slices.ContainsFunc(c.known.ofKind("Namespace"), func(ref Reference) bool { return ref.Name == u.Target }) ||
+		slices.ContainsFunc(c.units, func(other *Unit) bool {
 			creates := other.NewNamespace != nil && other.Target == u.Target && other.text("spec", "project") != u.text("spec", "project")
 			return creates || other.hidden || other.GetNamespace() == u.Target
 		})
-}
-
-func (f *follower) scopeOf(o Object) (namespaced, known bool) {
-	group := o.GroupVersionKind().Group
-	if o.ofTool(nil) {
-		return true, true
-	}
-	for _, r := range api.Resources() {
-		if r.Group == group && r.Kind == o.GetKind() {
-			return r.Namespaced, true
-		}
-	}
-	for _, ref := range f.ofKind(definitionKind) {
-		if d := f.known[ref]; d.text("spec", "group") == group && d.text("spec", "names", "kind") == o.GetKind() {
-			return d.text("spec", "scope") == "Namespaced", true
-		}
-	}
-	if kind := addons.Find(group, o.GetKind()); kind != nil {
-		return kind.Definition().Spec.Scope == "Namespaced", true
-	}
-	return false, false
 }

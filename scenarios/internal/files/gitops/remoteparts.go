@@ -73,7 +73,7 @@ func (p remoteParts) Chart(entry kustomize.Chart) (text []byte, err error) {
 // locate leaves out the charts of Flux's Kustomizations, which Flux does not render, and those in the folders of a remote base.
 func (p remoteParts) locate(entry kustomize.Chart) (*tree, string, error) {
 	wanted := RemoteSource{URL: entry.Repo, Chart: entry.Name, Version: entry.Version}
-	p.name(wanted)
+	p.downloads.name(wanted)
 	switch {
 	case p.unit.GetKind() == Kustomization, slices.Contains(p.Skip, kustomize.HelmCharts):
 	case !slices.Contains([]string{"", "override", "merge", "replace"}, entry.ValuesMerge), entry.Devel && entry.Version == "":

@@ -19,7 +19,7 @@ func (f *follower) atRevision(u *Unit, s source, root string) (*tree, error) {
 		return &tree{root: root, disk: f.Read}, nil
 	}
 	folder := f.folderOfRevision(s, root)
-	input := Input{Name: s.address(), NamedBy: f.withGroups(f.namersOf(u, s)...)}
+	input := Input{Name: s.address(), NamedBy: f.known.withGroups(f.known.namersOf(u, s)...)}
 	switch {
 	case folder == "":
 		folder = root
@@ -42,14 +42,6 @@ func (f *follower) folderOfRevision(s source, root string) string {
 		return ""
 	}
 	return f.Revision(root, s.revision)
-}
-
-// namersOf returns the objects that name the revision of a source.
-func (f *follower) namersOf(u *Unit, s source) []Reference {
-	if s.name == "" {
-		return []Reference{u.Reference()}
-	}
-	return slices.DeleteFunc(f.ofKind("GitRepository"), func(ref Reference) bool { return ref.Name != s.name })
 }
 
 // placePinned gives the objects and the error that come from other revisions the place of their unit, because the work tree does not

@@ -20,7 +20,7 @@ func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
 	if !configured && !o.marked("decrypt", "disabled") {
 		return u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)
 	}
-	f.warn(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
+	f.warnings.add(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
 	o.redact()
 	return nil
 }

@@ -84,8 +84,8 @@ func (f *follower) open(u *Unit, s source) (*tree, error) {
 		return nil, errWaiting
 	case !slices.Contains(f.Skip, Remote) && f.guess(u, s):
 		return f.open(u, s)
-	case f.canDownload(s):
-		return f.download(u, s)
+	case f.downloads.canDownload(s):
+		return f.downloads.download(u, s)
 	}
 	return nil, f.leaveOut(u, s.address(), true)
 }
@@ -111,7 +111,7 @@ func (f *follower) compareRevision(u *Unit, s source, root string) {
 	if strings.TrimSpace(string(head)) == "ref: refs/heads/"+revision {
 		return
 	}
-	f.warn(CodeNotFollowed, "the files of the checkout stand for the revision "+s.revision, u.String())
+	f.warnings.add(CodeNotFollowed, "the files of the checkout stand for the revision "+s.revision, u.String())
 	u.revision = revision
 	u.otherRevision = !s.isBootstrap && (u.Parent == nil || u.Parent.revision != revision)
 }
@@ -170,7 +170,7 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 	o, s := f.describe(u, ref, below)
 	t, err := f.open(u, s)
 	if errors.Is(err, errWaiting) && f.stage >= assumeOthers {
-		_, hasSimilar := f.similar(ref)
+		_, hasSimilar := f.known.similar(ref)
 		hasOther := hasSimilar || f.assumed[Reference{ref.Kind, ref.Namespace, bootstrap}] // Then that one is the checkout.
 		switch _, known := f.known[ref]; {
 		case known: // It has no URL. Its own error says so, unless another controller provides it.
@@ -190,7 +190,7 @@ func (f *follower) fluxSource(u *Unit, field string, ref Reference, below string
 	}
 	for _, field := range []string{"include", "sparseCheckout", "suspend"} {
 		if value, _, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", field); value != nil && value != false {
-			f.notFollowed(o, "spec."+field)
+			f.warnings.notFollowed(o, "spec."+field)
 		}
 	}
 	if s.chart != "" || t.isPackage {
@@ -240,7 +240,7 @@ type copyRule struct {
 
 // artifact returns the files that an ArtifactGenerator puts into an artifact, or nil if none does.
 func (f *follower) artifact(u *Unit, ref Reference) (*tree, error) {
-	for _, key := range f.ofKind("ArtifactGenerator") {
+	for _, key := range f.known.ofKind("ArtifactGenerator") {
 		if key.Namespace != ref.Namespace {
 			continue
 		}

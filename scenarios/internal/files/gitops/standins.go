@@ -45,22 +45,12 @@ func (f *follower) use(u *Unit, input Input) error {
 	return f.skip(u, input.Name)
 }
 
-// withGroups returns the full names of the objects that are known.
-func (f *follower) withGroups(refs ...Reference) (all []reports.Ref) {
-	for _, ref := range refs {
-		if o, known := f.known[ref]; known {
-			all = append(all, reports.Ref{Group: o.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
-		}
-	}
-	return all
-}
-
 // useChart is use for a chart. lacked is the version that is not at hand, or empty.
 func (f *follower) useChart(u *Unit, name, lacked string) error {
-	input := Input{Name: "chart " + name, NamedBy: f.withGroups(u.Reference())}
+	input := Input{Name: "chart " + name, NamedBy: f.known.withGroups(u.Reference())}
 	if kind := u.text("spec", "chartRef", "kind"); kind != "" {
 		namespace := cmp.Or(u.text("spec", "chartRef", "namespace"), u.GetNamespace())
-		input.NamedBy = append(input.NamedBy, f.withGroups(Reference{kind, namespace, u.text("spec", "chartRef", "name")})...)
+		input.NamedBy = append(input.NamedBy, f.known.withGroups(Reference{kind, namespace, u.text("spec", "chartRef", "name")})...)
 	}
 	if lacked != "" {
 		input.Lack = "the version " + lacked + " of the chart " + name + " is not at hand"

@@ -8,22 +8,28 @@ import (
 
 // This file has what a comparison of two versions must know beyond the objects of units.
 
+// fileRecorder fills Unit.Files.
+type fileRecorder struct {
+	// expanding is the unit whose files are being read, or nil.
+	expanding *Unit
+}
+
 // recording returns a Read that adds each file to the unit that is being expanded.
-func (f *follower) recording(read folders.Read) folders.Read {
+func (r *fileRecorder) recording(read folders.Read) folders.Read {
 	return func(path string) ([]byte, error) {
 		data, err := read(path)
-		if err == nil && f.expanding != nil {
-			f.expanding.Files.Add(path)
+		if err == nil && r.expanding != nil {
+			r.expanding.Files.Add(path)
 		}
 		return data, err
 	}
 }
 
 // recordFor makes the files that are read until end count for a unit, or for none if that is nil.
-func (f *follower) recordFor(u *Unit) (end func()) {
-	before := f.expanding
-	f.expanding = u
-	return func() { f.expanding = before }
+func (r *fileRecorder) recordFor(u *Unit) (end func()) {
+	before := r.expanding
+	r.expanding = u
+	return func() { r.expanding = before }
 }
 
 // ToolObjects returns the units, their sources and all other objects that configure the tools.

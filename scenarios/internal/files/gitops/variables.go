@@ -57,7 +57,7 @@ func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
 	}
 	maps.Copy(v.values, p.Substitute)
 	v.retyped = func(name, value string) {
-		f.warn(codeUnknown, "variables with unknown values get one of their field's type", "${"+name+"}="+value+" in "+u.String())
+		f.warnings.add(codeUnknown, "variables with unknown values get one of their field's type", "${"+name+"}="+value+" in "+u.String())
 	}
 	v.undefined = func(o Object, name string) {
 		const gate = "StrictPostBuildSubstitutions"
@@ -197,7 +197,7 @@ func (f *follower) data(u *Unit, field string, d dataReference) (map[string]stri
 	case f.stage >= assumeSecrets && d.Kind == "Secret" && f.mistake(ref) == "", f.assumed[ref]:
 		if !u.Skipped {
 			const text = `not in the manifests and assumed to exist; charts get no values from it, and variables are "` + placeholder + `"`
-			f.warn(codeUnknown, text, ref.String())
+			f.warnings.add(codeUnknown, text, ref.String())
 		}
 		return nil, nil
 	}
