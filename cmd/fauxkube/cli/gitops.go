@@ -101,8 +101,10 @@ func findCheckout(ctx context.Context, path string) (root string, remotes []stri
 		Remotes []string
 	}
 	found, _ := inputs.Derive(inputs.Key{Kind: inputs.Chart, Name: "checkout of " + path}, func() (c checkout, _ error) {
-		if info, err := os.Stat(path); err != nil || !info.IsDir() {
-			path = filepath.Dir(path)
+		for ; path != filepath.Dir(path); path = filepath.Dir(path) { // A change may have deleted the folder.
+			if info, err := os.Stat(path); err == nil && info.IsDir() {
+				break
+			}
 		}
 		if up, err := revision.Git(ctx, path, "rev-parse", "--show-cdup").Output(); err == nil {
 			c.Root = filepath.Join(path, strings.TrimSpace(string(up)))

@@ -91,15 +91,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 // writeProject writes the project's file. It reads each target as a drill would, to learn which files that uses.
 func writeProject(a *app) error {
 	p := &project.Project{File: project.FileName}
-	s, err := starter.WriteProject(a.ctx, project.NewBoundary(a.folders...), func(t *project.Target) (scenarios.Outline, error) {
-		f := targetFlags(p, t, &drillFlags{})
-		o, err := manifestOptions(a, &f.runFlags, new([]reports.Note))
-		if err != nil {
-			return scenarios.Outline{}, err
-		}
-		o.AllowEmpty = true
-		return scenarios.ReadOutline(f.manifests, o)
-	})
+	s, err := starter.WriteProject(a.ctx, project.NewBoundary(a.folders...), targetLoader(a, p, scenarios.ReadOutline))
 	if a.ctx.Err() != nil {
 		return errInterrupted
 	}

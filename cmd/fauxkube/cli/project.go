@@ -93,7 +93,10 @@ func (d *projectDrill) open() (err error) {
 	if err != nil {
 		return err
 	}
-	if len(d.project.Targets) == 0 {
+	if len(d.project.Targets)+len(d.project.Suites) == 0 && d.flags.from.name == "" {
+		return fmt.Errorf("%s has no targets: give --from, or delete the file and run `fauxkube init` again", d.project.File)
+	}
+	if len(d.project.Targets) == 0 && (d.project.Discover == nil || d.flags.from.name == "") {
 		return fmt.Errorf("%s has no targets; `fauxkube test` runs its suites", d.project.File)
 	}
 	origins := []string{d.project.File}
@@ -107,7 +110,6 @@ func (d *projectDrill) open() (err error) {
 		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
 		d.project.FollowRenames(d.flags.from.edits)
-		d.changes.linkTargets()
 		return d.project.CheckAbsent(d.changes.old)
 	}
 	return err
@@ -117,7 +119,11 @@ func (d *projectDrill) open() (err error) {
 func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	end := d.boundary.Enforce()
 	defer end()
-	d.allowOldRepositories()
+	d.allowOldRepositories() // Only the targets that the old version lists may allow a repository.
+	if d.changes != nil {
+		d.changes.discoverTargets(ctx)
+		d.changes.linkTargets()
+	}
 	var outcomes []*project.Outcome
 	var problems []error
 	read := map[string]bool{}

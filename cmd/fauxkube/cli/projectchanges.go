@@ -22,7 +22,7 @@ type targetChanges struct {
 	// unchanged has the same for targets.
 	unchanged map[*project.Target]bool
 	linked    map[*project.Target]*scenarios.Target
-	// setAside has the warnings about the targets that are the same.
+	// setAside has the warnings about the targets that are the same, or left out.
 	setAside []reports.Note
 }
 
@@ -53,6 +53,8 @@ func (c *targetChanges) setOldInputs(t *project.Target, f *drillFlags) {
 
 func (c *targetChanges) isUnchanged(t *project.Target, f *drillFlags) bool {
 	switch {
+	case t.Search.Found && !t.Search.Touched:
+		return true
 	case c.old != nil && c.old.Settings(t.Name) != c.project.Settings(t.Name):
 		return false
 	case f.operators != "" && !f.from.version.Same(f.operators):

@@ -15,19 +15,22 @@ import (
 // linkTargets lets the targets know each other, also those that the change removes. It reads no manifest.
 func (c *targetChanges) linkTargets() {
 	c.linked = map[*project.Target]*scenarios.Target{}
-	var all []*scenarios.Target
-	entries := c.project.Removed(c.old)
+	entries := slices.Concat(c.project.Removed(c.old), c.project.Replaced(c.old))
 	for i := range c.project.Targets {
 		entries = append(entries, &c.project.Targets[i])
 	}
 	for _, entry := range entries {
 		if t := c.newTarget(entry); t != nil {
 			c.linked[entry] = t
-			all = append(all, t)
 		}
 	}
-	for i, t := range all {
-		t.Others = slices.Concat(all[:i], all[i+1:])
+	entries = slices.DeleteFunc(entries, func(entry *project.Target) bool { return c.linked[entry] == nil })
+	for _, entry := range entries {
+		for _, other := range entries {
+			if other != entry && (!other.Search.Stray || entry.Search.Stray || c.linked[other].Removed) {
+				c.linked[entry].Others = append(c.linked[entry].Others, c.linked[other])
+			}
+		}
 	}
 }
 

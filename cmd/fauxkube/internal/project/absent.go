@@ -28,7 +28,7 @@ func (c *checker) postpone(path string) {
 func (p *Project) CheckAbsent(old *Project) error {
 	var problems []error
 	for _, a := range p.absent {
-		names := func(t Target) bool { return slices.Contains(t.origins(), a.path) || slices.Contains(t.Values, a.path) }
+		names := func(t Target) bool { return slices.Contains(t.Origins(), a.path) || slices.Contains(t.Values, a.path) }
 		if old == nil || !slices.ContainsFunc(old.Targets, names) {
 			problems = append(problems, a.problem)
 		}

@@ -43,7 +43,7 @@ func (c *checker) fail(field, what string) {
 
 func (c *checker) check() {
 	p := c.project
-	if len(p.Targets)+len(p.Suites) == 0 {
+	if len(p.Targets)+len(p.Suites) == 0 && p.Discover == nil {
 		c.fail("targets", "want at least one target or suite")
 	}
 	for i := range p.Targets {
@@ -52,6 +52,7 @@ func (c *checker) check() {
 	for i, suite := range p.Suites {
 		c.checkSuite(fmt.Sprintf("suites[%d]", i), suite)
 	}
+	c.checkDiscovery()
 	c.checkLevels("levels", p.Levels)
 	for i, entry := range p.Accept {
 		field := fmt.Sprintf("accept[%d]", i)

@@ -8,6 +8,7 @@
 //	merge.go     the merge keys of YAML
 //	check.go     the mistakes that decoding does not find
 //	boundary.go  which files may be read
+//	discover.go  the targets that the file does not list
 //	levels.go    makes findings of notes, and the reverse
 //	result.go    the drills of all targets as one result
 //	sheet.go     that result for people

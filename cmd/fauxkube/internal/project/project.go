@@ -33,6 +33,8 @@ type Project struct {
 	Levels     Levels       `json:"levels,omitempty" jsonschema_description:"A level for each code of findings and notes. See fauxkube help codes."`
 	Accept     []Acceptance `json:"accept,omitempty" jsonschema_description:"Known weaknesses of workloads, in all targets."`
 
+	Discover *Discovery `json:"discover,omitempty" jsonschema_description:"With --from, also check what fauxkube init would list today."`
+
 	// File is the path of the file from the current folder.
 	File string `json:"-"`
 	// unreadable says why an old version has no targets, or is nil.
@@ -67,6 +69,9 @@ type Target struct {
 	Strict               bool              `json:"strict,omitempty" jsonschema_description:"Drill this target as with --strict."`
 	Levels               Levels            `json:"levels,omitempty" jsonschema_description:"Levels for this target. They take precedence over those of the project."`
 	Accept               []Acceptance      `json:"accept,omitempty" jsonschema_description:"What is accepted in this target."`
+
+	// Search is what the search for targets knows about this one.
+	Search Search `json:"-"`
 }
 
 // Acceptance allows one thing that would be a finding. It has one of Workload, Inactive, Unready, Deleted and Recreated.
@@ -153,9 +158,9 @@ func (p *Project) Predecessor(t *Target, old *Project) *Target {
 	if same := old.Target(t.Name); same != nil {
 		return same
 	}
-	isShared := func(path string) bool { return path != "" && slices.Contains(t.origins(), path) }
+	isShared := func(path string) bool { return path != "" && slices.Contains(t.Origins(), path) }
 	for i := range old.Targets {
-		if other := &old.Targets[i]; p.Target(other.Name) == nil && slices.ContainsFunc(other.origins(), isShared) {
+		if other := &old.Targets[i]; p.Target(other.Name) == nil && slices.ContainsFunc(other.Origins(), isShared) {
 			return other
 		}
 	}
@@ -169,7 +174,9 @@ func (p *Project) Removed(old *Project) (all []*Target) {
 		return path != "" && (!exists(p.Path(path)) || err == nil && len(names) == 0)
 	}
 	for i := 0; old != nil && i < len(old.Targets); i++ {
-		if t := &old.Targets[i]; !p.continues(t, old) && slices.ContainsFunc(slices.Concat(t.origins(), []string(t.Values)), isGone) {
+		t := &old.Targets[i]
+		hasLostFiles := t.Search.Emptied || slices.ContainsFunc(slices.Concat(t.Origins(), []string(t.Values)), isGone)
+		if hasLostFiles && !p.continues(t, old) {
 			all = append(all, t)
 		}
 	}
@@ -181,7 +188,10 @@ func (p *Project) continues(t *Target, old *Project) bool {
 	return slices.ContainsFunc(p.Targets, func(present Target) bool { return p.Predecessor(&present, old) == t })
 }
 
-func (t *Target) origins() []string { return slices.Concat(t.Files, t.Kustomize, []string{t.Chart}) }
+// Origins returns the files, the kustomizations and the chart.
+func (t *Target) Origins() []string {
+	return slices.DeleteFunc(slices.Concat(t.Files, t.Kustomize, []string{t.Chart}), func(path string) bool { return path == "" })
+}
 
 // LevelsOf returns the levels that apply to a target.
 func (p *Project) LevelsOf(t *Target) Levels {

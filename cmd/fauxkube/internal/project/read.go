@@ -134,6 +134,7 @@ func (c *checker) prepare(root *yaml.Node) {
 		}
 	}
 	c.prepareFields(root, "", "suites")
+	c.prepareFields(child(root, "discover"), "discover.", "except")
 	for i, target := range child(root, "targets").Content {
 		c.prepareFields(unaliased(target), fmt.Sprintf("targets[%d].", i), "files", "kustomize", "values", "stubs")
 	}

@@ -16,8 +16,8 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 	for i, a := range p.absent {
 		found := newPathOf(p.Path(a.path), edits)
 		renamed, err := filepath.Rel(filepath.Dir(p.File), found)
-		isListed := slices.ContainsFunc(p.Targets, func(t Target) bool { return slices.Contains(t.origins(), renamed) })
-		if found == "" || err != nil || isListed || isRetired(renamed) {
+		isListed := slices.ContainsFunc(p.Targets, func(t Target) bool { return slices.Contains(t.Origins(), renamed) })
+		if found == "" || err != nil || isListed || IsRetired(renamed) {
 			continue
 		}
 		p.absent[i].renamed = renamed
@@ -27,8 +27,8 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 	}
 }
 
-// isRetired matches the paths to which people move what they no longer deploy.
-var isRetired = regexp.MustCompile(`(?i)(\b|_)(archived?|attic|backup|bak|deprecated|disabled|old|retired|unused)(\b|_)`).MatchString
+// IsRetired matches the paths to which people move what they no longer deploy.
+var IsRetired = regexp.MustCompile(`(?i)(\b|_)(archived?|attic|backup|bak|deprecated|disabled|old|retired|unused)(\b|_)`).MatchString
 
 func (t *Target) replacePath(old, renamed string) {
 	if t.Chart == old {

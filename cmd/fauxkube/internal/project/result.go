@@ -64,7 +64,7 @@ func NewResult(p, old *Project, from string, outcomes []*Outcome, edits Edits) *
 		o.Verdict = (&reports.Summary{Tallies: []*reports.Tally{r.tally(o)}}).Verdict()
 	}
 	r.Notes = slices.Concat(removedTargets(p, old, from), r.Notes, r.leveling.Lowered())
-	r.Notes = append(r.Notes, p.absentNotes()...)
+	r.Notes = slices.Concat(r.Notes, p.absentNotes(), p.foundNotes(outcomes), p.narrowingNotes(old))
 	r.Verdict = r.AddTo(&reports.Summary{}).Verdict()
 	return r
 }
@@ -97,7 +97,7 @@ func removedTargets(p, old *Project, from string) (notes []reports.Note) {
 	}
 	for i := range old.Targets {
 		t := &old.Targets[i]
-		if !p.continues(t, old) {
+		if !p.continues(t, old) && !t.Search.Replaced {
 			message := fmt.Sprintf("%s is a target in %s, and is no longer checked", t.Name, from)
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRemoved, Subject: t.Name, Message: message})
 		}

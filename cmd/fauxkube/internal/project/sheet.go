@@ -282,6 +282,7 @@ func (r *Result) insistsOn(code string) bool {
 	code, _, _ = strings.Cut(code, " ") // A sheet may add a text that keeps warnings apart.
 	needed := []reports.Code{
 		codeRemoved, codeUnlisted, "change-not-judged", "old-version-unused", "branch-behind", "input-not-at-hand", "set-aside",
+		"target-left-out",
 	}
 	isAskedFor := slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.levels[code] == Warn })
 	return isAskedFor || slices.Contains(needed, reports.Code(code))

@@ -21,6 +21,12 @@ type candidate struct {
 	mayDeployOthers bool
 	// isFallback says that it is a part of another candidate, which may be unreadable, or that it seems to be out of use.
 	isFallback bool
+	// isDormant says that only a suspended unit or a comment leads to it.
+	isDormant bool
+	// isGiven says that it was a target before the search, and isFixed that no other one may replace it.
+	isGiven, isFixed bool
+	// isHeir says that it has files of a given target that is replaced.
+	isHeir bool
 
 	reading
 }
@@ -63,6 +69,14 @@ func isBelow(name, folder string) bool {
 	return folder == "." || strings.HasPrefix(name+"/", folder+"/")
 }
 
+func isBelowAny(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(name, path.Clean(folder)) })
+}
+
+func areBelow(names, folders []string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return !isBelowAny(name, folders) })
+}
+
 // has reports whether a kustomization or its parts have a certain object.
 func (x *index) has(folder string, is func(head) bool) bool {
 	reached := []string{folder}
@@ -83,6 +97,10 @@ func (x *index) has(folder string, is func(head) bool) bool {
 func candidatesIn(root *folder) []*candidate {
 	x := newIndex(root)
 	all := append(x.candidates(root, false), chartCandidates(root, x.included)...)
+	dormant := x.dormantPaths(root)
+	for _, c := range all {
+		c.isDormant = areBelow(c.own, dormant)
+	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(x.rank(a), x.rank(b)) })
 	return all
 }
@@ -133,7 +151,7 @@ func (x *index) overlay(f *folder) []*candidate {
 		Target: project.Target{Name: nameOf(f.path), Kustomize: project.Paths{f.path}},
 		folder: f, own: []string{f.kustomization}, mayDeployOthers: x.has(f.path, head.deploysOthers), isFallback: x.included[f.path],
 	}
-	if headOf(f.kustomization).Kind == "Component" || c.isFallback && !c.mayDeployOthers && !x.has(f.path, head.isWorkload) {
+	if f.tree.headOf(f.kustomization).Kind == "Component" || c.isFallback && !c.mayDeployOthers && !x.has(f.path, head.isWorkload) {
 		return nil
 	}
 	return []*candidate{c}

@@ -15,7 +15,6 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/helm"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // chart is a chart of the repository.
@@ -58,12 +57,13 @@ var valuesFile = regexp.MustCompile(`^(values[-._][^/]+|[^/]+[-._]values|(values
 const mostTestsRead = 10
 
 func readChart(f *folder) *chart {
-	c := &chart{folder: f, head: headOf(f.chart), keys: append(keysOf(path.Join(f.path, "values.yaml")), "global")}
+	c := &chart{folder: f, head: f.tree.headOf(f.chart), keys: append(f.tree.keysOf(path.Join(f.path, "values.yaml")), "global")}
 	for _, d := range c.head.Dependencies {
 		c.keys = append(c.keys, d.Name, d.Alias)
 	}
 	var tests []string
-	_ = fs.WalkDir(os.DirFS(f.path), ".", func(name string, entry fs.DirEntry, err error) error { // Reading the target reports errors.
+	files := os.DirFS(f.tree.Path(f.path))
+	_ = fs.WalkDir(files, ".", func(name string, entry fs.DirEntry, err error) error { // Reading the target reports errors.
 		file := path.Join(f.path, name)
 		switch {
 		case err != nil, name == ".", name == "values.yaml":
@@ -72,13 +72,13 @@ func readChart(f *folder) *chart {
 		case !listing.IsYAML(name):
 		case path.Dir(name) == "ci":
 			tests = append(tests, file)
-		case valuesFile.MatchString(name), c.takes(keysOf(file)) && !isExample.MatchString(name):
+		case valuesFile.MatchString(name), c.takes(f.tree.keysOf(file)) && !isExample.MatchString(name):
 			c.values = append(c.values, file)
 		}
 		return nil
 	})
 	c.values = slices.DeleteFunc(append(c.values, tests[:min(len(tests), mostTestsRead)]...), func(file string) bool {
-		keys := keysOf(file)
+		keys := f.tree.keysOf(file)
 		return len(keys) == 0 || slices.Contains(keys, "sops") || slices.Contains(keys, "$schema")
 	})
 	return c
@@ -87,10 +87,9 @@ func readChart(f *folder) *chart {
 // isExample matches the paths of files that nobody deploys.
 var isExample = regexp.MustCompile(`(^|/)(\.[^/]*$|(docs?|examples?|files|\w*tests?)/.*/|(docs?|examples?|files|\w*tests)/)`)
 
-func keysOf(file string) []string {
-	data, _ := format.ReadFile(file) // What cannot be read has no values.
+func (t *Tree) keysOf(file string) []string {
 	var values map[string]yaml.Node
-	_ = yaml.Unmarshal(data, &values)
+	_ = yaml.Unmarshal(t.text(file), &values)
 	return slices.Sorted(maps.Keys(values))
 }
 
@@ -105,7 +104,7 @@ func chartOfValues(charts []*chart, file string) *chart {
 	if len(charts) == 0 || !listing.IsYAML(file) || isExample.MatchString(file) {
 		return nil
 	}
-	keys := slices.DeleteFunc(keysOf(file), func(key string) bool { return key == "global" })
+	keys := slices.DeleteFunc(charts[0].tree.keysOf(file), func(key string) bool { return key == "global" })
 	fitting := slices.DeleteFunc(slices.Clone(charts), func(c *chart) bool { return c.head.Type == "library" || !c.takes(keys) })
 	named := slices.DeleteFunc(slices.Clone(fitting), func(c *chart) bool { return !strings.Contains(file, c.head.Name) })
 	switch {
@@ -137,7 +136,7 @@ func (c *chart) localDependencies(charts []*chart) map[string]string {
 }
 
 func (c *chart) candidates(sources map[string]string, isDependency bool) (all []*candidate) {
-	inputs, _ := helm.Inspect(helm.Release{Chart: c.path}) // Reading the target reports the error.
+	inputs, _ := helm.Inspect(helm.Release{Chart: c.tree.Path(c.path)}) // Reading the target reports the error.
 	plain := candidate{
 		Target: project.Target{Name: nameOf(c.path), Chart: c.path, Sources: sources},
 		folder: c.folder, own: []string{c.folder.chart}, mayDeployOthers: inputs.MayLeadOn, isFallback: isDependency,

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -44,6 +43,8 @@ type discovery struct {
 	boundary *project.Boundary
 	load     Loader
 	roots    []*candidate
+	// dormant are the names of the candidates that are left out for that reason.
+	dormant []string
 }
 
 // add reads only the candidates that no earlier one deploys. Of two that deploy each other, the first one therefore stays.
@@ -52,12 +53,16 @@ func (d *discovery) add(ctx context.Context, candidates []*candidate) {
 		if ctx.Err() != nil || !d.needs(c) {
 			continue
 		}
+		if c.isDormant {
+			d.dormant = append(d.dormant, c.Name)
+			continue
+		}
 		d.complete(c)
 		if d.repeats(c) || c.isFallback && !c.hasWorkload() {
 			continue
 		}
 		if !c.isFallback {
-			d.roots = slices.DeleteFunc(d.roots, func(earlier *candidate) bool { return earlier.isDeployedBy(c) })
+			d.roots = slices.DeleteFunc(d.roots, func(earlier *candidate) bool { return !earlier.isFixed && earlier.isDeployedBy(c) })
 		}
 		d.roots = append(d.roots, c.byCluster()...)
 	}
@@ -103,7 +108,7 @@ func (c *candidate) deploys(file string) bool {
 		return false // It only looks there for Flux's version. That folder is the better root, because it also finds new files.
 	}
 	readsAll := c.Chart == "." && !c.mayDeployOthers // A chart may read all files of its folder.
-	return !readsAll && !c.isUnreadable() && c.files[outfile.Resolved(file)]
+	return !readsAll && !c.isUnreadable() && c.files[c.folder.tree.resolved(file)]
 }
 
 func (c *candidate) isDeployedBy(other *candidate) bool {
@@ -113,7 +118,7 @@ func (c *candidate) isDeployedBy(other *candidate) bool {
 	}
 	if len(c.Values) > 0 && !c.isTest() { // A unit may use the chart with other values.
 		isSame := func(file string) bool {
-			return outfile.Resolved(filepath.Join(project.Root(), file)) == outfile.Resolved(c.Values[0])
+			return c.folder.tree.resolved(filepath.Join(c.folder.tree.Root, file)) == c.folder.tree.resolved(c.Values[0])
 		}
 		return other.deploys(c.Values[0]) && slices.ContainsFunc(other.outline.Values, isSame)
 	}

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // head is what discovery needs to know of an object, a kustomization or a Chart.yaml.
@@ -22,6 +20,7 @@ type head struct {
 		Path, Schedule string
 		Source         struct{ Path string }
 		Selector       *struct{}
+		Suspend        bool
 	}
 
 	Resources, Bases, Components, Generators, Transformers []string
@@ -73,9 +72,8 @@ func headsIn(data []byte) (all []head) {
 }
 
 // headOf returns the first document of a file.
-func headOf(file string) head {
-	data, _ := format.ReadFile(file) // Reading the target reports the error.
-	return append(headsIn(data), head{})[0]
+func (t *Tree) headOf(file string) head {
+	return append(headsIn(t.text(file)), head{})[0]
 }
 
 // isTemplate reports whether a file only becomes YAML when a program has filled it in.

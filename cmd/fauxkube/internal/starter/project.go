@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -28,7 +29,10 @@ const (
 	projectHead = "# yaml-language-server: $schema=" + project.SchemaName + `
 # To set levels and to accept findings, see: fauxkube help project
 apiVersion: ` + format.APIVersion + `
-kind: ` + project.Kind + "\n"
+kind: ` + project.Kind + `
+# drill --from also checks what is not listed below, except in these paths.
+discover: {except: []}
+`
 )
 
 // WriteProject writes the project's file for what is below the current folder.
@@ -37,10 +41,11 @@ func WriteProject(ctx context.Context, b *project.Boundary, load Loader) (*sheet
 		return nil, fmt.Errorf("%s exists, and init overwrites nothing", project.FileName)
 	}
 	found := discover(ctx, b, load)
+	_, noCheckout := os.Lstat(".git")
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case len(found.targets)+len(found.suites) == 0:
+	case len(found.targets)+len(found.suites) == 0 && noCheckout != nil:
 		return nil, errors.New("there are no manifests, kustomizations, charts or scenarios below this folder; see `fauxkube init --help`")
 	}
 	s := found.sheet()
@@ -58,39 +63,51 @@ type contents struct {
 	// idle are the names of the candidates without a workload.
 	idle       []string
 	unreadable []*candidate
+	dormant    []string
 }
 
 func discover(ctx context.Context, b *project.Boundary, load Loader) *contents {
 	end := b.Enforce()
 	defer end()
-	root := readFolder(".", revision.Ignored(ctx))
+	tree := &Tree{Path: filepath.FromSlash, Root: project.Root()}
+	root := tree.readFolder(".", revision.Ignored(ctx))
 	d := &discovery{boundary: b, load: load}
 	d.add(ctx, candidatesIn(root))
 	roots := d.roots
 	slices.SortStableFunc(roots, func(a, b *candidate) int { return strings.Compare(a.Name, b.Name) })
+	makeNamesUnique(roots)
+	found := &contents{suites: root.suites()}
+	found.choose(roots)
+	if len(found.targets)+len(found.suites) == 0 {
+		found = &contents{targets: roots}
+	}
+	found.dormant = d.dormant
+	return found
+}
+
+func makeNamesUnique(all []*candidate) {
 	taken := map[string]bool{}
-	for _, c := range roots {
+	for _, c := range all {
 		for taken[c.Name] {
 			c.Name += "-2"
 		}
 		taken[c.Name] = true
 	}
-	found := &contents{suites: root.suites()}
-	found.choose(roots)
-	return found
 }
+
+func (c *candidate) isGitOpsRoot() bool { return c.mayDeployOthers && c.outline.Units > 0 }
 
 // holderKinds are those whose deletion destroys data or other objects.
 var holderKinds = []string{"PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition"}
 
-// choose takes the candidates that have, or may have, workloads or data. If there are none, it takes the others.
+// choose takes the candidates that have, or may have, workloads or data.
 func (c *contents) choose(roots []*candidate) {
-	hasGitOps := slices.ContainsFunc(roots, func(r *candidate) bool { return r.mayDeployOthers && r.outline.Units > 0 })
+	hasGitOps := slices.ContainsFunc(roots, (*candidate).isGitOpsRoot)
 	_, noHelm := exec.LookPath("helm")
 	for _, r := range roots {
 		mayMatter := r.outline.Units > 0 || r.outline.Partial || r.Chart != "" || len(r.objectsOf(holderKinds)) > 0
 		switch {
-		case r.hasWorkload(), r.Chart != "" && noHelm != nil:
+		case r.isGiven, r.isHeir, r.hasWorkload(), r.Chart != "" && noHelm != nil:
 			c.targets = append(c.targets, r)
 		case r.isUnreadable(), r.err != nil && hasGitOps && !r.mayDeployOthers:
 			c.unreadable = append(c.unreadable, r)
@@ -99,9 +116,6 @@ func (c *contents) choose(roots []*candidate) {
 		default:
 			c.idle = append(c.idle, r.Name)
 		}
-	}
-	if len(c.targets)+len(c.suites) == 0 {
-		*c = contents{targets: roots}
 	}
 }
 
@@ -119,14 +133,17 @@ func (c *contents) sheet() *sheet.Sheet {
 	if len(c.idle) > 0 {
 		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: "left out, because there is no workload in " + format.Abridge(c.idle)})
 	}
+	if len(c.dormant) > 0 {
+		message := "left out, because only a suspended unit or a comment leads to " + format.Abridge(c.dormant)
+		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+	}
 	for _, t := range c.unreadable {
 		message := t.Name + " is left out, because it cannot be read: " + firstLine(t.err)
 		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
+	s.Next = []sheet.Fact{{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main..."), Command: true}}
 	if len(c.targets) > 0 {
-		s.Next = append(s.Next,
-			sheet.Fact{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main..."), Command: true},
-			sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
+		s.Next = append(s.Next, sheet.Fact{Label: "drill the targets with", Text: layout.Command("fauxkube", "drill"), Command: true})
 	}
 	if len(c.suites) > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "run the suites with", Text: layout.Command("fauxkube", "test"), Command: true})

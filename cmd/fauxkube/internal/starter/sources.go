@@ -7,14 +7,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/outfile"
-	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 )
 
 // localSources returns a folder for each skipped source that seems to be the checkout, or an artifact that is made of a part of it.
 func (c *candidate) localSources() map[string]string {
-	tops := []string{filepath.ToSlash(project.Root())}
+	tops := []string{filepath.ToSlash(c.folder.tree.Root)}
 	for folder := c.folder.path; folder != "."; folder = path.Dir(folder) {
 		tops = slices.Insert(tops, 1, folder)
 	}
@@ -38,7 +35,7 @@ func (c *candidate) findsIn(top string, paths []string) bool {
 	for _, name := range paths {
 		name = path.Join(".", name)
 		folder := path.Join(top, name)
-		info, err := os.Stat(folder)
+		info, err := os.Stat(c.folder.tree.Path(folder))
 		switch {
 		case name == ".":
 		case err != nil || !info.IsDir() || !filepath.IsLocal(name):
@@ -53,6 +50,6 @@ func (c *candidate) findsIn(top string, paths []string) bool {
 
 func (c *candidate) hasReadIn(folder string) bool {
 	return slices.ContainsFunc([]string{"Chart.yaml", "kustomization.yaml"}, func(name string) bool {
-		return c.files[outfile.Resolved(path.Join(folder, name))]
+		return c.files[c.folder.tree.resolved(path.Join(folder, name))]
 	})
 }

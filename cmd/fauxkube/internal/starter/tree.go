@@ -14,8 +14,26 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// folder is what a folder of the repository has. Paths have slashes, and begin at the current folder.
+// Tree is one version of the files below the project's folder.
+type Tree struct {
+	// Path returns where a file is on the disk.
+	Path func(string) string
+	Load Loader
+	// Root is the path from the project's folder to the root of the checkout.
+	Root string
+}
+
+func (t *Tree) resolved(file string) string { return outfile.Resolved(t.Path(file)) }
+
+// text is empty if a file cannot be read. Reading its target reports the error.
+func (t *Tree) text(file string) []byte {
+	data, _ := format.ReadFile(t.Path(file))
+	return data
+}
+
+// folder is what a folder of the repository has. Paths have slashes, and begin at the project's folder.
 type folder struct {
+	tree *Tree
 	path string
 	// chart and kustomization are the paths of these files, or empty.
 	chart, kustomization string
@@ -25,6 +43,8 @@ type folder struct {
 	others    []string
 	hasHidden bool
 	folders   []*folder
+	// commentedPaths are those that units in comments would deploy.
+	commentedPaths []string
 }
 
 // manifest is a file with objects.
@@ -46,9 +66,9 @@ var chartFolders = []string{"templates", "charts", "crds", "ci"}
 
 // readFolder reads a folder and those below it. All folders of a chart belong to it, unless the repository is that chart.
 // ignored are absolute paths.
-func readFolder(name string, ignored []string) *folder {
-	f := &folder{path: name}
-	entries, _ := os.ReadDir(name) // What cannot be read is no target.
+func (t *Tree) readFolder(name string, ignored []string) *folder {
+	f := &folder{tree: t, path: name}
+	entries, _ := os.ReadDir(t.Path(name)) // What cannot be read is no target.
 	if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == "Chart.yaml" }) {
 		f.chart = path.Join(name, "Chart.yaml")
 	}
@@ -56,11 +76,11 @@ func readFolder(name string, ignored []string) *folder {
 		inner := path.Join(name, entry.Name())
 		switch {
 		case f.chart != "" && (name != "." || !entry.IsDir() || slices.Contains(chartFolders, entry.Name())):
-		case entry.Name() == project.SchemaName:
-		case isLeftOut(entry.Name()) || slices.Contains(ignored, outfile.Resolved(inner)):
+		case entry.Name() == project.SchemaName, entry.Name() == project.FileName:
+		case isLeftOut(entry.Name()) || slices.Contains(ignored, t.resolved(inner)):
 			f.hasHidden = f.hasHidden || isData(inner)
 		case entry.IsDir():
-			f.folders = append(f.folders, readFolder(inner, ignored))
+			f.folders = append(f.folders, t.readFolder(inner, ignored))
 		case slices.Contains([]string{"kustomization.yaml", "kustomization.yml", "Kustomization"}, entry.Name()):
 			f.kustomization = inner
 		case isData(inner):
@@ -81,7 +101,8 @@ func isLeftOut(name string) bool {
 func isData(file string) bool { return listing.IsYAML(file) || path.Ext(file) == ".json" }
 
 func (f *folder) addFile(file string) {
-	data, _ := format.ReadFile(file) // What cannot be read is no manifest.
+	data := f.tree.text(file)
+	f.commentedPaths = append(f.commentedPaths, pathsOfCommentedUnits(data)...)
 	var objects []head
 	if bytes.Contains(data, []byte("apiVersion")) && !isTemplate(data) {
 		objects = slices.DeleteFunc(headsIn(data), func(h head) bool { return h.APIVersion == "" || h.Kind == "" })
@@ -139,7 +160,7 @@ func (f *folder) parts() (all, patches []string) {
 	if f.chart+f.kustomization == "" {
 		return nil, nil
 	}
-	h := headOf(f.chart + f.kustomization)
+	h := f.tree.headOf(f.chart + f.kustomization)
 	for _, name := range slices.Concat(h.StrategicPatches, h.Generators, h.Transformers) {
 		patches = append(patches, path.Join(f.path, name))
 	}

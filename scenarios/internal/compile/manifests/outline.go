@@ -48,6 +48,11 @@ func ReadOutline(files []string, o Options) (Outline, error) {
 	return outline, errors.Join(err, errorsOf(r.flaws.Found()))
 }
 
+// ReadOutline returns the outline of the old version of manifests, even with an error.
+func (v OldVersion) ReadOutline(files []string, o Options) (Outline, error) {
+	return ReadOutline(v.inputs(files, o))
+}
+
 func (o *Outline) addUnit(u *gitops.Unit, withObjects bool) {
 	o.Values = append(o.Values, u.ValueFiles()...)
 	lacking := u.UnmappedSources()

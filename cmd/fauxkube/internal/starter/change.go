@@ -1,0 +1,89 @@
+package starter
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/reports"
+)
+
+// Change is two versions of a repository.
+type Change struct {
+	Old, Present *Tree
+	// Edited are the absolute paths of the files that differ, in both versions.
+	Edited []string
+}
+
+// UpdateTargets gives both versions of a project the targets that init would write for them, and returns notes about the changed ones
+// that it leaves out. The boundary must be enforced. old may be nil.
+func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *project.Project) (notes []reports.Note) {
+	if len(c.Edited) == 0 {
+		return nil
+	}
+	before := &contents{}
+	given := p.Targets
+	if old.IsReadable() {
+		before = searchIn(ctx, b, c.Old, old.Targets, p.Discover.Except)
+		given = before.carriedInto(p, old)
+	}
+	after := searchIn(ctx, b, c.Present, given, p.Discover.Except)
+	p.Targets = nil
+	for _, t := range after.targets {
+		wasTouched := func(earlier *candidate) bool { return t.Name == earlier.Name && c.touches(earlier) }
+		t.Search.Touched = c.touches(t) || slices.ContainsFunc(before.targets, wasTouched)
+		p.Targets = append(p.Targets, t.Target)
+	}
+	if old.IsReadable() {
+		c.updateOld(p, old, before, &project.Project{Targets: given})
+	}
+	for _, t := range after.unreadable {
+		if c.touches(t) {
+			message := t.Name + " is not judged, because it is no target and cannot be read: " + firstLine(t.err)
+			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeLeftOut, Subject: t.Name, Message: message})
+		}
+	}
+	return notes
+}
+
+// carriedInto returns the present entries with the results of the old version's search. A change that breaks a found target thus fails.
+func (c *contents) carriedInto(p, old *project.Project) []project.Target {
+	given := slices.DeleteFunc(slices.Clone(p.Targets), func(t project.Target) bool {
+		wasKept := slices.ContainsFunc(c.targets, func(earlier *candidate) bool { return earlier.isGiven && earlier.Name == t.Name })
+		return !wasKept && reflect.DeepEqual(old.Target(t.Name), &t)
+	})
+	listed := slices.Clone(given)
+	for _, earlier := range c.targets {
+		isListed := func(t project.Target) bool {
+			return t.Name == earlier.Name || earlier.hasInputsOf(&candidate{Target: t})
+		}
+		if earlier.Search.Found && !slices.ContainsFunc(listed, isListed) {
+			given = append(given, earlier.Target)
+		}
+	}
+	return given
+}
+
+// updateOld sets the targets of the old version. A found target without a predecessor has the same entry in both versions.
+func (c Change) updateOld(p, old *project.Project, before *contents, given *project.Project) {
+	old.Targets = nil
+	for _, t := range before.targets {
+		t.Search.Replaced = given.Target(t.Name) != nil && p.Target(t.Name) == nil
+		t.Search.Emptied = t.Search.Replaced && !slices.ContainsFunc(t.own, c.Present.has)
+		old.Targets = append(old.Targets, t.Target)
+	}
+	for _, t := range p.Targets {
+		if t.Search.Found && p.Predecessor(&t, old) == nil {
+			old.Targets = append(old.Targets, t)
+		}
+	}
+}
+
+func (c Change) touches(t *candidate) bool {
+	isEdited := func(file string) bool { return slices.Contains(c.Edited, t.folder.tree.resolved(file)) }
+	isRead := func(file string) bool {
+		return t.files[file] || t.Chart != "" && isBelow(file, t.folder.tree.resolved(t.Chart))
+	}
+	return slices.ContainsFunc(slices.Concat(t.own, t.Values), isEdited) || slices.ContainsFunc(c.Edited, isRead)
+}

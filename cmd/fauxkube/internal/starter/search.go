@@ -1,0 +1,173 @@
+package starter
+
+import (
+	"context"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
+	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
+)
+
+// search is the discovery in a version that already has targets. Given folders of manifests are found anew, because their files may
+// have been regrouped. The other given targets are roots from the start.
+type search struct {
+	discovery
+	given []*candidate
+}
+
+// searchIn returns the given targets that stay, in their order, and then the found ones.
+func searchIn(ctx context.Context, b *project.Boundary, tree *Tree, targets []project.Target, except []string) *contents {
+	root := tree.readFolder(".", revision.Ignored(ctx))
+	s := &search{discovery: discovery{boundary: b, load: tree.Load}, given: givenCandidates(root, targets, except)}
+	root.hide(except)
+	candidates := candidatesIn(root)
+	for _, c := range s.given {
+		if c.isFixed || len(c.Files) == 0 && len(c.own) > 0 {
+			s.addGiven(c, candidates)
+		}
+	}
+	s.add(ctx, slices.DeleteFunc(candidates, func(c *candidate) bool { return s.skips(c) || c.hasValuesIn(except) }))
+	kept := slices.DeleteFunc(slices.Clone(s.given), func(c *candidate) bool { return !s.keeps(c) })
+	found := &contents{}
+	found.choose(append(kept, slices.DeleteFunc(s.roots, func(c *candidate) bool { return c.isGiven })...))
+	makeNamesUnique(found.targets)
+	found.markFound()
+	return found
+}
+
+// hide takes some paths out of the folder and those below it.
+func (f *folder) hide(paths []string) {
+	for _, inner := range f.all() {
+		count := len(inner.manifests)
+		inner.manifests = slices.DeleteFunc(inner.manifests, func(m manifest) bool { return isBelowAny(m.path, paths) })
+		inner.hasHidden = inner.hasHidden || len(inner.manifests) < count
+		if file := inner.chart + inner.kustomization; file != "" && isBelowAny(file, paths) {
+			*inner = folder{tree: f.tree, path: inner.path, folders: inner.folders, hasHidden: true}
+		}
+	}
+}
+
+func (c *candidate) hasValuesIn(paths []string) bool {
+	return len(c.Values) > 0 && areBelow(c.Values, paths)
+}
+
+// addGiven reads a target without its cluster. It does not render a listed chart that leads to no other files.
+func (s *search) addGiven(c *candidate, candidates []*candidate) {
+	s.roots = append(s.roots, c)
+	c.mayDeployOthers = slices.ContainsFunc(candidates, func(other *candidate) bool { return other.mayDeployOthers && c.overlaps(other) })
+	origins := c.Origins()
+	if len(origins) == 0 || slices.Equal(origins, []string{c.Chart}) && !c.mayDeployOthers && !c.Search.Found {
+		return
+	}
+	local := c.Target
+	local.Cluster = ""
+	local.Prune = ""
+	local.SkipSources = append(slices.Clip(c.SkipSources), "remote")
+	c.reading = s.read(&local)
+}
+
+var (
+	isSample = regexp.MustCompile(`(?i)(^|/)_?(docs?|examples?|samples?|templates?|tests|e2e|fixtures|skeleton)/|` +
+		`[._-](example|sample|template|tmpl)\.\w+$`)
+	hasPlaceholder = regexp.MustCompile(`(?m)^[ -]*(image|name|namespace|replicas|host): [^#\n]*(\$\{?[A-Z]|\{\{|<[\w -]+>|__[A-Z])`)
+)
+
+// skips reports whether a candidate is given already, or may be no deployment.
+func (s *search) skips(c *candidate) bool {
+	isListed := func(root *candidate) bool {
+		if c.Chart != "" {
+			return path.Join(root.Chart) == c.Chart && (c.isTest() || areBelow(c.Values, root.Values))
+		}
+		return len(c.Kustomize) > 0 && slices.Contains(root.Kustomize, c.Kustomize[0])
+	}
+	if slices.ContainsFunc(s.roots, isListed) || c.Chart != "" && c.isFallback {
+		return true
+	}
+	if len(c.Values) == 0 && slices.ContainsFunc(s.given, c.overlaps) {
+		return false
+	}
+	isInUse := func(file string) bool { return !isSample.MatchString(file) && !isRetired(file) }
+	isUnfilled := func(file string) bool { return !c.mayDeployOthers && hasPlaceholder.Match(c.folder.tree.text(file)) }
+	return !slices.ContainsFunc(c.own, isInUse) || len(c.Values) > 0 && !isInUse(c.Values[0]) || slices.ContainsFunc(c.own, isUnfilled)
+}
+
+func isRetired(file string) bool { return project.IsRetired(path.Dir(file)) }
+
+// keeps decides whether a given target stays.
+func (s *search) keeps(c *candidate) bool {
+	switch {
+	case c.isFixed:
+		return true
+	case !c.exists():
+		return !c.Search.Found // A warning asks the user to remove the entry.
+	case len(c.own) == 0:
+		return !s.bequeath(c, func(r *candidate) bool { return !r.isGiven && areBelow(r.own, c.Origins()) }) && !c.Search.Found
+	case len(c.Files) > 0:
+		return s.keepsFiles(c)
+	case !slices.Contains(s.roots, c):
+		return !s.bequeath(c, c.isDeployedBy)
+	}
+	return c.outline.Units > 0 || !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.isGitOpsRoot() && c.isDeployedBy(r) })
+}
+
+// keepsFiles is false if the roots have all files of a target in another form. Otherwise it drops the roots that repeat the target.
+func (s *search) keepsFiles(c *candidate) bool {
+	isLost := func(file string) bool {
+		return !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.takesOver(file) })
+	}
+	i := slices.IndexFunc(s.roots, c.hasInputsOf)
+	if i < 0 && !slices.ContainsFunc(c.own, isLost) {
+		return !s.bequeath(c, func(r *candidate) bool { return slices.ContainsFunc(c.own, r.takesOver) })
+	}
+	if i >= 0 {
+		c.learnFrom(s.roots[i])
+	}
+	s.roots = slices.DeleteFunc(s.roots, func(r *candidate) bool { return !r.isGiven && !r.isHeir && c.overlaps(r) })
+	s.roots = append(s.roots, c)
+	return true
+}
+
+func (c *candidate) takesOver(file string) bool {
+	return (!c.isGiven || c.isGitOpsRoot()) && (slices.Contains(c.own, file) || c.deploys(file))
+}
+
+// learnFrom takes the reading of a candidate with the same inputs, and the settings that the first unit of a folder needs.
+func (c *candidate) learnFrom(same *candidate) {
+	c.reading = same.reading
+	c.mayDeployOthers = same.mayDeployOthers
+	if len(c.Sources)+len(c.SkipSources) == 0 && len(same.outline.OtherClusters) == 0 {
+		c.Sources = same.Sources
+		c.SkipSources = same.SkipSources
+	}
+}
+
+// bequeath marks the roots that replace a target, and reports whether there are any.
+func (s *search) bequeath(c *candidate, isHeir func(*candidate) bool) (hasHeir bool) {
+	for _, r := range s.roots {
+		if !isHeir(r) {
+			continue
+		}
+		hasHeir = true
+		r.isHeir = true
+		if !r.isGiven && r.Name == c.Name {
+			r.CreateNamespaces = c.CreateNamespaces // Otherwise a misspelled namespace would be created.
+			sources := maps.Collect(maps.All(r.Sources))
+			maps.Copy(sources, c.Sources)
+			r.Sources = sources
+		}
+	}
+	return hasHeir
+}
+
+func (c *contents) markFound() {
+	hasGitOps := slices.ContainsFunc(c.targets, (*candidate).isGitOpsRoot)
+	for _, t := range c.targets {
+		if !t.isGiven {
+			t.AllowEmpty = true
+			t.Search = project.Search{Found: true, Stray: !t.isHeir && (t.isFallback || hasGitOps && !t.isGitOpsRoot())}
+		}
+	}
+}
