@@ -21,8 +21,8 @@ type candidate struct {
 	mayDeployOthers bool
 	// isFallback says that it is a part of another candidate, which may be unreadable, or that it seems to be out of use.
 	isFallback bool
-	// isDormant says that only a suspended unit or a comment leads to it.
-	isDormant bool
+	// dormant are the paths of the repository to which a suspended unit or a comment leads.
+	dormant []string
 	// isGiven says that it was a target before the search, and isFixed that no other one may replace it.
 	isGiven, isFixed bool
 	// isHeir says that it has files of a given target that is replaced.
@@ -39,10 +39,11 @@ type index struct {
 	named   map[string]bool
 	parts   map[string][]string
 	objects map[string][]head
+	dormant []string
 }
 
 func newIndex(root *folder) *index {
-	x := &index{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string][]string{}, map[string][]head{}}
+	x := &index{map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string][]string{}, map[string][]head{}, nil}
 	for _, f := range root.all() {
 		parts, patches := f.parts()
 		x.parts[f.path] = parts
@@ -62,6 +63,7 @@ func newIndex(root *folder) *index {
 			}
 		}
 	}
+	x.dormant = x.dormantPaths(root)
 	return x
 }
 
@@ -97,9 +99,8 @@ func (x *index) has(folder string, is func(head) bool) bool {
 func candidatesIn(root *folder) []*candidate {
 	x := newIndex(root)
 	all := append(x.candidates(root, false), chartCandidates(root, x.included)...)
-	dormant := x.dormantPaths(root)
 	for _, c := range all {
-		c.isDormant = areBelow(c.own, dormant)
+		c.dormant = x.dormant
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(x.rank(a), x.rank(b)) })
 	return all
@@ -174,7 +175,7 @@ func (x *index) isOneApplication(f *folder) bool {
 	seen := map[objectKey]bool{}
 	for _, inner := range f.all() {
 		isIncluded := slices.ContainsFunc(inner.manifests, func(m manifest) bool { return x.included[m.path] })
-		if inner.chart+inner.kustomization != "" || isIncluded {
+		if inner.chart+inner.kustomization != "" || isIncluded || inner != f && slices.Contains(x.dormant, inner.path) {
 			return false
 		}
 		for _, h := range inner.objects() {

@@ -43,7 +43,7 @@ type discovery struct {
 	boundary *project.Boundary
 	load     Loader
 	roots    []*candidate
-	// dormant are the names of the candidates that are left out for that reason.
+	// dormant are the names of the candidates that are suspended or commented out.
 	dormant []string
 }
 
@@ -53,7 +53,7 @@ func (d *discovery) add(ctx context.Context, candidates []*candidate) {
 		if ctx.Err() != nil || !d.needs(c) {
 			continue
 		}
-		if c.isDormant {
+		if areBelow(c.own, c.dormant) {
 			d.dormant = append(d.dormant, c.Name)
 			continue
 		}

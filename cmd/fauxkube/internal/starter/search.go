@@ -110,17 +110,17 @@ func (s *search) keeps(c *candidate) bool {
 	case !slices.Contains(s.roots, c):
 		return !s.bequeath(c, c.isDeployedBy)
 	}
-	return c.outline.Units > 0 || !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.isGitOpsRoot() && c.isDeployedBy(r) })
+	return c.outline.Units > 0 || !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.mayReplace(c) && c.isDeployedBy(r) })
 }
 
 // keepsFiles is false if the roots have all files of a target in another form. Otherwise it drops the roots that repeat the target.
 func (s *search) keepsFiles(c *candidate) bool {
 	isLost := func(file string) bool {
-		return !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.takesOver(file) })
+		return !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.mayReplace(c) && r.has(file) })
 	}
 	i := slices.IndexFunc(s.roots, c.hasInputsOf)
 	if i < 0 && !slices.ContainsFunc(c.own, isLost) {
-		return !s.bequeath(c, func(r *candidate) bool { return slices.ContainsFunc(c.own, r.takesOver) })
+		return !s.bequeath(c, func(r *candidate) bool { return slices.ContainsFunc(c.own, r.has) })
 	}
 	if i >= 0 {
 		c.learnFrom(s.roots[i])
@@ -130,8 +130,11 @@ func (s *search) keepsFiles(c *candidate) bool {
 	return true
 }
 
-func (c *candidate) takesOver(file string) bool {
-	return (!c.isGiven || c.isGitOpsRoot()) && (slices.Contains(c.own, file) || c.deploys(file))
+func (c *candidate) has(file string) bool { return slices.Contains(c.own, file) || c.deploys(file) }
+
+// mayReplace is false for a listed overlay and its listed base: the user wants both.
+func (c *candidate) mayReplace(given *candidate) bool {
+	return !c.isGiven || c.isGitOpsRoot() || given.Search.Found && !c.overlaps(given)
 }
 
 // learnFrom takes the reading of a candidate with the same inputs, and the settings that the first unit of a folder needs.

@@ -15,6 +15,21 @@ func deployedBy(major int, text string) options {
 	}}
 }
 
+// Helm deletes such a definition, so a project must not skip its chart as unchanged.
+func TestADefinitionThatMovesToCRDsDiffers(t *testing.T) {
+	old := deployedBy(4, template(definition, web))
+	old.Chart = t.TempDir()
+	version := scenarios.OldVersion{Path: func(path string) string { return path }, Options: &old}
+	if !scenarios.SameObjects(nil, old, version) {
+		t.Error("the chart differs from itself")
+	}
+	moved := deployedBy(4, inCRDs(definition)+template(web))
+	moved.Chart = old.Chart
+	if scenarios.SameObjects(nil, moved, version) {
+		t.Error("the move is no difference")
+	}
+}
+
 func TestWhatHelmRefuses(t *testing.T) {
 	const all, foreign = webReady + "; " + rest, "exist with other ownership metadata"
 	const defined = "CustomResourceDefinition widgets.example.com is ready"
