@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -18,14 +21,51 @@ var refusedUpdate = regexp.MustCompile(`immutable|updates to|(may not|cannot|can
 func (d *drill) adviseOnChange(report *reports.Report, before []api.Object) {
 	for _, f := range report.Findings() {
 		d.options.change.adviseOnMissing(f.Cause)
+		d.explainByRefusal(&f)
 	}
 	for _, f := range d.tally.Findings {
 		d.options.change.adviseOnMissing(f.Cause)
+		d.explainByRefusal(&f.Finding)
 		//wording:allow It only decides whether an entry is shown.
 		if d.hasOldVersion() && f.Code == reports.CodeStepFailed && refusedUpdate.MatchString(f.Message) {
 			d.suggestRecreating(f, before)
 		}
 	}
+}
+
+// explainByRefusal gives the cause for a Service that selects nothing because the new version of its workload is refused.
+func (d *drill) explainByRefusal(f *reports.Finding) {
+	if !d.hasOldVersion() || f.Reason != "SelectsNothing" || f.Cause == nil {
+		return
+	}
+	for _, workload := range selectedBy(f.Cause.Object, d.options.change.Written()) {
+		refuses := func(step *reports.Tallied) bool {
+			return step.Code == reports.CodeStepFailed && step.Reason != reports.ReasonTimedOut && slices.Contains(step.Objects, workload)
+		}
+		if slices.ContainsFunc(d.tally.Findings, refuses) {
+			const text = "%s has no endpoints, because it selects the new pods of %s, which is refused"
+			c := f.Cause
+			c.Kind, c.Code, c.Field, c.Basis = reports.CauseField, "", "spec.selector", reports.ByRefusal
+			c.Text = fmt.Sprintf(text, nameOf(c.Object), nameOf(workload))
+			c.Origin = &reports.Origin{Kind: reports.OriginField, Object: c.Object, Field: c.Field, Links: []string{c.Text}}
+		}
+	}
+}
+
+// selectedBy returns the workloads among some objects whose pods a Service among them selects.
+func selectedBy(ref reports.Ref, objects []api.Object) (all []reports.Ref) {
+	selector := labels.Nothing()
+	for _, o := range objects {
+		if service, isService := o.(*corev1.Service); isService && refs.Of(o) == ref {
+			selector = labels.SelectorFromSet(service.Spec.Selector)
+		}
+	}
+	for _, o := range objects {
+		if t := api.PodTemplate(o); t != nil && o.GetNamespace() == ref.Namespace && selector.Matches(labels.Set(t.Labels)) {
+			all = append(all, refs.Of(o))
+		}
+	}
+	return all
 }
 
 func (d *drill) suggestRecreating(f *reports.Tallied, before []api.Object) {

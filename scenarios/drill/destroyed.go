@@ -32,6 +32,9 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	deletion := destruction.Between(before, destruction.Stored(store))
 	deletion.Intended, deletion.Remaining = c.Removed, c.remaining
 	for _, loss := range deletion.Losses() {
+		if doubt := c.DoubtAbout(loss.Object); doubt != "" {
+			loss.Text += "; " + doubt
+		}
 		d.addLoss(loss, c.placeOf(append([]reports.Ref{loss.Object}, loss.Others...)...))
 	}
 	for _, loss := range deletion.Endangered(c.Endangered) {

@@ -97,3 +97,11 @@ func dependsOnOptions(action string, options ...[]string) string {
 	slices.Sort(names)
 	return "its " + action + " may depend on " + strings.Join(slices.Compact(names), " and ") + ", which Fauxkube does not simulate"
 }
+
+// DoubtAbout returns the reason why the change of an object may differ in a real cluster, or "".
+func (c *Change) DoubtAbout(ref reports.Ref) string {
+	if i := slices.IndexFunc(c.doubts, func(d doubt) bool { return d.ref == ref }); i >= 0 {
+		return c.doubts[i].reason
+	}
+	return ""
+}
