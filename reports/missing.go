@@ -27,6 +27,9 @@ func (c runCause) describeMissing(at int) sheet.Finding {
 	if len(list.Missing) == 1 && len(others.findings) > 0 {
 		out := adviseStub(others.describe())
 		out.Details = c.details("")
+		if list.Missing[0].Object.Kind == "Node" && len(list.Details) > 0 { // The scheduler does not name the labels.
+			out.Facts = slices.Insert(out.Facts, 0, sheet.Fact{Label: "missing", Text: list.Details[0], Whole: true})
+		}
 		return out
 	}
 	out := sheet.Finding{Text: list.Message, Place: c.place(), Affects: others.affected(), Details: others.details("")}

@@ -34,6 +34,8 @@ func (w *weakness) trialKind() TrialKind {
 type Accepted struct {
 	file    string
 	entries []*acceptance
+	// spent are the entries that have accepted a deletion in an earlier change.
+	spent []*acceptance
 }
 
 // acceptance is an entry of the file.

@@ -22,7 +22,30 @@ func (a *Accepted) Since(old *Accepted) *Accepted {
 			return other.Deleted == entry.Deleted && other.Recreated == entry.Recreated && other.Reason == entry.Reason
 		})
 	}
-	return &Accepted{file: a.file, entries: slices.DeleteFunc(slices.Clone(a.entries), isSpent)}
+	rest := &Accepted{file: a.file}
+	for _, entry := range a.entries {
+		if isSpent(entry) {
+			rest.spent = append(rest.spent, entry)
+		} else {
+			rest.entries = append(rest.entries, entry)
+		}
+	}
+	return rest
+}
+
+// spentNotes explains why the entries that name an object do not count. a may be nil.
+func (a *Accepted) spentNotes(ref reports.Ref) (notes []reports.Note) {
+	for _, entry := range api.Deref(a, Accepted{}).spent {
+		if place := fmt.Sprintf("%s:%d", a.file, entry.Line); isNameOf(entry.Deleted+entry.Recreated, ref) {
+			message := place + " accepts nothing, because it is from an earlier change; give it a new reason to use it again"
+			notes = append(notes, reports.Note{Kind: reports.Remark, Code: CodeAcceptUnused, Subject: place, Message: message})
+		}
+	}
+	return notes
+}
+
+func isNameOf(name string, ref reports.Ref) bool {
+	return strings.EqualFold(name, ref.String()) || strings.EqualFold(name, nameOf(ref))
 }
 
 var objectName = regexp.MustCompile(`^[a-zA-Z0-9]+(/[^/*?\[\s]+){1,2}$`)
@@ -60,7 +83,7 @@ func (a *Accepted) recreates(ref reports.Ref) bool { return a.recreating(ref) !=
 
 func (a *Accepted) naming(ref reports.Ref, field func(*acceptance) string) *acceptance {
 	for _, entry := range api.Deref(a, Accepted{}).entries {
-		if strings.EqualFold(field(entry), ref.String()) || strings.EqualFold(field(entry), nameOf(ref)) {
+		if isNameOf(field(entry), ref) {
 			return entry
 		}
 	}

@@ -268,7 +268,9 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 	anywhere := with(stored, "accessModes:", "storageClassName: any, accessModes:") +
 		"\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: any}, provisioner: driver.longhorn.io}"
 	recreated := with(stored, "replicas: 1", "replicas: 1\n  strategy: {type: Recreate}")
+	local := func(text string) string { return with(text, "accessModes:", "storageClassName: local-path, accessModes:") }
 	update := func(text string) tree { return plain(with(text, "web:1", "web:2")) }
+	checkFirstRun(t, "new strategy with a volume of k3s", plain(local(recreated)), update(local(stored)), false)
 	never := []string{"not-ready"}
 	checkChanges(t, []changeCase{
 		{name: "old anti-affinity", old: plain(spread), present: update(spread)},

@@ -73,6 +73,7 @@ func (d *drill) suggestRecreating(f *reports.Tallied, before []api.Object) {
 		if entry := (acceptance{Recreated: refs.Of(o).String()}); slices.Contains(f.Objects, refs.Of(o)) {
 			d.result.toAccept = appendNew(d.result.toAccept, entry)
 			f.Details = append(slices.Clip(f.Details), entryLabel+": "+entry.String())
+			d.result.Notes = append(d.result.Notes, d.options.Accept.spentNotes(refs.Of(o))...)
 		}
 	}
 }

@@ -78,6 +78,7 @@ func (d *drill) addLoss(loss destruction.Loss, place reports.Place) {
 		wanted := acceptance{Deleted: loss.Object.String()}
 		f.Details = []string{entryLabel + ": " + wanted.String()}
 		d.result.toAccept = append(d.result.toAccept, wanted)
+		d.result.Notes = append(d.result.Notes, d.options.Accept.spentNotes(loss.Object)...)
 	}
 	d.addWeakness(d.excusedBy(entry), f)
 }

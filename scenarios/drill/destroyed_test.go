@@ -87,6 +87,10 @@ func TestAnEntryLetsARefusedObjectBeCreatedAgain(t *testing.T) {
 		{name: "entry", old: plain(shop), present: plain(reselected)},
 		{name: "mistake", old: plain(shop), present: plain(with(reselected, "targetPort: 8080", "targetPort: 9")), says: "targetPort"},
 	})
+	spent := accepting(t, "recreated: deployment/web")
+	checkFirstRuns(t, spent.Since(spent), []changeCase{
+		{name: "old entry", old: plain(shop), present: plain(reselected), says: "it is from an earlier change"},
+	})
 	checkFirstRuns(t, accepting(t, "recreated: persistentvolumeclaim/data"), []changeCase{
 		{name: "claim", old: plain(stored), present: plain(with(stored, "WriteOnce", "WriteOncePod")), says: "with the data on its volume"},
 	})

@@ -110,6 +110,13 @@ func TestNodesOfTheManifestsExist(t *testing.T) {
 	checkFirstRun(t, "lost label", withArgo("", "", old), withArgo("", "", with(updated, "labels: {disk: ssd}", "labels: {}")), true)
 }
 
+func TestANewSelectorNamesItsLabel(t *testing.T) {
+	selecting := with(migration, "Never", "Never, nodeSelector: {team: ops}")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "job", old: plain(shop), present: plain(shop + selecting), says: "nodes with the label team=ops"},
+	})
+}
+
 // readChange returns the notes about what is set aside, and whether the versions are the same.
 func readChange(t *testing.T, old, present tree) (notes []string, same bool, err error) {
 	t.Helper()
