@@ -277,6 +277,8 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
 		{name: "old volume", old: plain(stored), present: update(stored), says: "1 known defect"},
 		{name: "old volume of no zone", old: plain(anywhere), present: update(anywhere), says: "its roll-out finishes only"},
+		{name: "old volume is named", old: plain(stored), present: update(stored), says: "its roll-out finishes only"},
+		{name: "old volume of no zone is judged", old: plain(anywhere), present: update(anywhere), says: "judged 1 of 1 changed object"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
 	})
 }

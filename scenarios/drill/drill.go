@@ -60,6 +60,8 @@ type Options struct {
 	change *change
 	// keepsFindings lets trials follow a first run with findings.
 	keepsFindings bool
+	// staying are workloads of the old version whose new pods are assumed to come to the node that has their volume.
+	staying []*Workload
 }
 
 // Run carries out a drill with a scenario of scenarios.FromManifests, FromChange or FromCluster. All runs have the options' seed,
@@ -201,7 +203,7 @@ func (d *drill) isComplete() bool { return !d.result.partial && d.cluster.LeftOu
 func (o *Options) sameTrials() Options {
 	return Options{
 		Seed: o.Seed, Repeat: o.Repeat, Started: o.Started, Skip: o.Skip, Surge: o.Surge, NoRepair: o.NoRepair, Operators: o.Operators,
-		Batch: batch.Options{Jobs: o.Batch.Jobs},
+		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying,
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
@@ -54,6 +54,27 @@ func (d *drill) waitingForOwnVolumes(c *cluster.Cluster) (all []reports.Ref) {
 	return all
 }
 
+// notYetStaying returns the old workloads that wait for their own volumes, and that Options.staying lacks.
+func (d *drill) notYetStaying() (all []*Workload) {
+	for _, ref := range d.awaitVolumes {
+		if !slices.ContainsFunc(d.options.staying, func(w *Workload) bool { return w.ref == ref }) {
+			all = append(all, d.options.Baseline.inventory.find(ref))
+		}
+	}
+	return all
+}
+
+// noteStaying warns that a change begins roll-outs that were seen to hang, for a weakness of both versions.
+func (d *drill) noteStaying(workloads []*Workload) {
+	const text = "the change restarts %s, and %s; the old version has the same weakness; the strategy Recreate avoids it"
+	for _, w := range workloads {
+		d.result.Notes = append(d.result.Notes, reports.Note{
+			Kind: reports.Skipped, Code: manifests.CodeSetAside, Subject: "roll-out of " + w.Name, Objects: []reports.Ref{w.ref},
+			Message: fmt.Sprintf(text, w.Name, needsSameNode),
+		})
+	}
+}
+
 // workloadsOf returns those that the findings of a run are about.
 func (d *drill) workloadsOf(run *reports.Report) (all []*Workload) {
 	for _, f := range run.Findings() {
@@ -83,10 +104,8 @@ func (d *drill) keepOldVolumes(failed *reports.Report) {
 		d.baseline = newBaseline(d.options.Baseline, d.inventory, true)
 	}
 	const text = "a roll-out of %s never finishes if its new pod comes to another node; its volume %s is for one node, so use Recreate"
+	d.noteStaying(d.workloadsOf(failed))
 	for _, w := range d.workloadsOf(failed) {
-		for _, row := range diff.Rows(d.result.Diff, w.ref) {
-			row.NotJudged = needsSameNode
-		}
 		d.result.Notes = append(d.result.Notes, reports.Note{
 			Kind: reports.Remark, Code: codeSameNode, Subject: w.Name, Objects: []reports.Ref{w.ref}, Known: true,
 			Message: fmt.Sprintf(text, w.Name, w.singleNode),

@@ -86,6 +86,10 @@ func (d *drill) withFurtherAssumptions(ctx context.Context, o Options) (*drill, 
 	for round := 0; round < mostAssumptions && d.hasOldVersion() && d.result.NotReady != nil; round++ {
 		c, findings := d.options.change, d.result.NotReady.Findings()
 		next, err := c.versions.Excusing(c.before.scenario, findings)
+		if more := d.notYetStaying(); next == nil && err == nil && len(more) > 0 {
+			next = c.versions
+			o.staying = slices.Concat(o.staying, more)
+		}
 		if next == nil && err == nil {
 			next = c.versions.Tolerating(d.awaitVolumes, needsSameNode)
 		}

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -79,16 +80,13 @@ func canGetSecondNode(c *cluster.Cluster, pod *corev1.Pod) bool {
 // isInvented reports whether the drill chooses the number of a pool's nodes. It does not for stubs, or if an autoscaler does.
 func isInvented(p *cluster.NodePool) bool { return len(p.Names) == 0 && p.Scaling == nil }
 
-// addSecondNodes gives the default cluster at least two nodes in each zone. A scheduler that the user has configured stays.
+// addSecondNodes gives the default cluster at least two nodes in each zone.
 func addSecondNodes(t *cluster.Topology) {
 	t.NodePools = slices.Clone(t.NodePools)
 	for i := range t.NodePools {
 		if pool := &t.NodePools[i]; isInvented(pool) {
 			pool.Count = max(pool.Count, 2*max(len(pool.Zones), 1))
 		}
-	}
-	if t.Scheduler == nil {
-		t.Scheduler = schedulerWithOtherNode()
 	}
 }
 
@@ -98,8 +96,8 @@ const otherNodeProfile = `apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles: [{plugins: {score: {enabled: [{name: OtherNode, weight: 2}]}}}]`
 
-func schedulerWithOtherNode() *config.Configuration {
-	create := func(_ *runtime.Unknown, h *framework.Handle) (framework.Plugin, error) { return otherNode{h}, nil }
+func schedulerWithOtherNode(staying []*Workload) *config.Configuration {
+	create := func(_ *runtime.Unknown, h *framework.Handle) (framework.Plugin, error) { return otherNode{h, staying}, nil }
 	plugins := map[string]config.Factory{otherNode{}.Name(): create}
 	c, err := config.Load("the drill's scheduler", []byte(otherNodeProfile), config.Options{OutOfTree: plugins})
 	if err != nil {
@@ -110,7 +108,20 @@ func schedulerWithOtherNode() *config.Configuration {
 
 // otherNode is a Score plugin that takes chance out of where pods with a volume for one node go. Pods that start together stay
 // together. A later pod avoids the node on which a ready pod has its volume.
-type otherNode struct{ handle *framework.Handle }
+type otherNode struct {
+	handle *framework.Handle
+	// staying are the workloads whose later pods prefer that node instead.
+	staying []*Workload
+}
+
+// stays reports whether a pod belongs to one of them. The name of its ReplicaSet is that of the workload with a hash.
+func (p otherNode) stays(pod *corev1.Pod) bool {
+	owner := api.ControllerOf(&pod.ObjectMeta)
+	return owner != nil && slices.ContainsFunc(p.staying, func(w *Workload) bool {
+		hash, isOwn := strings.CutPrefix(owner.Name, w.ref.Name+"-")
+		return isOwn && !strings.Contains(hash, "-") && pod.Namespace == w.ref.Namespace
+	})
+}
 
 // Name implements framework.Plugin.
 func (otherNode) Name() string { return "OtherNode" }
@@ -118,10 +129,14 @@ func (otherNode) Name() string { return "OtherNode" }
 // Score implements framework.ScorePlugin.
 func (p otherNode) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
 	score := int64(framework.MaxNodeScore / 2)
+	stays := p.stays(c.Pod.Pod)
+	if stays {
+		score = framework.MinNodeScore
+	}
 	for _, other := range node.Pods {
 		switch {
 		case other.Pod.DeletionTimestamp != nil || !p.shareVolume(c.Pod.Pod, other.Pod):
-		case api.IsPodReady(other.Pod):
+		case api.IsPodReady(other.Pod) && !stays:
 			return framework.MinNodeScore, nil
 		default:
 			score = framework.MaxNodeScore

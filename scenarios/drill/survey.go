@@ -109,6 +109,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		if d.takeStock(run.Cluster()); applying != nil {
 			d.judgeChange(run.Cluster().Store(), applying)
 			d.judgeTransition(between)
+			d.noteStaying(d.options.staying)
 			d.judgeReferences(run.Cluster().Store(), dangling)
 		}
 		d.lacksSecondNodes = d.scenario.DefaultNodes && !d.secondNodes && needsSecondNodes(run.Cluster(), d.inventory)
@@ -127,6 +128,9 @@ func (d *drill) adapt(t *cluster.Topology) {
 	}
 	if d.secondNodes {
 		addSecondNodes(t)
+	}
+	if t.Scheduler == nil && (d.secondNodes || len(d.options.staying) > 0) { // A scheduler that the user has configured stays.
+		t.Scheduler = schedulerWithOtherNode(d.options.staying)
 	}
 }
 
