@@ -37,6 +37,8 @@ func (e Edit) Row(isRead bool) *File {
 		return nil
 	case HasSameData(e):
 		return &File{Path: e.Path}
+	case isRead && filepath.Base(e.Path) == "gotk-components.yaml":
+		return &File{Path: e.Path, NotJudged: "it installs Flux itself, whose own pods are not simulated"}
 	case isRead:
 		return &File{Path: e.Path, NotJudged: NoObject}
 	}
