@@ -268,7 +268,9 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 	anywhere := with(stored, "accessModes:", "storageClassName: any, accessModes:") +
 		"\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: any}, provisioner: driver.longhorn.io}"
 	recreated := with(stored, "replicas: 1", "replicas: 1\n  strategy: {type: Recreate}")
-	local := func(text string) string { return with(text, "accessModes:", "storageClassName: local-path, accessModes:") }
+	local := func(text string) string {
+		return with(text, "accessModes:", "storageClassName: local-path, accessModes:")
+	}
 	update := func(text string) tree { return plain(with(text, "web:1", "web:2")) }
 	checkFirstRun(t, "new strategy with a volume of k3s", plain(local(recreated)), update(local(stored)), false)
 	never := []string{"not-ready"}
@@ -277,6 +279,10 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 		{name: "new anti-affinity", old: plain(shop), present: update(spread), want: never},
 		{name: "old volume", old: plain(stored), present: update(stored), says: "1 known defect"},
 		{name: "old volume of no zone", old: plain(anywhere), present: update(anywhere), says: "its roll-out finishes only"},
+		{
+			name: "new workload on k3s", old: plain(local(recreated)), present: plain(local(recreated + "\n---" + with(recreated, "web", "db"))),
+			want: []string{"defect all-replicas-lost"},
+		},
 		{name: "old volume is named", old: plain(stored), present: update(stored), says: "its roll-out finishes only"},
 		{name: "old volume of no zone is judged", old: plain(anywhere), present: update(anywhere), says: "judged 1 of 1 changed object"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},

@@ -5,10 +5,12 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 
@@ -36,10 +38,17 @@ func WayOf(c *cluster.Cluster, node string) Way {
 	switch {
 	case scaled && t.Autoscaler.Name == karpenter.Name, t.Autoscaler.IsExternal() && !imported && o.GetLabels()[karpenter.NodePoolLabel] != "":
 		return Removed
-	case scaled, !imported && !t.FromKind, isManaged(o.(*corev1.Node)):
+	case scaled, !imported && !t.FromKind && !assumesK3s(c), isManaged(o.(*corev1.Node)):
 		return Replaced
 	}
 	return Returns
+}
+
+// assumesK3s reports whether a stub stands for the local volumes of k3s, which replaces no machines.
+func assumesK3s(c *cluster.Cluster) bool {
+	o, _ := c.Store().Get(api.StorageClasses, "local-path")
+	class, exists := o.(*storagev1.StorageClass)
+	return exists && refs.IsStub(class) && class.Provisioner == "rancher.io/local-path"
 }
 
 // groupKeys are the labels and annotations of nodes whose machines a provider replaces.
