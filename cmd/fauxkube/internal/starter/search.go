@@ -125,8 +125,8 @@ func (s *search) keepsFiles(c *candidate) bool {
 	if i >= 0 {
 		c.learnFrom(s.roots[i])
 	}
-	s.roots = slices.DeleteFunc(s.roots, func(r *candidate) bool { return !r.isGiven && !r.isHeir && c.overlaps(r) })
-	s.roots = append(s.roots, c)
+	repeats := func(r *candidate) bool { return !r.isGiven && (c.hasInputsOf(r) || !r.isHeir && c.overlaps(r)) }
+	s.roots = append(slices.DeleteFunc(s.roots, repeats), c)
 	return true
 }
 
