@@ -45,6 +45,8 @@ spec: {namespaceResourceBlacklist: [{group: batch, kind: Job}]}
 	const lacking, variables = "dependsOn: [{name: database}]", "postBuild: {substitute: {a: b}}"
 	ordered, outside := add(flux, "apps", "dependsOn: [{name: other}]"), add(flux, "apps", lacking)
 	external := flux.replacing("app.yaml", "name: shop}}", "name: platform}}").replacing("app.yaml", "./other", "./elsewhere")
+	chart := withArgo("", "", "").and("apps/Chart.yaml", "{apiVersion: v2, name: web, version: 1.0.0}")
+	chart = chart.and("apps/crds/all.yaml", "").and("apps/templates/all.yaml", settings)
 	for name, c := range map[string]struct {
 		old, present tree
 		place        string
@@ -55,6 +57,7 @@ spec: {namespaceResourceBlacklist: [{group: batch, kind: Job}]}
 		"cycle":      {ordered, add(ordered, "other", "dependsOn: [{name: shop}]"), "app.yaml:15"},
 		"dependent":  {ordered, add(ordered, "other", lacking).replacing("apps/shop.yaml", "settings", "renamed"), "app.yaml:15"},
 		"variable":   {flux, add(flux, "apps", variables).replacing("apps/shop.yaml", "a: b", `a: "${a[}"`), "shop.yaml:3"},
+		"values":     {chart, chart.replacing("app.yaml", "path: apps", "path: apps, helm: {valueFiles: [a.yaml]}"), "app.yaml:7"},
 		"project":    {argo, argo.replacing("apps/shop.yaml", settings, migration), "shop.yaml:3"},
 
 		"dependency from outside": {outside, add(outside, "other", lacking), ""},

@@ -113,7 +113,7 @@ func (d *drill) withFurtherAssumptions(ctx context.Context, o Options) (*drill, 
 // findings are those of the change. The result may be nil.
 func (c *change) assumingUpgrade(ctx context.Context, findings []reports.Finding) (*manifests.Versions, error) {
 	old := c.before
-	if !slices.ContainsFunc(findings, c.versions.MayBeOfUpgrade) {
+	if !slices.ContainsFunc(findings, c.versions.MayBeOfUpgrade) && !c.versions.RefusesUnchanged(findings) {
 		return nil, nil
 	}
 	upgrade, _, err := manifests.VersionsOf(old.scenario).Again(old.scenario, nil, old.restLimit())
@@ -123,6 +123,9 @@ func (c *change) assumingUpgrade(ctx context.Context, findings []reports.Finding
 	result, err := old.deploy(ctx, upgrade)
 	if err != nil {
 		return nil, err
+	}
+	if next, err := c.versions.RefusingAgain(findings, result.findings); next != nil || err != nil {
+		return next, err
 	}
 	return c.versions.AssumingUpgrade(result.findings)
 }

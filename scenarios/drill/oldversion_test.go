@@ -110,6 +110,13 @@ func TestNodesOfTheManifestsExist(t *testing.T) {
 	checkFirstRun(t, "lost label", withArgo("", "", old), withArgo("", "", with(updated, "labels: {disk: ssd}", "labels: {}")), true)
 }
 
+func TestAnObjectThatCannotBeAppliedTwiceFailsNoChange(t *testing.T) {
+	stored := withVolume("strategy: {type: Recreate}", "")
+	unset := with(stored, "accessModes:", "storageClassName: null, accessModes:")
+	checkFirstRun(t, "in both", plain(unset), plain(unset+settings), false)
+	checkFirstRun(t, "new", plain(stored), plain(unset), true)
+}
+
 func TestANewSelectorNamesItsLabel(t *testing.T) {
 	selecting := with(migration, "Never", "Never, nodeSelector: {team: ops}")
 	checkFirstRuns(t, nil, []changeCase{

@@ -58,7 +58,7 @@ func Load(file string, kinds []Action) ([]*Scenario, error) {
 
 func fileError(file string, err error) error {
 	if errors.Is(err, os.ErrNotExist) {
-		return &Error{File: file, What: "no such file"}
+		return &Error{File: file, What: "no such file", Cause: os.ErrNotExist}
 	}
 	if pathError := new(os.PathError); errors.As(err, &pathError) {
 		err = pathError.Err

@@ -127,3 +127,37 @@ func (r *reader) setAsideIfStuck(u *gitops.Unit) {
 	u.Skipped, u.SetAside = true, true
 	u.Objects, u.Configures, u.NewNamespace = nil, nil, nil
 }
+
+// RefusingAgain sets aside the objects that get the same refusal in the change and in an upgrade of the old version to itself.
+// It returns nil if there are none.
+func (v *Versions) RefusingAgain(ofChange, ofUpgrade []reports.Finding) (*Versions, error) {
+	k := v.known.clipped()
+	before := refusalsOfSteps(ofUpgrade)
+	for _, r := range v.unchangedRefusals(ofChange) {
+		if slices.Contains(before, r) {
+			r.lasts = true
+			k.addRefusals(r)
+		}
+	}
+	if len(k.refused) == len(v.known.refused) {
+		return nil, nil
+	}
+	return v.knowing(*k)
+}
+
+// RefusesUnchanged reports whether a step could not write an object that is the same in both versions.
+func (v *Versions) RefusesUnchanged(findings []reports.Finding) bool {
+	return len(v.unchangedRefusals(findings)) > 0
+}
+
+func (v *Versions) unchangedRefusals(findings []reports.Finding) []refusal {
+	before, after := textsOf(v.earlier.in), textsOf(v.present.in)
+	return slices.DeleteFunc(refusalsOfSteps(findings), func(r refusal) bool { return after[r.ref] == "" || before[r.ref] != after[r.ref] })
+}
+
+func refusalsOfSteps(findings []reports.Finding) (all []refusal) {
+	for _, f := range findings {
+		all = append(all, refusalsOfStep(f)...)
+	}
+	return all
+}

@@ -1,6 +1,11 @@
 package folders
 
-import "strings"
+import (
+	"errors"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
 
 // Elsewhere returns a Read that looks for each path in the place that where returns.
 func Elsewhere(read Read, where func(path string) string) Read {
@@ -10,6 +15,12 @@ func Elsewhere(read Read, where func(path string) string) Read {
 				return read(where(plain) + suffix)
 			}
 		}
-		return read(where(path))
+		data, err := read(where(path))
+		if problem, ok := errors.AsType[*format.Error](err); ok && problem.File == where(path) {
+			renamed := *problem
+			renamed.File = path // The other place is often a temporary folder.
+			return data, &renamed
+		}
+		return data, err
 	}
 }
