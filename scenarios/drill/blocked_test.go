@@ -58,6 +58,7 @@ spec: {namespaceResourceBlacklist: [{group: batch, kind: Job}]}
 		"dependent":  {ordered, add(ordered, "other", lacking).replacing("apps/shop.yaml", "settings", "renamed"), "app.yaml:15"},
 		"variable":   {flux, add(flux, "apps", variables).replacing("apps/shop.yaml", "a: b", `a: "${a[}"`), "shop.yaml:3"},
 		"values":     {chart, chart.replacing("app.yaml", "path: apps", "path: apps, helm: {valueFiles: [a.yaml]}"), "app.yaml:7"},
+		"namespace":  {flux, flux.replacing("apps/shop.yaml", ", namespace: default", ""), "shop.yaml:5"},
 		"project":    {argo, argo.replacing("apps/shop.yaml", settings, migration), "shop.yaml:3"},
 
 		"dependency from outside": {outside, add(outside, "other", lacking), ""},

@@ -41,7 +41,7 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 			all = append(all, lossOnSheet(f))
 		case f.Reason == reasonBlocked:
 			all = append(all, blockedOnSheet(f))
-		case f.Code == CodeServiceCutOff:
+		case f.Code == CodeServiceCutOff && f.Cause != nil && f.Cause.Origin != nil:
 			facts := []sheet.Fact{{Label: sheet.NotTried, Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
 			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Place: f.Place.String(), Facts: facts})
 		case c == nil:

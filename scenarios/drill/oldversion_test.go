@@ -51,8 +51,9 @@ func checkFirstRun(t *testing.T, name string, old, present tree, fails bool) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		t.Parallel()
-		if r := firstRunOfChange(t, old, present).finish(); (len(r.Findings) > 0) != fails {
-			t.Errorf("want a failure: %v\n%s", fails, textOf(t, r))
+		r := firstRunOfChange(t, old, present).finish()
+		if text := textOf(t, r); (len(r.Findings) > 0) != fails {
+			t.Errorf("want a failure: %v\n%s", fails, text)
 		}
 	})
 }

@@ -207,7 +207,7 @@ func (r *reader) decodeUnit(u *gitops.Unit) (all []kubectl.Manifest) {
 		r.placeMistakesAt(first, object.Place)
 		r.setPlace(cmp.Or(object.Place, u.Place), decoded...)
 		if u.GetKind() == gitops.Kustomization && len(decoded) == 1 && object.GetNamespace() == "" && decoded[0].Object().GetNamespace() != "" {
-			r.problems = append(r.problems, u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", object.GetKind(), object.GetName()))
+			r.problems = append(r.problems, u.WithoutNamespace(object))
 		}
 		all = append(all, decoded...)
 	}

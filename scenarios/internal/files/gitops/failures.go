@@ -29,6 +29,11 @@ type refusedError struct{ error }
 
 func (e refusedError) Unwrap() error { return e.error }
 
+// WithoutNamespace returns the error for an object of a Kustomization that needs a namespace and has none.
+func (u *Unit) WithoutNamespace(o Object) error {
+	return refusedError{u.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", o.GetKind(), o.GetName())}
+}
+
 // Blocks reports whether an error leaves a unit unready although no file is unreadable.
 func Blocks(err error) bool {
 	return errors.As(err, new(missingError)) || errors.As(err, new(absentError)) || errors.As(err, new(refusedError))

@@ -425,7 +425,7 @@ func (f *follower) add(parent *Unit, objects []Object) {
 			continue
 		}
 		if parent != nil && parent.GetKind() == Kustomization && o.GetNamespace() == "" && !f.skips(ref) {
-			f.refuse(ref, parent.Problem("spec.targetNamespace", "%s %s has no namespace, which Flux refuses", ref.Kind, ref.Name))
+			f.refuse(ref, parent.Fails(parent.WithoutNamespace(o)))
 		}
 		o.SetNamespace(ref.Namespace)
 		f.downloads.nameRepositories(o)

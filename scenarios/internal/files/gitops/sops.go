@@ -18,7 +18,7 @@ func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
 		return nil
 	}
 	if !configured && !o.marked("decrypt", "disabled") {
-		return u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)
+		return refusedError{u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)}
 	}
 	f.warnings.add(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
 	o.redact()
