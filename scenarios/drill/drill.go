@@ -39,6 +39,8 @@ type Options struct {
 	TryFixes bool
 	// DeployAgain deploys the manifests of the scenario a second time, and notes the harm that only this does.
 	DeployAgain bool
+	// Full tries all workloads, also those that a change cannot affect, and lets each trial repeat the whole first run.
+	Full bool
 
 	// The following options apply only to a scenario whose spec.cluster.from has workloads.
 
@@ -203,7 +205,7 @@ func (d *drill) isComplete() bool { return !d.result.partial && d.cluster.LeftOu
 func (o *Options) sameTrials() Options {
 	return Options{
 		Seed: o.Seed, Repeat: o.Repeat, Started: o.Started, Skip: o.Skip, Surge: o.Surge, NoRepair: o.NoRepair, Operators: o.Operators,
-		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying,
+		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying, Full: o.Full,
 	}
 }
 
