@@ -202,7 +202,8 @@ func (d *drill) noteUnused() {
 		return
 	}
 	for _, entry := range d.options.Accept.entries {
-		if place := fmt.Sprintf("%s:%d", d.options.Accept.file, entry.Line); !d.used[entry] {
+		mayBeUntried := entry.Workload != "" && (d.options.scope != nil || d.isInert)
+		if place := fmt.Sprintf("%s:%d", d.options.Accept.file, entry.Line); !d.used[entry] && !mayBeUntried {
 			why := "the trials found no such weakness of " + entry.Workload
 			if entry.Workload == "" {
 				why = "no change destroys " + entry.Deleted + entry.Recreated

@@ -140,7 +140,7 @@ func (d *drill) count(planned *trial, r *trialResult) {
 	}
 	t.Lost, t.Added, t.ControlPlaneDown, t.Seconds = r.Lost, r.Added, r.ControlPlaneDown, r.Watched.Seconds()
 	c.Covered += 1 + len(t.Equivalent)
-	for _, h := range r.Hits {
+	for _, h := range d.inScope(r.Hits) {
 		w, o := d.inventory.workloads[h.Workload], h.Outcome
 		o.watched, o.obstacle, o.avoidable = h.Watched, h.Cause, h.Avoidable
 		o.recorded = h.Recorded

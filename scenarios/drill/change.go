@@ -21,6 +21,8 @@ type Change struct {
 	Removed []reports.Ref `json:"removed,omitempty"`
 	// WentBack is true if going back was tried. A note says if that has done harm.
 	WentBack bool `json:"wentBack"`
+	// Unaffected names the workloads that were not tried, because the change cannot affect them.
+	Unaffected []string `json:"unaffected,omitempty"`
 }
 
 // change is what a drill knows about the version before its scenario's deployment.
@@ -161,6 +163,14 @@ func (c *change) markKnown(notes []reports.Note) {
 			return other.Code == n.Code && isAlike && (n.IsDefect() && n.Subject != "" || !slices.ContainsFunc(n.Objects, isNew))
 		})
 	}
+}
+
+// unaffected counts the workloads that were not tried. c may be nil.
+func (c *Change) unaffected() int {
+	if c == nil {
+		return 0
+	}
+	return len(c.Unaffected)
 }
 
 // hasOldVersion is false for a change of an imported cluster. c may be nil.

@@ -25,7 +25,7 @@ func (d *drill) conclude() {
 	}
 	r.Workloads = []*Workload{}
 	for _, w := range d.inventory.workloads {
-		if !w.isPassive() || len(victims[w.Name]) > 0 {
+		if !w.isPassive() && d.options.scope.Has(w.ref) || len(victims[w.Name]) > 0 {
 			w.sumUp(d.cluster.Trials, victims[w.Name])
 			w.lostBefore = d.baseline.lostBeforeScaleDown(w)
 			r.Workloads = append(r.Workloads, w)

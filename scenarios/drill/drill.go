@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/reach"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -64,6 +65,8 @@ type Options struct {
 	keepsFindings bool
 	// staying are workloads of the old version whose new pods are assumed to come to the node that has their volume.
 	staying []*Workload
+	// scope has the workloads that are tried. The first run of a change sets it.
+	scope reach.Set
 }
 
 // Run carries out a drill with a scenario of scenarios.FromManifests, FromChange or FromCluster. All runs have the options' seed,
@@ -96,7 +99,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if before := d.options.change.drillBefore(); before != nil && before.result.NotReady != nil {
 		return before.result, nil
 	}
-	if err := d.survey(ctx); err != nil {
+	if err := d.surveyLikeOld(ctx); err != nil {
 		return nil, err
 	}
 	if d, err = d.withFurtherAssumptions(ctx, o); err != nil {
@@ -109,6 +112,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if d.isInert {
 		d.plan = nil
 	}
+	d.narrowOld(d.options.change.drillBefore())
 	if err = d.try(ctx, d.options.change.drillBefore()); o.Batch.Split.Sharding() {
 		return nil, err
 	}
@@ -205,7 +209,7 @@ func (d *drill) isComplete() bool { return !d.result.partial && d.cluster.LeftOu
 func (o *Options) sameTrials() Options {
 	return Options{
 		Seed: o.Seed, Repeat: o.Repeat, Started: o.Started, Skip: o.Skip, Surge: o.Surge, NoRepair: o.NoRepair, Operators: o.Operators,
-		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying, Full: o.Full,
+		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying, Full: o.Full, scope: o.scope,
 	}
 }
 

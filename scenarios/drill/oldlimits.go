@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -14,6 +15,30 @@ import (
 
 // Whether a roll-out finishes can depend on the number of nodes, which the default cluster only guesses. If the old version has the same
 // rules, the user's cluster is taken to suit them, and a change does not fail for them.
+
+// surveyLikeOld is survey, but first tries the nodes that the old version has needed. They stay if the change needs no others.
+func (d *drill) surveyLikeOld(ctx context.Context) error {
+	old := d.options.change.drillBefore()
+	if !d.hasOldVersion() || d.options.Full || old.enlarged == 0 && !old.secondNodes {
+		return d.survey(ctx)
+	}
+	usual, err := newDrill(d.scenario, d.options)
+	if err != nil {
+		return err
+	}
+	d.enlarged, d.secondNodes = old.enlarged, old.secondNodes
+	if err := d.survey(ctx); err != nil {
+		return err
+	}
+	if d.baseline == nil || !d.baseline.neutral {
+		*d = *usual
+		return d.survey(ctx)
+	}
+	if n := findNote(old.result.Notes, &reports.Note{Code: codeEnlarged}); n != nil {
+		d.result.Notes = append(d.result.Notes, *n)
+	}
+	return nil
+}
 
 // nodesForSurge returns how many nodes the default cluster needs so that a change can replace pods that each need a node. The old
 // version runs with the same rules, so the user's cluster has them. It is 0 if no such pod waits.

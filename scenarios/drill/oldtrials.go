@@ -24,7 +24,7 @@ func (d *drill) tryNewFirst(ctx context.Context) error {
 	}
 	old := d.options.change.before
 	needed := slices.DeleteFunc(slices.Clone(old.plan), func(t trial) bool {
-		return !slices.ContainsFunc(results, func(r trialResult) bool { return d.isComparedWith(&r, t.Kind) })
+		return !slices.ContainsFunc(results, func(r trialResult) bool { return d.isComparedWith(&r, &t) })
 	})
 	before, err := d.runAll(ctx, needed)
 	if err != nil {
@@ -64,12 +64,16 @@ func (d *drill) progress(done, of int) {
 	}
 }
 
-// isComparedWith reports whether judging a result may look at the old version's trials of a kind. It follows isWorse.
-func (d *drill) isComparedWith(r *trialResult, kind TrialKind) bool {
+// isComparedWith reports whether judging a result may look at a trial of the old version. It follows isWorse.
+func (d *drill) isComparedWith(r *trialResult, old *trial) bool {
+	kind := old.Kind
 	if r.Of.Kind == kind && (len(r.Findings) > 0 || r.Upgrade != nil && r.Upgrade.Unfinished != "") {
 		return true
 	}
-	return slices.ContainsFunc(r.Hits, func(h hit) bool {
+	if scope := d.options.scope; scope != nil && !old.concerns(scope) {
+		return false
+	}
+	return slices.ContainsFunc(d.inScope(r.Hits), func(h hit) bool {
 		w := d.inventory.workloads[h.Workload]
 		isHarmed := !h.Recovered || h.Blocked || h.AfterRepair || h.WithoutRoom > 0 || h.Lowest == 0 || w.quorum.needsMajority
 		isHarmed = isHarmed || h.LostRequests > 0 && kind.loses() && d.baseline.isScaledDown(w)

@@ -52,6 +52,7 @@ func (d planner) planTrials() {
 		d.plan = append(d.plan, t)
 	}
 	d.plan = slices.DeleteFunc(append(d.plan, d.rollOuts()...), func(t trial) bool { return d.skips(t.Name) })
+	d.narrow()
 	if limit := d.options.MaxTrials; limit > 0 && len(d.plan) > limit {
 		d.cutShort(len(d.plan)-limit, "the number of trials is limited")
 		d.plan = d.plan[:limit]
@@ -61,7 +62,7 @@ func (d planner) planTrials() {
 // needsTrials is false if the first run is a test by itself: it deploys a change, or only Jobs and pods that never move to another node.
 func (d *drill) needsTrials() bool {
 	if d.isImported() {
-		return true
+		return d.options.scope == nil
 	}
 	if manifests.VersionsOf(d.scenario).MayBeEmpty() || d.hasOldVersion() {
 		return false
@@ -244,7 +245,7 @@ func (d planner) rollOuts() (trials []trial) {
 	for i, w := range d.inventory.workloads {
 		reason, owner := heldBack(w.object), api.ControllerOf(api.Meta(w.object))
 		switch {
-		case w.isPassive():
+		case w.isPassive(), !d.options.scope.Has(w.ref):
 			continue
 		case w.ofOperator, owner != nil && isHandled(d.first, owner.Kind), d.isImported() && patches.IsOfPlatform(w.object):
 			reason = "its operator decides that"

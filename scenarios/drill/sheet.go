@@ -180,7 +180,7 @@ func (v *overview) reason() string {
 	switch {
 	case r.Trials == 0 && r.Change == nil && len(r.Findings) == 0 && !r.partial:
 		return "the installation succeeds, and no trial applies"
-	case r.Trials == 0 && !r.Change.hasOldVersion():
+	case r.Trials == 0 && !r.Change.hasOldVersion() && r.Change.unaffected() == 0:
 		return "nothing was tried"
 	case r.Failed():
 		return r.whyFailed()
@@ -271,6 +271,9 @@ func (r *Result) extent() string {
 	}
 	if r.FixTrials > 0 {
 		text += fmt.Sprintf(", and %d with changes", r.FixTrials)
+	}
+	if n := r.Change.unaffected(); n > 0 {
+		text += "; " + layout.Count(n, "unaffected workload") + " not tried"
 	}
 	return text
 }

@@ -106,7 +106,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))
 	}
 	if ready {
-		if d.takeStock(run.Cluster()); applying != nil {
+		if d.takeStock(run.Cluster(), before); applying != nil {
 			d.judgeChange(run.Cluster().Store(), applying)
 			d.judgeTransition(between)
 			d.noteStaying(d.options.staying)
@@ -193,8 +193,8 @@ func hasLike(all []*reports.Tallied, f *reports.Tallied) bool {
 	return slices.ContainsFunc(all, func(other *reports.Tallied) bool { return other.Key() == f.Key() && other.Object == f.Object })
 }
 
-// takeStock describes the end of the first run, and plans the trials.
-func (d *drill) takeStock(c *cluster.Cluster) {
+// takeStock describes the end of the first run, and plans the trials. before has the objects with which a change began.
+func (d *drill) takeStock(c *cluster.Cluster, before []api.Object) {
 	r, known := d.result, d.options.Baseline
 	d.inventory = takeInventory(c, d.options.Operators.table(), d.twin.PodWebhooks)
 	d.inventory.clients = d.inventory.clients.WithLateListeners(knownStarts(d))
@@ -221,6 +221,9 @@ func (d *drill) takeStock(c *cluster.Cluster) {
 	r.Workloads = slices.DeleteFunc(slices.Clone(r.Workloads), (*Workload).isPassive)
 	if known != nil {
 		d.baseline = newBaseline(known, d.inventory, d.options.Before != nil)
+	}
+	if d.options.change != nil {
+		d.options.scope = planner{d, c}.reachOfChange(before)
 	}
 	planner{d, c}.planTrials()
 	stateAssumptions(d, c)

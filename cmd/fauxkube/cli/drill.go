@@ -28,6 +28,7 @@ type drillFlags struct {
 	accept, operators, patches string
 	surge                      count
 	noRepair, noFixes, strict  bool
+	full                       bool
 	// accepted takes the place of the file accept for a target of a project.
 	accepted *drill.Accepted
 }
@@ -75,6 +76,7 @@ stayed broken, or blocked a drain or a roll-out, or a dependency such as DNS was
 	c.Flags().BoolVar(&f.noRepair, "no-repair", false, "leave lost machines down, and their Nodes in the cluster")
 	c.Flags().BoolVar(&f.strict, "strict", false, "also fail for each defect, such as a single replica, lost requests or a wrong port")
 	c.Flags().BoolVar(&f.noFixes, "no-fixes", false, "try no changes, which saves up to half of the time")
+	c.Flags().BoolVar(&f.full, "full", false, "also try what a change cannot affect, and install the manifests anew for each trial")
 	c.Flags().StringVar(&f.patches, "patches", "", "write the changes that have helped to `FOLDER`, as a kustomize component")
 	f.addStubs(c.Flags())
 	f.from.add(c.Flags())
@@ -165,22 +167,20 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	first := newJob(sources[0], scenarios.Options{Seed: seedsOf(sources[0], f.seeds)[0]})
 	o := drill.Options{
 		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(), Accept: accepted, Surge: int(f.surge),
-		Operators: operators, NoRepair: f.noRepair, Strict: f.strict, TryFixes: !f.noFixes, DeployAgain: true,
+		Operators: operators, NoRepair: f.noRepair, Strict: f.strict, TryFixes: !f.noFixes, DeployAgain: true, Full: f.full,
 	}
 	words := append([]string{"fauxkube", "drill"}, first.options.GetFlags...)
 	if f.surge > 0 {
 		words = append(words, "--surge", fmt.Sprint(f.surge))
 	}
-	if f.noRepair {
-		words = append(words, "--no-repair")
-	}
+	words = append(words, f.trialWords()...)
 	if o.Batch.Journal != "" {
 		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first})+strings.Join(words[2+len(first.options.GetFlags):], " ")+operators.Fingerprint())
 	}
 	words = append(words, f.judgingWords()...)
 	if f.from.options != nil { // No flags name both versions.
 		words = []string{"fauxkube", "drill", "--from", f.from.name, "--seed", uintText(o.Seed)}
-		words = append(words, f.download.words()...)
+		words = slices.Concat(words, f.download.words(), f.trialWords())
 	}
 	if f.from.version != nil { // The other commands have no such flag.
 		o.GetFlags = nil
@@ -191,6 +191,17 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	}
 	result, err := drill.Run(ctx, first.scenario, o)
 	return first.scenario.Metadata.Name, result, err
+}
+
+// trialWords returns the flags that say how the trials are run.
+func (f *drillFlags) trialWords() (words []string) {
+	if f.noRepair {
+		words = append(words, "--no-repair")
+	}
+	if f.full {
+		words = append(words, "--full")
+	}
+	return words
 }
 
 // judgingWords returns the flags that say how the trials are judged.

@@ -239,8 +239,6 @@ func (f *drillFlags) command() string {
 	if f.from.name != "" {
 		words = append(words, "--from", f.from.name)
 	}
-	if f.noRepair {
-		words = append(words, "--no-repair")
-	}
+	words = append(words, f.trialWords()...)
 	return layout.Command(append(words, f.judgingWords()...)...)
 }

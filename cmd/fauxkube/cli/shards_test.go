@@ -118,7 +118,7 @@ func withoutHostTimes(name, text string) []byte {
 // sharedFlags are the flags that a part records, and that the merge takes from it. None may name a file to write.
 var sharedFlags = strings.Fields(`accept accept-inactive accept-unready all-heartbeats arrivals autoscaler budget chart cluster cost-table kubernetes-version
 	create-namespaces csi-drivers duration explain external-control-plane faults file for ignore instance-types kustomize skip-source source load metric mode namespace
-	no-experiments allow-repository download
+	no-experiments allow-repository download full
 	no-fixes no-repair nodes only operators place plant pods policy process prune recursive release restore retry run scheduler second-runs seed seeds set
 	skip-unknown-kinds strict surge ties today trace values vary whole-cluster columns window scheduler-manifests scheduler-program
 	from node-mtbf node-repair ready-when`)

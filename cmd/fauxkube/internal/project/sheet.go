@@ -143,13 +143,19 @@ func (p part) hasAccepted() bool {
 }
 
 func (r *Result) extent(parts []part) string {
-	trials := 0
+	trials, unaffected := 0, 0
 	for _, p := range parts {
 		if p.Drill != nil {
 			trials += p.Drill.Trials
 		}
+		if p.Drill != nil && p.Drill.Change != nil {
+			unaffected += len(p.Drill.Change.Unaffected)
+		}
 	}
 	text := layout.Count(trials, "trial")
+	if unaffected > 0 {
+		text += ", " + layout.Count(unaffected, "unaffected workload") + " not tried"
+	}
 	if unchanged := len(r.Targets) - len(parts); unchanged > 0 {
 		text += ", " + layout.Count(unchanged, "target") + " unchanged"
 	}
