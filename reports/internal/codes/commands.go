@@ -28,6 +28,7 @@ var drills = []Row{
 	{Code: "change-not-judged", Meaning: "changed objects or files are not judged"},
 	{Code: "nothing-tried", Kind: Finding, Meaning: "no workload can be drilled"},
 	{Code: "not-tried", Class: Assumption, Topic: Unjudged, Meaning: "some trials were left out"},
+	{Code: "unaffected", Level: Detail, Meaning: "a change cannot affect some workloads, so they are not tried"},
 	{Code: "equivalent-trials", Level: Detail, Meaning: "the loss of a node is covered by that of an equal node"},
 	{Code: "drill-assumes", Level: Detail, Class: Assumption, Meaning: "what every drill assumes, such as the requests of clients"},
 	{Code: "operators-assumed", Class: Assumption, Topic: StandIn, Meaning: "a drill assumes what these operators do with lost pods"},
