@@ -103,12 +103,16 @@ func (d *discovery) repeats(c *candidate) bool {
 }
 
 func (c *candidate) deploys(file string) bool {
-	namesSingleFiles := len(c.Files) > 0 && slices.Equal(c.Files, project.Paths(c.own))
-	if namesSingleFiles && path.Dir(file) == path.Join(c.folder.path, "flux-system") {
-		return false // It only looks there for Flux's version. That folder is the better root, because it also finds new files.
+	if len(c.Files) > 0 && !c.Recursive && !c.isFixed && !c.hasBootstrap() && path.Dir(file) == path.Join(c.folder.path, "flux-system") {
+		return false // It only looks there for Flux's version. That folder is the better root, because it also has Flux and new files.
 	}
 	readsAll := c.Chart == "." && !c.mayDeployOthers // A chart may read all files of its folder.
 	return !readsAll && !c.isUnreadable() && c.files[c.folder.tree.resolved(file)]
+}
+
+// hasBootstrap reports whether the objects include the controllers of Flux.
+func (r *reading) hasBootstrap() bool {
+	return slices.ContainsFunc(r.objectsOf(workloadKinds), func(o reports.Ref) bool { return o.Name == "kustomize-controller" })
 }
 
 func (c *candidate) isDeployedBy(other *candidate) bool {
