@@ -34,6 +34,11 @@ func blamedFor(c *Cause) []reports.Ref {
 		return []reports.Ref{refs.To(api.PodDisruptionBudgets, c.subject)}
 	case c.Kind == CauseQuota:
 		return []reports.Ref{refs.To(api.ResourceQuotas, c.subject)}
+	case c.Kind == CauseRollOutBlocked && len(c.weaknesses) > 0:
+		w := &c.weaknesses[0]
+		if quota := w.outcome.obstacle.Quota; quota != "" {
+			return []reports.Ref{w.workload.ref, refs.To(api.ResourceQuotas, api.Key(w.workload.ref.Namespace, quota))}
+		}
 	}
 	return nil
 }

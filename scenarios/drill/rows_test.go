@@ -138,3 +138,20 @@ func TestAFindingPointsAtTheChangedObject(t *testing.T) {
 		t.Errorf("got:\n%s", text)
 	}
 }
+
+func TestAResultSaysWhatOnlyTheRealClusterShows(t *testing.T) {
+	t.Parallel()
+	secured := func(fields string) string {
+		return with(shop, "env: []", "env: []\n        securityContext: {"+fields+"}")
+	}
+	for _, c := range []struct{ old, present, says string }{
+		{shop, secured("runAsNonRoot: true"), "starts only if its image names a user"},
+		{shop, secured("runAsNonRoot: true, runAsUser: 7"), "new settings are not tested"},
+		{teamNamespace + with(shop, "default", "team") + "\n---" + shop, shop, "the change deletes a namespace"},
+	} {
+		r := drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: withoutTrials})
+		if text := textOf(t, r); !strings.Contains(text, c.says) {
+			t.Errorf("the result lacks %q:\n%s", c.says, text)
+		}
+	}
+}

@@ -157,6 +157,8 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 	return s
 }
 
+func isNamespace(ref reports.Ref) bool { return ref.Kind == "Namespace" }
+
 func isTableInTerminal(s sheet.Section) bool {
 	return len(s.Table) > 0 && (s.Shown == sheet.Everywhere || s.Shown == sheet.AsText)
 }
@@ -198,6 +200,8 @@ func (v *overview) reason() string {
 		return "nothing fails, but a part of the change cannot be judged"
 	case v.Compared && len(r.worstOutcomes()) > 0:
 		return "nothing fails"
+	case r.Change != nil && slices.ContainsFunc(r.Change.Removed, isNamespace):
+		return "nothing fails, but the change deletes a namespace, with all that is in it"
 	case v.Compared && len(v.Workloads) == 0:
 		return "the change is deployed without harm"
 	case v.Compared && len(v.Workloads) == 1:

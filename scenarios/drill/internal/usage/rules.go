@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -95,6 +96,8 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 	switch {
 	case !r.used[row.Ref]:
 		return "none of its pods has run"
+	case slices.ContainsFunc(row.Fields, tightensUser) && dependsOnImageUser(api.PodSpecOf(r.object(row.Ref))):
+		return "it now has runAsNonRoot without runAsUser, so it starts only if its image names a user by number"
 	case slices.ContainsFunc(row.Fields, inTemplate):
 		return unless(r.started[row.Ref], "no pod has run with its new template")
 	case diff.HasOnlySettings(row):
@@ -103,6 +106,22 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 		return "it is run once, whatever its schedule"
 	}
 	return ""
+}
+
+func tightensUser(f diff.Field) bool {
+	return strings.HasSuffix(f.Path, ".runAsNonRoot") && f.New != "false" || strings.HasSuffix(f.Path, ".runAsUser") && f.New == ""
+}
+
+// dependsOnImageUser reports whether the kubelet must find the user of a container in its image. spec may be nil.
+func dependsOnImageUser(spec *corev1.PodSpec) bool {
+	if spec == nil {
+		return false
+	}
+	pod := api.Deref(spec.SecurityContext, corev1.PodSecurityContext{})
+	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
+		own := api.Deref(c.SecurityContext, corev1.SecurityContext{})
+		return api.Deref(cmp.Or(own.RunAsNonRoot, pod.RunAsNonRoot), false) && cmp.Or(own.RunAsUser, pod.RunAsUser) == nil
+	})
 }
 
 // isEmpty reports whether a field has no content in both versions.

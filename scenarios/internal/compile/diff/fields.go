@@ -19,8 +19,10 @@ type Field struct {
 }
 
 var (
-	isVariable   = regexp.MustCompile(`ontainers\[\]\.env\[\]\.(name|value)$`).MatchString
-	isArgument   = regexp.MustCompile(`(ontainers\[\]\.(args|command|workingDir)|\.exec\.command|\.httpGet\.path)$`).MatchString
+	isVariable = regexp.MustCompile(`ontainers\[\]\.env\[\]\.(name|value)$`).MatchString
+	isArgument = regexp.MustCompile(`(ontainers\[\]\.(args|command|workingDir)|\.exec\.command|\.httpGet\.path)$`).MatchString
+	// isPermission matches what limits a program. Only the program shows whether it works within these limits.
+	isPermission = regexp.MustCompile(`\.securityContext\.|\.automountServiceAccountToken$|\.volumeMounts\[\]\.readOnly$`).MatchString
 	isData       = regexp.MustCompile(`^(data|stringData|binaryData)\b`).MatchString
 	isAnnotation = regexp.MustCompile(`^metadata\.annotations[.\[]`).MatchString
 	isOfTool     = regexp.MustCompile(`^(argocd\.argoproj\.io|(kustomize|helm)\.toolkit\.fluxcd\.io|helm\.sh)/`).MatchString
@@ -37,6 +39,8 @@ func (c *comparison) add(at path, old, present any) {
 	switch {
 	case isVariable(at.general):
 		f.Setting = c.secrets.Redact(at.within)
+	case isPermission(at.general):
+		f.Setting = c.secrets.Redact(at.last)
 	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText && !isOfTool(at.last):
 		f.Setting = c.secrets.Redact(at.last)
 	}

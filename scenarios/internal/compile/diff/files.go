@@ -27,6 +27,7 @@ var (
 	isConfiguration = regexp.MustCompile(`\.(ya?ml|jsonnet|libsonnet|cue|tpl|tmpl|gotmpl|j2|tgz)$`).MatchString
 	isOfDeployment  = regexp.MustCompile(`(?i)values|helmfile|argocd|sonnet$`).MatchString
 	hasObject       = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`).Match
+	isEncrypted     = regexp.MustCompile(`ENC\[AES256_GCM,`).Match
 	isOwnFormat     = regexp.MustCompile(`apiVersion"?:\s*"?fauxkube\.dev/`).Match
 )
 
@@ -38,7 +39,9 @@ func (e Edit) Row(isRead bool) *File {
 	case HasSameData(e):
 		return &File{Path: e.Path}
 	case isRead && filepath.Base(e.Path) == "gotk-components.yaml":
-		return &File{Path: e.Path, NotJudged: "it installs Flux itself, whose own pods are not simulated"}
+		return &File{Path: e.Path, NotJudged: "only Flux's version is read from it; to judge it, make its folder the target"}
+	case isRead && isEncrypted(e.Old) && isEncrypted(e.Present):
+		return &File{Path: e.Path, NotJudged: "its values are encrypted"}
 	case isRead:
 		return &File{Path: e.Path, NotJudged: NoObject}
 	}

@@ -73,6 +73,9 @@ const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
 
 // changedPlace returns the first of an object's places that is in a changed file, or else the edit that is most likely to matter.
 func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
+	isDeleted := slices.ContainsFunc(edits, func(e diff.Edit) bool {
+		return e.Present == nil && folders.Resolve(e.Path) == folders.Resolve(places[0].File)
+	})
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e diff.Edit) bool { return e.Present == nil })
 	for _, place := range places {
 		if slices.ContainsFunc(edits, func(e diff.Edit) bool { return folders.Resolve(e.Path) == folders.Resolve(place.File) }) {
@@ -84,10 +87,10 @@ func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
 			return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))
 		}
 		if i := slices.IndexFunc(edits, unlists); i >= 0 {
-			edits = edits[i : i+1]
+			return reports.Place{File: edits[i].Path, Line: diff.Line(edits[i])}
 		}
 	}
-	if len(edits) == 0 {
+	if len(edits) == 0 || isDeleted {
 		return places[0]
 	}
 	last := edits[len(edits)-1] // Values sort after Chart.yaml, whose version changes along with everything.

@@ -136,8 +136,11 @@ func (f *follower) helmRelease(u *Unit) ([]Object, error) {
 		_, err = f.postRender(u, postRenderer{}, spec.PostRenderStrategy, c.Path, objects)
 	}
 	for _, p := range spec.PostRenderers {
-		if err == nil {
-			objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects)
+		if err != nil {
+			break
+		}
+		if objects, err = f.postRender(u, p.Kustomize, spec.PostRenderStrategy, c.Path, objects); err != nil {
+			err = refusedError{u.Problem("spec.postRenderers", "%v", err)}
 		}
 	}
 	objects = append(definitions, objects...)

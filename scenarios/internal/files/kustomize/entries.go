@@ -2,8 +2,11 @@ package kustomize
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -47,6 +50,29 @@ func (it item) items(list string) (all []item) {
 
 func (it item) problem(what string) *format.Error {
 	return &format.Error{File: it.file, Line: it.Line, Field: it.field, What: what}
+}
+
+// withNamer adds to the error about a missing file the kustomization that names it.
+func withNamer(err error, kustomizations []file) error {
+	missing, ok := errors.AsType[*format.Error](err)
+	if !ok || !errors.Is(missing, fs.ErrNotExist) {
+		return err
+	}
+	for _, f := range kustomizations {
+		way, _ := filepath.Rel(filepath.Dir(f.path), missing.File) // It is empty if there is none.
+		if slices.ContainsFunc(f.documents(), func(n *yaml.Node) bool { return namesPath(n, way) }) {
+			return fmt.Errorf("%s: %w", f.path, err)
+		}
+	}
+	return err
+}
+
+func namesPath(n *yaml.Node, path string) bool {
+	withoutKey := n.Value[strings.Index(n.Value, "=")+1:]
+	if filepath.Clean(withoutKey) == path {
+		return true
+	}
+	return slices.ContainsFunc(n.Content, func(inner *yaml.Node) bool { return namesPath(inner, path) })
 }
 
 // wrongEntry returns an error about the entry that has made a build fail with a message, or nil.

@@ -106,7 +106,7 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, 
 				return nil, problem
 			}
 		}
-		return nil, err
+		return nil, withNamer(err, g.kustomizations)
 	}
 	return objects.AsYaml()
 }
