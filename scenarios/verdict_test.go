@@ -17,7 +17,8 @@ func TestExpectationsDoNotHoldByAccident(t *testing.T) {
 `
 	// The dead node is noticed after 50 s, and its pods are replaced 5 minutes later.
 	const crashed = deployed + "  - {name: crash, nodes: {crash: [n-0]}}\n"
-	const five = "list('Pod').all(a, list('Pod').all(b, list('Pod').all(c, list('Pod').all(d, list('Pod').all(e, list('Pod').all(f, list('Pod').all(g, a != null)))))))"
+	const five = "list('Pod').all(a, list('Pod').all(b, list('Pod').all(c, list('Pod').all(d, " +
+		"list('Pod').all(e, list('Pod').all(f, list('Pod').all(g, size([a, b, c, d, e, f, g] + dyn(lists.range(1000))) > 0)))))))"
 	cases := []struct {
 		name, spec string
 		verdict    reports.Verdict

@@ -49,6 +49,10 @@ func (s *podStore) set(key, app string, phase corev1.PodPhase) Change {
 	if delete(s.pods, key); phase != "" {
 		namespace, name := api.SplitKey(key)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, Status: corev1.PodStatus{Phase: phase}}
+		pod.Spec.Containers = []corev1.Container{{Name: app}, {Name: name}}
+		if phase == corev1.PodRunning {
+			pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+		}
 		if app != "" {
 			pod.Labels = map[string]string{"app": app}
 		}
@@ -58,6 +62,9 @@ func (s *podStore) set(key, app string, phase corev1.PodPhase) Change {
 }
 
 func drawExpression(t *rapid.T) string {
+	if rapid.Bool().Draw(t, "nested") {
+		return nestedDrawer{t: t}.statement()
+	}
 	one := func(choices ...string) string { return rapid.SampledFrom(choices).Draw(t, "part") }
 	condition := func() string {
 		return one(`p.status.phase == 'Running'`, `p.status.phase != 'Failed'`, `p.metadata.labels['app'] == 'web'`, `p.metadata.labels.exists(k, k == 'app')`,

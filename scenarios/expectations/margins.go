@@ -43,7 +43,10 @@ func (t *trial) measure() {
 		m.conditions = t.watch.program.Margins(t.kind != never)
 	}
 	m.measured, m.last = m.measured+1, j.simulation.Now()
-	own := view{judge: j, Source: j.sources[t.spec.View], metrics: &metricReads{}} // What the verdict's view has read must not change.
+	own := t.watch.view
+	if t.watch.program.ReadsMetrics { // What the verdict's view has read must not change.
+		own = view{judge: j, Source: j.sources[t.spec.View], metrics: &metricReads{}}
+	}
 	for i, margin := range m.conditions {
 		if value, ok := margin(own); ok {
 			j.observer.Margin(t.result.ID, i, value)

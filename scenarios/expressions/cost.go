@@ -5,21 +5,25 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/google/cel-go/cel"
 	"github.com/google/cel-go/checker"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/interpreter"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 const (
-	// costLimit is the cost limit of one evaluation in units of CEL, about one per basic operation. Kubernetes has the same
-	// limit (k8s.io/apiserver/pkg/apis/cel, PerCallLimit). It is reached in less than a second.
+	// costLimit is the cost limit of one evaluation, in the units of meter. It is reached in about a second.
 	costLimit = 1_000_000
-	// totalLimit is the cost limit of all evaluations of an expression in a run: one or two minutes of host time.
-	totalLimit = 100 * costLimit
-	// interruptFrequency is the number of loop iterations between two checks for an interruption.
+	// totalLimit is the cost limit of all evaluations of an expression in a run. On a CountingView, each change raises it by
+	// unitsPerChange, which take about as long as simulating the change. So the length of a run alone does not exceed it.
+	totalLimit     = 5 * costLimit
+	unitsPerChange = 1000
+	// interruptFrequency is the cost between two checks for an interruption.
 	interruptFrequency = 100
 	// assumedItems is the assumed length of lists, maps and strings in objects for the cost estimate.
 	assumedItems = 10
@@ -34,32 +38,42 @@ type CostError struct {
 
 func (e *CostError) Error() string {
 	cost := fmt.Sprintf("it costs more than %d units", e.Cost)
+	once := ""
 	if e.Evaluations > 1 {
+		once = "; if only the end matters, use finally"
 		cost = fmt.Sprintf("its %d evaluations have cost more than %d units", e.Evaluations, e.Cost)
 	}
-	return cost + "; a loop over a list within another loop multiplies their sizes: ask list for fewer objects, or take a loop away"
+	return cost + "; a loop over a list within another loop multiplies their sizes: ask list for fewer objects, or take a loop away" + once
 }
 
 // ErrInterrupted is returned by evaluations that were interrupted because the context has ended.
 var ErrInterrupted = errors.New("expressions: interrupted")
 
 // evaluator evaluates a compiled expression. If the cost of the expression may grow faster than the cluster, evaluations
-// are counted and can be interrupted, which makes them twice as slow.
+// have limits and can be interrupted.
 type evaluator struct {
 	program     cel.Program
 	costly      bool
 	ctx         context.Context
 	spent       uint64
 	evaluations int
+	// fields is nil unless the expression is costly or has nested chains. Its evaluations on a CountingView then have a memory.
+	fields map[*api.Resource]*fieldsRead
 }
 
 func newEvaluator(env *cel.Env, checked *cel.Ast) (*evaluator, error) {
 	e := &evaluator{ctx: context.Background()}
 	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
-	if e.costly = outgrows(env, checked); e.costly {
-		options = append(options, cel.CostLimit(costLimit), cel.InterruptCheckFrequency(interruptFrequency))
+	tree := checked.NativeRep()
+	e.costly = outgrows(env, checked)
+	if all := chainsOf(tree); e.costly || slices.ContainsFunc(all, (*chain).isNested) {
+		e.fields = fieldsReadBy(tree)
+		options = append(options, all.decorator())
 	} else {
 		options = append(options, withAggregates(checked))
+	}
+	if e.costly {
+		options = append(options, withMeter(tree))
 	}
 	var err error
 	e.program, err = env.Program(checked, options...)
@@ -85,20 +99,27 @@ func (e *evaluator) eval(v View, found *Lookups) (ref.Val, error) {
 }
 
 func (e *evaluator) evalWith(a activation) (ref.Val, error) {
-	if !e.costly {
-		value, _, err := e.program.Eval(a)
-		return value, err
+	switch {
+	case e.costly:
+		return e.evalWithLimits(a)
+	case e.fields != nil:
+		a.meter = &meter{limit: math.MaxUint64, nextCheck: math.MaxUint64}
 	}
+	return e.run(a)
+}
+
+func (e *evaluator) evalWithLimits(a activation) (ref.Val, error) {
 	e.evaluations++
-	if e.spent > totalLimit {
-		return nil, &CostError{Cost: totalLimit, Evaluations: e.evaluations}
+	limit := uint64(totalLimit)
+	if counting, ok := a.view.(*CountingView); ok {
+		limit += counting.changes * unitsPerChange
 	}
-	value, details, err := e.program.ContextEval(e.ctx, a)
-	if details != nil {
-		if cost := details.ActualCost(); cost != nil {
-			e.spent += *cost
-		}
+	if e.spent > limit {
+		return nil, &CostError{Cost: limit, Evaluations: e.evaluations}
 	}
+	a.meter = &meter{ctx: e.ctx, limit: costLimit, nextCheck: interruptFrequency, firstSizes: map[int64]int{}}
+	value, err := e.run(a)
+	e.spent += a.meter.spent
 	var cancelled interpreter.EvalCancelledError
 	switch {
 	case errors.As(err, &cancelled) && cancelled.Cause == interpreter.CostLimitExceeded:
@@ -106,6 +127,14 @@ func (e *evaluator) evalWith(a activation) (ref.Val, error) {
 	case err != nil && e.ctx.Err() != nil:
 		return nil, ErrInterrupted
 	}
+	return value, err
+}
+
+func (e *evaluator) run(a activation) (ref.Val, error) {
+	if counting, ok := a.view.(*CountingView); ok && e.fields != nil {
+		return counting.evalFromMemory(e, a)
+	}
+	value, _, err := e.program.Eval(a)
 	return value, err
 }
 

@@ -3,6 +3,8 @@ package expressions
 import (
 	"slices"
 
+	"github.com/google/cel-go/common/types/ref"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
@@ -15,7 +17,10 @@ type CountingView struct {
 	// Hides, if not nil, reports whether View.List leaves out an object that View.Get returns.
 	Hides func(r *api.Resource, key string) bool
 
-	tallies []*tally
+	tallies  []*tally
+	memories []*memory
+	// changes counts the calls of Changed.
+	changes uint64
 	// only, if not empty, is the result of any call of list while an aggregate is evaluated for one object.
 	only []api.Object
 }
@@ -44,6 +49,8 @@ const spareChanges = 1000
 
 // Changed records that an object was created, changed or deleted. The key "" means all objects of the kind.
 func (v *CountingView) Changed(r *api.Resource, key string) {
+	v.changes++
+	v.memories = slices.DeleteFunc(v.memories, func(m *memory) bool { return !m.noteChange(r, key) })
 	v.tallies = slices.DeleteFunc(v.tallies, func(t *tally) bool {
 		if t.aggregate.lookup.Resource != r {
 			return false
@@ -51,6 +58,24 @@ func (v *CountingView) Changed(r *api.Resource, key string) {
 		t.changed = append(t.changed, key)
 		return key == "" || len(t.changed) > len(t.outcomes)+spareChanges
 	})
+}
+
+func (v *CountingView) hides(r *api.Resource, key string) bool {
+	return v.Hides != nil && v.Hides(r, key)
+}
+
+// evalFromMemory evaluates an expression with what its earlier evaluations have left.
+func (v *CountingView) evalFromMemory(e *evaluator, a activation) (ref.Val, error) {
+	at := slices.IndexFunc(v.memories, func(m *memory) bool { return m.evaluator == e })
+	if at < 0 {
+		at = len(v.memories)
+		v.memories = append(v.memories, &memory{view: v, evaluator: e, results: map[binding]*results{}, read: unannounced})
+	}
+	value, err := v.memories[at].eval(a)
+	if value == nil { // The evaluation was cancelled in the middle of an update.
+		v.memories = slices.Delete(v.memories, at, at+1)
+	}
+	return value, err
 }
 
 // tallyOf returns the current tally of an aggregate. evaluate evaluates the aggregate on the view.
@@ -79,7 +104,7 @@ func (v *CountingView) tallyOf(a *aggregate, evaluate func() outcome) *tally {
 			t.counts[old]--
 			delete(t.outcomes, key)
 		}
-		if o, exists := v.Get(r, key); exists && a.includes(o) && (v.Hides == nil || !v.Hides(r, key)) {
+		if o, exists := v.Get(r, key); exists && a.includes(o) && !v.hides(r, key) {
 			count(key, o)
 		}
 	}

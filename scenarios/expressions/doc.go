@@ -29,10 +29,11 @@
 // CompileRule compiles an expression about one custom object, for spec.readyWhen.
 //
 // Compile rejects arguments that can never match anything, such as a key without a namespace for a namespaced kind.
-// Expressions whose cost may grow faster than the cluster are evaluated with a CEL cost limit.
+// Expressions whose cost may grow faster than the cluster are evaluated with a cost limit (meter.go).
 //
 // Readers finds the programs that a change touches. On a CountingView, all, exists, exists_one and size over a list look only at the
-// objects that have changed since the last evaluation (aggregate.go).
+// objects that have changed since the last evaluation (aggregate.go). Nested loops keep a result for each object and each value of the
+// outer variables (chain.go, results.go), and ignore changes of fields that they do not read (fields.go, memory.go).
 //
 // Reading an object that does not exist returns an *AbsentError. For eventually and wait it means "not yet", for always it is
 // a violation.

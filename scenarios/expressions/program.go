@@ -470,6 +470,8 @@ type activation struct {
 	found *Lookups
 	// self is the object of a Rule.
 	self ref.Val
+	// meter is nil if nothing in the expression charges it.
+	meter *meter
 }
 
 var _ interpreter.Activation = activation{}
@@ -478,6 +480,8 @@ func (a activation) ResolveName(name string) (any, bool) {
 	switch name {
 	case "now":
 		return types.Timestamp{Time: a.view.Now()}, true
+	case meterName:
+		return a.meter, true
 	case selfName:
 		return a.self, a.self != nil
 	case "view@":

@@ -165,11 +165,35 @@ func (p *provider) FindStructFieldType(name, field string) (*types.FieldType, bo
 		return nil, false
 	}
 	convert := converterOf(t, field, t.FieldByIndex(index).Type)
+	fieldType := t.FieldByIndex(index).Type
+	get := func(target any) (any, error) { return convert(fieldOf(reflected(target), index)), nil }
+	if isObject(fieldType) { // CEL would copy a struct out of its value in order to select the next field.
+		get = func(target any) (any, error) { return inPlace{fieldOf(reflected(target), index)}, nil }
+	}
 	return &types.FieldType{
-		Type:    celType(t.FieldByIndex(index).Type),
-		IsSet:   func(target any) bool { return isSet(fieldOf(reflect.ValueOf(target), index)) },
-		GetFrom: func(target any) (any, error) { return convert(fieldOf(reflect.ValueOf(target), index)), nil },
+		Type:    celType(fieldType),
+		IsSet:   func(target any) bool { return isSet(fieldOf(reflected(target), index)) },
+		GetFrom: get,
 	}, true
+}
+
+// inPlace is a struct within an object. It becomes a CEL value only if no field is selected from it.
+type inPlace struct{ v reflect.Value }
+
+func reflected(value any) reflect.Value {
+	if field, ok := value.(inPlace); ok {
+		return field.v
+	}
+	return reflect.ValueOf(value)
+}
+
+// isObject reports whether a type is a struct that CEL sees as one.
+func isObject(t reflect.Type) bool {
+	switch t {
+	case timeType, microTimeType, durationType, quantityType, intOrString:
+		return false
+	}
+	return t.Kind() == reflect.Struct
 }
 
 // fieldOf follows an index from a struct or a pointer to one; through nil it finds the zero value.
@@ -205,7 +229,7 @@ func (adapter) NativeToValue(value any) ref.Val {
 	if value == nil {
 		return types.NullValue
 	}
-	return toCEL(reflect.ValueOf(value))
+	return toCEL(reflected(value))
 }
 
 func toCEL(v reflect.Value) ref.Val {
@@ -233,13 +257,13 @@ func toCEL(v reflect.Value) ref.Val {
 		if v.IsNil() {
 			return toCEL(reflect.Zero(v.Type().Elem()))
 		}
-		if v.Elem().Kind() == reflect.Struct && celType(v.Elem().Type()).Kind() == types.StructKind {
+		if isObject(v.Type().Elem()) {
 			return object{v}
 		}
 		return toCEL(v.Elem())
 	case reflect.Struct:
-		if t, ok := v.Interface().(time.Time); ok {
-			return timestamp(t)
+		if v.Type() == reflect.TypeFor[time.Time]() {
+			return timestamp(v.Interface().(time.Time))
 		}
 		return object{v}
 	case reflect.String:
