@@ -189,6 +189,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 	}
 	defer context.AfterFunc(ctx, e.simulation.Interrupt)()
 	defer e.simulation.StopWhen(nil)
+	defer e.countEffort(ctx)()
 	for {
 		at, known := find()
 		if known && at <= e.simulation.Now() {
@@ -213,6 +214,15 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 		if e.options.Progress != nil {
 			e.options.Progress(e.progress())
 		}
+	}
+}
+
+// countEffort returns a function that adds what has been simulated in the meantime to the totals of a context.
+func (e *Execution) countEffort(ctx context.Context) func() {
+	steps, revision := e.simulation.Steps(), e.cluster.Store().Revision()
+	return func() {
+		writes := max(e.cluster.Store().Revision()-revision, 0) // A restore of the store takes the revision back.
+		batch.AddEffort(ctx, batch.Effort{KernelEvents: e.simulation.Steps() - steps, Writes: writes})
 	}
 }
 

@@ -139,6 +139,7 @@ func (a *app) main(args []string) int {
 			cancel(errOutputClosed)
 		}
 	}
+	ctx = batch.WithTotals(ctx, &a.profile.totals)
 	a.ctx, a.in, a.words = ctx, interruptible{ctx, a.in}, args
 	root.SetArgs(args)
 	err := root.ExecuteContext(ctx)

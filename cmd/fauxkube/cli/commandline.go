@@ -17,7 +17,7 @@ import (
 
 // localFlags say how one machine does its share of a command. They may differ between shards, and no part records them.
 var localFlags = append([]string{
-	"shard", "part", "jobs", "journal", "timeout", "allow-files", "program", controlPlaneFlag, "cpuprofile", "memprofile",
+	"shard", "part", "jobs", "journal", "timeout", "allow-files", "program", controlPlaneFlag, "cpuprofile", "memprofile", "workprofile",
 }, kubeFlagNames...)
 
 // commandLine has the words of a command that can be split, with each flag as --name=value.

@@ -30,6 +30,7 @@ var sharedOutputFlags = []outputFlag{
 	{name: "journal", writes: outfile.Journal, stays: true},
 	{name: "cpuprofile", writes: outfile.Result},
 	{name: "memprofile", writes: outfile.Result},
+	{name: "workprofile", writes: outfile.Result},
 }
 
 // The flags that name folders. Only hunts leave files that they would take for input: a drill may read its patches through -k.

@@ -8,13 +8,14 @@
 // The exit status is 1 if a row or shape is beyond its limit, a run did not come to its expected verdict, or the release cannot be
 // built. It is 2 for bad arguments.
 //
-//	rows.go     the work and the limit
-//	shapes.go   ordinary inputs in two sizes, from the templates in shapes/
-//	growth.go   compares these sizes
-//	measure.go  runs a program, and checks its verdict
-//	release.go  builds the release from the git history
-//	copies.go   copies both programs
-//	table.go    the output
+//	rows.go       the work and the limit
+//	questions.go  the rows that also count events and writes
+//	shapes.go     ordinary inputs in two sizes, from the templates in shapes/
+//	growth.go     compares these sizes
+//	measure.go    runs a program, and checks its verdict
+//	release.go    builds the release from the git history
+//	copies.go     copies both programs
+//	table.go      the output
 package main
 
 import (

@@ -27,6 +27,8 @@ type usage struct {
 	planned int
 	// simulated is the simulated time of a hunt, or 0. Builds may draw different plans, so speeds are then compared for one simulated hour.
 	simulated time.Duration
+	// effort is that of all runs, or zero if it was not asked for.
+	effort effort
 }
 
 // cost is the processor time in seconds for one simulated hour, or else for one run.
@@ -82,12 +84,15 @@ func (r row) baseName() string {
 
 // compare alternates between the program and the release, so that both meet the same load of the machine.
 func (r row) compare(program, release string) (a attempt, err error) {
-	base := r.work
+	own, base := r.work, r.work
+	if r.counted != nil {
+		own = r.counted
+	}
 	if r.plain != nil {
 		base, release = r.plain, program
 	}
 	for range 1 + r.repeats {
-		if err := r.work.improve(&a.program, program); err != nil {
+		if err := own.improve(&a.program, program); err != nil {
 			return attempt{}, err
 		}
 		if err := base.improve(&a.release, release); err != nil {

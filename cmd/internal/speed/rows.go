@@ -25,6 +25,8 @@ type row struct {
 	onRequest bool
 	// plain, if not nil, is what the same program does in place of the release.
 	plain work
+	// counted, if not nil, is what the program does in place of work. The release cannot report its effort.
+	counted work
 	// limit, if not 0, takes the place of maxRatio.
 	limit float64
 }
@@ -39,6 +41,11 @@ var rows = []row{
 	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: drillRatio},
 	failing("failing-small", 20),
 	failing("failing-3k", 5),
+	nestedExpectation("nested-expectation", 5),
+	question(newImage).row("new-image", 0.3),
+	question(wholeDrill).row("drill-workloads", 0.75),
+	question(wholeCluster).row("whole-cluster", 0.5),
+	question(twinShard).row("twin-200", 0.9),
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
 	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},

@@ -107,6 +107,7 @@ func templateFunctions(scale int) template.FuncMap {
 	return template.FuncMap{
 		"size":     func(usual int) int { return usual * scale },
 		"workload": func(name string, replicas int) workload { return workload{Name: name, Replicas: replicas} },
+		"mod":      func(a, b int) int { return a % b },
 		"names":    names,
 		// spread places the items of a list evenly from 0 to end. scatter gives each a fixed number from least to most.
 		"spread":  func(i, count, end int) int { return i * end / count },

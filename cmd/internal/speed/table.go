@@ -50,5 +50,8 @@ func (u usage) String() string {
 	if u.peakBytes > 0 {
 		text += fmt.Sprintf(", %.2f GB", float64(u.peakBytes)/gigabyte)
 	}
+	if e := u.effort; e != (effort{}) {
+		text += fmt.Sprintf(", %s events, %s writes", layout.Grouped(e.KernelEvents), layout.Grouped(e.Writes))
+	}
 	return text
 }
