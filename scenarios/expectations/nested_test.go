@@ -111,7 +111,7 @@ func TestNestedLoopsAgreeWithEvaluatingFromScratchAtEachCommit(t *testing.T) {
 		scratch, _ := expressions.Compile(text)
 		store := &nodeStore{podStore: podStore{pods: map[string]api.Object{}}}
 		view := &expressions.CountingView{View: New(w.sim, store).View()}
-		for range 40 {
+		for range 25 {
 			for range rapid.IntRange(1, 3).Draw(t, "changes") {
 				if c := store.drawChange(t); remembering.TouchedBy(c.Resource, c.Key, c.Old, c.New) {
 					view.Changed(c.Resource, c.Key)

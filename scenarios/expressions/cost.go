@@ -57,6 +57,7 @@ type evaluator struct {
 	ctx         context.Context
 	spent       uint64
 	evaluations int
+	exceeded    bool
 	// fields is nil unless the expression is costly or has nested chains. Its evaluations on a CountingView then have a memory.
 	fields map[*api.Resource]*fieldsRead
 }
@@ -81,7 +82,7 @@ func newEvaluator(env *cel.Env, checked *cel.Ast) (*evaluator, error) {
 }
 
 // outgrows estimates whether the cost of an expression grows faster than the number of objects, or exceeds the limit even
-// without objects.
+// for one object.
 func outgrows(env *cel.Env, checked *cel.Ast) bool {
 	var costs [3]float64
 	for i, objects := range []uint64{0, 1000, 2000} {
@@ -91,7 +92,8 @@ func outgrows(env *cel.Env, checked *cel.Ast) bool {
 		}
 		costs[i] = float64(estimate.Max)
 	}
-	return costs[0] > costLimit || costs[2] >= math.MaxUint64 || costs[2]-costs[0] > 2.5*(costs[1]-costs[0])
+	forOne := costs[0] + (costs[1]-costs[0])/1000
+	return forOne > costLimit || costs[2] >= math.MaxUint64 || costs[2]-costs[0] > 2.5*(costs[1]-costs[0])
 }
 
 func (e *evaluator) eval(v View, found *Lookups) (ref.Val, error) {
@@ -115,6 +117,7 @@ func (e *evaluator) evalWithLimits(a activation) (ref.Val, error) {
 		limit += counting.changes * unitsPerChange
 	}
 	if e.spent > limit {
+		e.exceeded = true
 		return nil, &CostError{Cost: limit, Evaluations: e.evaluations}
 	}
 	a.meter = &meter{ctx: e.ctx, limit: costLimit, nextCheck: interruptFrequency, firstSizes: map[int64]int{}}
@@ -123,6 +126,7 @@ func (e *evaluator) evalWithLimits(a activation) (ref.Val, error) {
 	var cancelled interpreter.EvalCancelledError
 	switch {
 	case errors.As(err, &cancelled) && cancelled.Cause == interpreter.CostLimitExceeded:
+		e.exceeded = true
 		return nil, &CostError{Cost: costLimit, Evaluations: 1}
 	case err != nil && e.ctx.Err() != nil:
 		return nil, ErrInterrupted
@@ -136,6 +140,11 @@ func (e *evaluator) run(a activation) (ref.Val, error) {
 	}
 	value, _, err := e.program.Eval(a)
 	return value, err
+}
+
+// ExceededCost reports whether an evaluation has ended with a *CostError.
+func (p *Program) ExceededCost() bool {
+	return p.program.exceeded || p.conjunction != nil && slices.ContainsFunc(p.conjunction.parts, (*Program).ExceededCost)
 }
 
 // Until makes evaluations return ErrInterrupted once ctx has ended.

@@ -320,6 +320,9 @@ func TestNestedLoopsAreGivenUp(t *testing.T) {
 	if _, err := p.Eval(manyPods(100)); !errors.As(err, &cost) || !strings.Contains(err.Error(), "costs more than 1000000 units") {
 		t.Errorf("got %v", err)
 	}
+	if !p.ExceededCost() {
+		t.Error("the program does not know that it has exceeded the limit")
+	}
 	// Evaluations that are each cheap enough are too expensive together.
 	if p, err = Compile(nested); err != nil {
 		t.Fatal(err)

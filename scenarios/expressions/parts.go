@@ -49,7 +49,11 @@ func (p *Program) unmetIn(e ast.Expr, v View, want bool, kinds *api.Table) (all 
 		return all
 	}
 	program, err := compile(p.textOf(e), kinds)
-	if err != nil || (Part{program, want}).Met(v) {
+	if err != nil {
+		return nil
+	}
+	program.program.spent = totalLimit - costLimit // A part only explains a failure, so all its evaluations get the limit of one.
+	if (Part{program, want}).Met(v) && !program.ExceededCost() {
 		return nil
 	}
 	return []Part{{program, want}}

@@ -61,11 +61,17 @@ type unmet struct {
 
 // condition says why an expression does not have its value. Of several conditions that would do, the one that failed last counts.
 func (q *conditionQuestions) condition(c *Condition) *trails.Trail {
+	if c.Program.ExceededCost() {
+		return nil
+	}
 	var found *trails.Trail
 	parts := c.Program.UnmetParts(q.viewAt(c, q.Now), c.Want, c.Kinds)
 	for _, part := range parts[:min(len(parts), mostPods)] {
 		now := q.viewAt(c, q.Now)
 		part.Met(now)
+		if part.ExceededCost() {
+			continue
+		}
 		u := &unmet{Condition: c, part: part, reads: now.reads}
 		u.reading = api.Deref(part.Read(q.viewAt(c, q.Now), part.Want), reports.Reading{})
 		if next := q.unmet(u); !found.Known() || next.Known() && next.Lasts && !found.Lasts {
@@ -92,6 +98,9 @@ func (q *conditionQuestions) unmet(u *unmet) *trails.Trail {
 		return nil
 	}
 	turn := lastTurn(q.versionsRead(&u.reads), func(at sim.Time) bool { return u.part.Met(q.viewAt(u.Condition, at)) })
+	if u.part.ExceededCost() { // Its earlier values are unknown.
+		return nil
+	}
 	if u.reads.others {
 		turn = nil
 	}
