@@ -22,6 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/reasons"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim/rare"
@@ -279,9 +280,14 @@ func (p *plan) acceptInactive() error {
 	return nil
 }
 
+// expressionBytes limits the texts in preparedExpressions. A syntax tree is much larger than its text.
+const expressionBytes = 2 << 20
+
+var preparedExpressions = memo.NewRecent(expressionBytes, expressions.Prepare)
+
 // compileExpression compiles CEL whose since() refers to steps that exist.
 func (p *plan) compileExpression(text string) (*expressions.Program, error) {
-	program, err := expressions.CompileWithKinds(text, p.resources)
+	program, err := preparedExpressions.Get(text).Compile(p.resources)
 	if err != nil {
 		return nil, err
 	}

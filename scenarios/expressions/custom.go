@@ -26,16 +26,7 @@ var kindLiteral = regexp.MustCompile(`['"]([\w./-]+)['"]`)
 
 // withCustomKinds returns env with the custom kinds that an expression may name, and those kinds.
 func withCustomKinds(env *cel.Env, text string, kinds *api.Table) (*cel.Env, []*api.Resource, error) {
-	if kinds == nil || len(kinds.Resources()) == len(api.Resources()) {
-		return env, nil, nil
-	}
-	var named []*api.Resource
-	for _, match := range kindLiteral.FindAllStringSubmatch(text, -1) {
-		resource, _, _ := strings.Cut(match[1], "/") // can takes a subresource after it.
-		if r := cmp.Or(customKind(kinds, match[1]), customKind(kinds, resource)); r != nil && !slices.Contains(named, r) {
-			named = append(named, r)
-		}
-	}
+	named := customKindsIn(text, kinds)
 	if len(named) == 0 {
 		return env, nil, nil
 	}
@@ -52,6 +43,21 @@ func withCustomKinds(env *cel.Env, text string, kinds *api.Table) (*cel.Env, []*
 	}
 	env, err := env.Extend(options...)
 	return env, named, err
+}
+
+// customKindsIn returns the custom kinds that an expression names.
+func customKindsIn(text string, kinds *api.Table) []*api.Resource {
+	if kinds == nil || len(kinds.Resources()) == len(api.Resources()) {
+		return nil
+	}
+	var named []*api.Resource
+	for _, match := range kindLiteral.FindAllStringSubmatch(text, -1) {
+		resource, _, _ := strings.Cut(match[1], "/") // can takes a subresource after it.
+		if r := cmp.Or(customKind(kinds, match[1]), customKind(kinds, resource)); r != nil && !slices.Contains(named, r) {
+			named = append(named, r)
+		}
+	}
+	return named
 }
 
 func customConverter(r *api.Resource) converter {

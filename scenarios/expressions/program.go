@@ -369,6 +369,11 @@ func compile(text string, kinds *api.Table) (*Program, error) {
 	if err := cmp.Or(checkLiterals(checked), checkCountKeys(checked)); err != nil {
 		return nil, err
 	}
+	return newProgram(text, env, checked, custom)
+}
+
+// newProgram does not modify checked, which the programs of concurrent runs share.
+func newProgram(text string, env *cel.Env, checked *cel.Ast, custom []*api.Resource) (_ *Program, err error) {
 	p := &Program{Text: text, Labels: labelComparisons(checked), env: env, checked: checked, custom: custom}
 	p.inspect(checked.NativeRep().Expr())
 	if p.program, err = newEvaluator(env, checked); err != nil {

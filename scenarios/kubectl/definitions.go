@@ -17,12 +17,13 @@ import (
 // definition is a document with one CustomResourceDefinition, about which there is nothing to report. Decoding a large one takes
 // longer than a short run, so all runs of a process share it.
 type definition struct {
+	text    []byte
 	raw     map[string]any
 	encoded []byte // raw as JSON
 	object  *apiextensionsv1.CustomResourceDefinition
 }
 
-var definitions = memo.NewRecent(readDefinition)
+var definitions = memo.NewRecent(2*memo.ManifestBytes, readDefinition)
 
 // definitionIn returns the definition that a document consists of, or nil.
 func definitionIn(d stream.Document) *definition {
@@ -54,11 +55,20 @@ func readDefinition(text string) *definition {
 	}
 	object.TypeMeta = metav1.TypeMeta{}
 	api.NormaliseTimes(object)
-	return &definition{e.raw, encoded, object}
+	return &definition{[]byte(text), e.raw, encoded, object}
+}
+
+// expectIn is resources.Expect without a copy of the schemas.
+func (d *definition) expectIn(resources *api.Table) {
+	accepted := api.Shallow(d.object)
+	accepted.Status.Conditions = []apiextensionsv1.CustomResourceDefinitionCondition{
+		{Type: apiextensionsv1.NamesAccepted, Status: apiextensionsv1.ConditionTrue},
+	}
+	resources.Define(accepted)
 }
 
 // installations has the latest files with definitions, by their path and text. The result is nil for a file with problems.
-var installations = memo.NewRecent(func(key string) *parsedFile {
+var installations = memo.NewRecent(memo.ManifestBytes, func(key string) *parsedFile {
 	path, text, _ := strings.Cut(key, "\x00")
 	if c := parseFile(path, []byte(text), false); len(c.problems) == 0 {
 		return c

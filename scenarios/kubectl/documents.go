@@ -51,8 +51,9 @@ func parseFile(path string, data []byte, generated bool) *parsedFile {
 	for _, d := range stream.Split(data) {
 		at := origin{path: path, document: d, generated: generated}
 		if known := definitionIn(d); known != nil {
+			at.document.Text = known.text // One copy stays in memory.
 			c.entries = append(c.entries, entry{raw: known.raw, origin: at, definition: known})
-		} else if err := c.addDocument(at); err != nil {
+		} else if err := c.addCached(at); err != nil {
 			c.problems = append(c.problems, err)
 			continue
 		}

@@ -5,17 +5,29 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
+
+type conversion struct {
+	text string
+	err  error
+}
+
+var yamlOfJSON = memo.NewRecent(memo.ManifestBytes, func(text string) conversion {
+	data, err := yaml.JSONToYAML([]byte(text))
+	return conversion{string(data), err}
+})
 
 // Encode writes manifests as YAML documents, which apply -f - reads.
 func Encode(all []Manifest) (string, error) {
 	documents := make([]string, len(all))
 	for i, m := range all {
-		data, err := yaml.Marshal(m.raw)
-		if err != nil {
-			return "", fmt.Errorf("%s: %w", m.source, err)
+		converted := yamlOfJSON.Get(string(m.encoded()))
+		if converted.err != nil {
+			return "", fmt.Errorf("%s: %w", m.source, converted.err)
 		}
-		if documents[i] = string(data); m.origin.generated { // Errors of the step then name the template or the kustomization.
+		if documents[i] = converted.text; m.origin.generated { // Errors of the step then name the template or the kustomization.
 			documents[i] = "# Source: " + strings.ReplaceAll(m.origin.file(), "\n", " ") + "\n" + documents[i]
 		}
 	}

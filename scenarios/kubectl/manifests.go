@@ -85,7 +85,7 @@ func (c *parsedFile) expectDefinitions(resources *api.Table) {
 			continue
 		}
 		if e.definition != nil {
-			resources.Expect(e.definition.object)
+			e.definition.expectIn(resources)
 			continue
 		}
 		object, _, _ := api.Decode(mustJSON(e.raw))
@@ -106,7 +106,7 @@ func decode(raw map[string]any, namespace string, explicit bool, resources *api.
 	if err != nil {
 		return Manifest{}, err
 	}
-	object, resource, err := resources.Decode(data)
+	object, resource, err := decodeCached(raw, data, resources)
 	if err != nil {
 		return Manifest{}, err
 	}
@@ -141,9 +141,17 @@ func (m Manifest) Resource() *api.Resource { return m.resource }
 // Object returns the decoded object with its namespace set. The object is shared and must not be modified.
 func (m Manifest) Object() api.Object { return m.object }
 
+// Document returns a copy of the document as a JSON object.
+func (m Manifest) Document() map[string]any {
+	if d := m.definition; d != nil && api.SharedMap(d.raw, m.raw) {
+		return runtime.DeepCopyJSON(d.raw) // It is faster, but cannot copy all that an edit may add.
+	}
+	return deepCopyJSON(m.raw)
+}
+
 // Edited returns the manifest with a copy of its document that edit has modified.
 func (m Manifest) Edited(edit func(document map[string]any)) (Manifest, error) {
-	raw := deepCopyJSON(m.raw)
+	raw := m.Document()
 	edit(raw)
 	edited, err := decodeAs(m.resource, raw)
 	edited.source, edited.origin, edited.omitsNamespace = m.source, m.origin, m.omitsNamespace

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // Edit is a changed file. Its text is nil in a version that lacks it. Of a large file, the beginning is enough.
@@ -93,21 +93,17 @@ func HasSameData(e Edit) bool {
 	if !isYAML || isTemplate || e.Old == nil || e.Present == nil || bytes.Equal(e.Old, e.Present) {
 		return false
 	}
-	old, wasValid := dataOf(e.Old)
-	present, isValid := dataOf(e.Present)
-	return wasValid && isValid && reflect.DeepEqual(old, present)
+	return slices.EqualFunc(stream.Split(format.Text(e.Old)), stream.Split(format.Text(e.Present)), func(a, b stream.Document) bool {
+		old := jsonOfYAML.Get(string(a.Text))
+		return old != "" && old == jsonOfYAML.Get(string(b.Text))
+	})
 }
 
-func dataOf(text []byte) (documents []string, isValid bool) {
-	for _, d := range stream.Split(format.Text(text)) {
-		data, err := yaml.YAMLToJSON(d.Text)
-		if err != nil {
-			return nil, false
-		}
-		documents = append(documents, string(data))
-	}
-	return documents, true
-}
+// jsonOfYAML has an empty result for an invalid document.
+var jsonOfYAML = memo.NewRecent(memo.ManifestBytes, func(text string) string {
+	data, _ := yaml.YAMLToJSON([]byte(text))
+	return string(data)
+})
 
 // Line returns the first line of the present text that differs.
 func Line(e Edit) int {

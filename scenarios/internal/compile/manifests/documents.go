@@ -10,7 +10,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // givenInputs are what the options name, as it was read.
@@ -96,7 +95,7 @@ func (d deployment) documents() *documents {
 	}
 	for _, m := range in.all() {
 		ref := refOf(m.Object())
-		all.put(diff.Document{Ref: ref, Place: d.scenario.Places[ref], Content: contentOf(m)})
+		all.put(diff.Document{Ref: ref, Place: d.scenario.Places[ref], Content: m.Document()})
 	}
 	all.installed = len(all.all)
 	for _, o := range in.unapplied {
@@ -121,11 +120,6 @@ func (d deployment) documents() *documents {
 	}
 	all.doubts = append(all.doubts, in.doubts...)
 	return all
-}
-
-func contentOf(m kubectl.Manifest) (content map[string]any) {
-	_, _ = m.Edited(func(copied map[string]any) { content = copied }) // Only the copy is needed.
-	return content
 }
 
 // put replaces an earlier document of the same object, as applying does.

@@ -172,7 +172,7 @@ func (i *installer) encode(objects []kubectl.Manifest) (string, error) {
 			return "", err
 		}
 		var place *format.Error
-		if errors.As(m.Problem("kind", errors.New("")), &place) && place.Line > 0 {
+		if m.Place().Line > 0 && errors.As(m.Problem("kind", errors.New("")), &place) && place.Line > 0 {
 			text = fmt.Sprintf("# Source: %s:%d\n%s", layout.OneLine(place.File), place.Line, text)
 		}
 		documents = append(documents, text)

@@ -47,7 +47,7 @@ func (from source) withArrived(objects []kubectl.Manifest) source {
 			continue
 		}
 		seen[ref] = true
-		document := contentOf(m)
+		document := m.Document()
 		fields(document).at("metadata")["namespace"] = ref.Namespace
 		text = fmt.Appendf(text, "---\n%s\n", jsonOf(document))
 	}

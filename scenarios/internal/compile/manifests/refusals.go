@@ -54,7 +54,7 @@ func (r *reader) withoutRefused(objects []kubectl.Manifest) []kubectl.Manifest {
 			return false
 		}
 		ref := stableRef(m.Object())
-		r.setAside(gitops.Object{Unstructured: &unstructured.Unstructured{Object: contentOf(m)}, File: m.Source(), Place: m.Place()}, ref)
+		r.setAside(gitops.Object{Unstructured: &unstructured.Unstructured{Object: m.Document()}, File: m.Source(), Place: m.Place()}, ref)
 		r.refused = append(r.refused, flaws.Flaw{Ref: ref, Err: errRefused, LeftOut: jsonOf(m.Object())})
 		return true
 	})

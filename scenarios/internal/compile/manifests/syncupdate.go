@@ -30,8 +30,8 @@ func (r *reader) asWritten(u *gitops.Unit, objects []kubectl.Manifest) []kubectl
 }
 
 func (r *reader) withLiveValue(field gitops.IgnoredField, live, wanted kubectl.Manifest) kubectl.Manifest {
-	document := contentOf(wanted)
-	restored := field.Restore(contentOf(live), document)
+	document := wanted.Document()
+	restored := field.Restore(live.Document(), document)
 	if reflect.DeepEqual(restored, document) {
 		return wanted
 	}

@@ -50,7 +50,22 @@ func (from source) holdings() *holdings {
 		h.err = err
 		return h
 	}
-	return &holdings{deployment: deployment{s, in}, has: refSet(in.all())}
+	h = &holdings{deployment: deployment{s, in}, has: refSet(in.all())}
+	h.dropCopies()
+	return h
+}
+
+// dropCopies saves memory, since the holdings of all targets are kept. The decoded definitions have the schemas too, and are shared.
+func (h *holdings) dropCopies() {
+	h.scenario.Source = nil
+	r := api.CustomResourceDefinitions
+	for _, u := range h.in.units() {
+		for _, o := range u.Objects {
+			if o.GetKind() == r.Kind && h.has[reports.Ref{Group: r.Group, Kind: r.Kind, Name: o.GetName()}] {
+				o.DropSchemas()
+			}
+		}
+	}
 }
 
 func (t *Target) differs() bool { return t.Removed || t.Differs == nil || t.Differs() }

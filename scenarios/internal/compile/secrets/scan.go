@@ -33,10 +33,10 @@ func (s *Set) Scan(text string) {
 // longText is the length from which the result of a scan is kept for later runs. Such texts are mostly definitions of custom resources.
 const longText = 16 << 10
 
-var scanned memo.Recent[*Set]
+var scanned *memo.Recent[*Set]
 
 func init() {
-	scanned = memo.NewRecent(func(text string) *Set {
+	scanned = memo.NewRecent(2*memo.ManifestBytes, func(text string) *Set {
 		var s Set
 		s.scan(text)
 		return &s

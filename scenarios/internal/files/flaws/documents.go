@@ -26,7 +26,7 @@ func (l *Ledger) Readable(file folders.File, check func(document []byte) error) 
 
 func flawOf(file folders.File, d stream.Document, check func([]byte) error) Flaw {
 	f := Flaw{File: file.Path, LeftOut: d.Text, Unreadable: d.Text}
-	if _, err := d.Node(); err != nil {
+	if err := d.Check(); err != nil {
 		f.Err, f.Unreadable = format.SyntaxError(file.Path, d.Line-1, err), format.Text(file.Data)
 	} else if err := check(d.Text); err != nil { // Its message may quote a secret.
 		f.Err = &format.Error{File: file.Path, Line: d.FirstLine(), What: "this is not a valid Kubernetes object"}

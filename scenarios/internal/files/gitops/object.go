@@ -12,7 +12,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -128,6 +127,16 @@ func (o Object) definedVersions() (all []string) {
 	return all
 }
 
+// DropSchemas removes the schemas from a definition.
+func (o Object) DropSchemas() {
+	value, _, _ := unstructured.NestedFieldNoCopy(o.Object, "spec", "versions")
+	versions, _ := value.([]any)
+	for _, item := range versions {
+		version, _ := item.(fields)
+		delete(version, "schema")
+	}
+}
+
 func newObject(file string, content fields) Object {
 	return Object{Unstructured: &unstructured.Unstructured{Object: content}, File: file}
 }
@@ -157,11 +166,11 @@ func parseDocument(path string, d stream.Document, generated bool) (all []Object
 	o := newObject(path, nil)
 	if !generated {
 		o.document, o.Place = d, reports.Place{File: path, Line: d.FirstLine()}
-		if _, err := d.Node(); errors.As(err, new(*stream.SurplusError)) {
+		if err := d.Check(); errors.As(err, new(*stream.SurplusError)) {
 			return nil, &format.Error{File: path, Line: d.Line, What: err.Error(), Cause: err}
 		}
 	}
-	if err := utilyaml.Unmarshal(d.Text, &o.Object); err != nil {
+	if o.Object, err = parseContent(d.Text); err != nil {
 		return nil, &format.Error{File: path, Line: o.document.Line, What: err.Error(), Cause: err}
 	}
 	if len(o.Object) == 0 {

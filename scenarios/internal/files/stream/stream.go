@@ -13,6 +13,8 @@ import (
 
 	yamlv2 "go.yaml.in/yaml/v2"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // Document is one document of a file.
@@ -150,6 +152,20 @@ func (d Document) Node() (*yaml.Node, error) {
 	}
 	return first.Content[0], nil
 }
+
+// Check returns the error of Node. It parses a valid text only once.
+func (d Document) Check() error {
+	if isValid.Get(string(d.Text)) {
+		return nil
+	}
+	_, err := d.Node()
+	return err
+}
+
+var isValid = memo.NewRecent(memo.ManifestBytes, func(text string) bool {
+	_, err := Document{Text: []byte(text), Line: 1}.Node()
+	return err == nil
+})
 
 // hasSurplus reports whether kubectl's parser reads a first document and stops before the end. It looks less far ahead than version 3.
 func (d Document) hasSurplus() bool {

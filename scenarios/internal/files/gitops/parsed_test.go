@@ -1,0 +1,17 @@
+package gitops
+
+import (
+	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+func TestAnEditDoesNotReachTheNextReader(t *testing.T) {
+	for range 2 {
+		all, err := Parse(folders.File{Data: []byte("kind: ConfigMap\nmetadata: {name: a}\n")}, false)
+		if err != nil || all[0].GetName() != "a" {
+			t.Fatalf("got %v, %v", all, err)
+		}
+		all[0].SetName("b")
+	}
+}
