@@ -55,7 +55,7 @@ func (p *plan) knownSecrets(c *cluster.Cluster) *secrets.Set {
 	known := &p.secrets
 	if parts := 1 + len(p.scenario.Spec.Steps); p.scannedParts != parts { // A large scenario takes long, and only gains steps.
 		p.scannedParts = parts
-		known.Scan(string(format.Encode(p.scenario)))
+		known.ScanNode(format.NodeOf(p.scenario))
 	}
 	for _, o := range c.Store().List(api.Secrets, "", nil) { // A restored store has some from the start.
 		known.AddSecret(o.(*corev1.Secret))

@@ -2,6 +2,7 @@ package secrets
 
 import (
 	"encoding/base64"
+	"math"
 	"slices"
 	"strings"
 
@@ -30,8 +31,19 @@ func (s *Set) Scan(text string) {
 	s.AddAll(&scanned.Get(text).Secrets)
 }
 
-// longText is the length from which the result of a scan is kept for later runs. Such texts are mostly definitions of custom resources.
-const longText = 16 << 10
+// ScanNode is Scan for the text of a node, without encoding and parsing it.
+func (s *Set) ScanNode(n *yaml.Node) {
+	if mentionsSecret(n) {
+		s.walk(n, math.MaxInt)
+	}
+}
+
+func mentionsSecret(n *yaml.Node) bool {
+	return strings.Contains(n.Value, "ecret") || slices.ContainsFunc(n.Content, mentionsSecret)
+}
+
+// longText is the length from which the result of a scan is kept for later runs. Such texts are mostly manifests.
+const longText = 1 << 10
 
 var scanned *memo.Recent[*Set]
 
@@ -47,14 +59,14 @@ func (s *Set) scan(text string) {
 	for _, d := range stream.Split([]byte(text)) {
 		var document yaml.Node
 		if yaml.Unmarshal(d.Text, &document) == nil {
-			s.walk(&document, text)
+			s.walk(&document, len(text))
 		}
 	}
 }
 
 // walk scans a node of a text.
-func (s *Set) walk(n *yaml.Node, text string) {
-	if n.Kind == yaml.ScalarNode && len(n.Value) < len(text) {
+func (s *Set) walk(n *yaml.Node, textBytes int) {
+	if n.Kind == yaml.ScalarNode && len(n.Value) < textBytes {
 		s.scanCommand(n.Value)
 		s.Scan(n.Value)
 	}
@@ -67,7 +79,7 @@ func (s *Set) walk(n *yaml.Node, text string) {
 		}
 	}
 	for _, child := range n.Content {
-		s.walk(child, text)
+		s.walk(child, textBytes)
 	}
 }
 
