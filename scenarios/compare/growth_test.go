@@ -36,6 +36,7 @@ func BenchmarkGrowth(b *testing.B) {
 		{name: "jobs", size: tableSize{jobs: 10 * small.jobs, nodes: small.nodes, queues: small.queues}},
 		{name: "nodes", size: tableSize{jobs: small.jobs, nodes: 10 * small.nodes, queues: small.queues}},
 		{name: "queues", size: tableSize{jobs: small.jobs, nodes: small.nodes, queues: 10 * small.queues}},
+		{name: "jobs+nodes", size: tableSize{jobs: 10 * small.jobs, nodes: 10 * small.nodes, queues: small.queues}},
 	}
 	for _, candidate := range []string{
 		"fcfs", "sjf", "easy", "sjf-easy", "fcfs-greedy", "sjf-greedy", "priority", "priority-easy", "drf", "fair-share", "quota",

@@ -33,6 +33,10 @@ func (d demand) minus(less demand) demand {
 	return d
 }
 
+func (d demand) covers(part demand) bool {
+	return d[quotaOfGPUs] >= part[quotaOfGPUs] && d[quotaOfCPU] >= part[quotaOfCPU] && d[quotaOfMemory] >= part[quotaOfMemory]
+}
+
 // unlimited is far above any cluster, and leaves room for sums.
 const unlimited = math.MaxInt64 / 4
 

@@ -21,6 +21,9 @@ type Node struct {
 	rooms   [horizons]room
 	members []*member
 	visit   int // the last update of a space that looked at it
+	rank    int // its index among the sorted nodes, while they have vacancies
+	// diverged is true if the future room may differ from the present one.
+	diverged bool
 }
 
 // FreeGPUs returns the free thousandths of each GPU. The list must not be modified.
@@ -52,6 +55,9 @@ type nodes struct {
 	// gained has the nodes of the last of so many gains of room, and visits counts the updates of spaces.
 	gained        []*Node
 	gains, visits int
+	// vacancies is nil from a change of the nodes' objects until the next search.
+	vacancies vacancies
+	diverged  []*Node
 }
 
 func byName(a, b *Node) int { return cmp.Compare(a.name, b.name) }
@@ -76,6 +82,8 @@ func (all *nodes) set(n *Node, object *corev1.Node, symbols *framework.Symbols) 
 		all.sorted = insert(all.sorted, n, byName)
 	}
 	all.sets++
+	all.vacancies = nil
+	all.diverge(n)
 	all.gain(n)
 	for h := range future {
 		n.rooms[h].set(&n.empty)
@@ -98,6 +106,10 @@ func (all *nodes) set(n *Node, object *corev1.Node, symbols *framework.Symbols) 
 func (all *nodes) add(m *member, sign int64) {
 	m.add(present, sign)
 	all.changed(present, sign)
+	all.diverge(m.node)
+	if all.vacancies != nil && m.node.Object != nil {
+		all.vacancies.update(m.node)
+	}
 	if sign > 0 {
 		all.gain(m.node)
 	}
@@ -113,6 +125,34 @@ func (all *nodes) changed(h horizon, sign int64) {
 	}
 }
 
+// diverge records a change of a node's present or future room.
+func (all *nodes) diverge(n *Node) {
+	if !n.diverged {
+		n.diverged = true
+		all.diverged = append(all.diverged, n)
+	}
+}
+
+// resetFuture makes the future room of each node equal to its present one.
+func (all *nodes) resetFuture() {
+	for _, n := range all.diverged {
+		n.rooms[future].set(&n.rooms[present])
+		n.diverged = false
+	}
+	all.diverged = all.diverged[:0]
+}
+
+// count returns how many pods of a shape have room. It stops when it has found enough.
+func (all *nodes) count(s *shape, enough int64, h horizon) (pods int64) {
+	for i := all.next(0, s, h); i < len(all.sorted); i = all.next(i+1, s, h) {
+		pods += all.sorted[i].count(s, h)
+		if pods >= enough {
+			break
+		}
+	}
+	return pods
+}
+
 // fits reports whether a job's pending members have room.
 func (all *nodes) fits(j *Job, h horizon) bool {
 	if !j.uniform {
@@ -125,12 +165,7 @@ func (all *nodes) fits(j *Job, h horizon) bool {
 func (all *nodes) hold(s *shape, need int64, h horizon) bool {
 	c := &s.counted[h]
 	if c.version < all.freed[h] || c.version < all.version[h] && c.pods >= need || c.partial && c.pods < need {
-		c.version, c.pods = all.version[h], 0
-		for _, n := range all.sorted {
-			if c.pods += n.count(s, h); c.pods >= need {
-				break
-			}
-		}
+		c.version, c.pods = all.version[h], all.count(s, need, h)
 		c.partial = c.pods >= need
 	}
 	return c.pods >= need
@@ -141,6 +176,7 @@ func (all *nodes) holdAtBest(j *Job) bool {
 	need := int64(len(j.pending))
 	for i := 0; i < len(all.sorted) && need > 0; i++ {
 		n := all.sorted[i]
+		all.diverge(n)
 		n.rooms[future].set(&n.rooms[eventual])
 		for _, m := range n.members {
 			if m.endless && m.stage == bound && m.job != nil && m.job.priority < j.priority {
@@ -155,8 +191,13 @@ func (all *nodes) holdAtBest(j *Job) bool {
 // plan finds the first seat for each of a job's pending members, until one has none. If allow is not nil, it can refuse seats.
 func (all *nodes) plan(j *Job, h horizon, allow func(seat) bool) []seat {
 	var seats []seat
-	for i := 0; i < len(all.sorted) && len(seats) < len(j.pending); {
-		n, wanted := all.sorted[i], j.pending[len(seats)].shape
+	for i := 0; len(seats) < len(j.pending); {
+		wanted := j.pending[len(seats)].shape
+		i = all.next(i, wanted, h)
+		if i >= len(all.sorted) {
+			break
+		}
+		n := all.sorted[i]
 		if n.count(wanted, h) == 0 {
 			i++
 			continue

@@ -22,10 +22,8 @@ func project(r *Round, j *Job) *reservation {
 			v.spare--
 		}
 	}
-	for _, n := range r.Nodes {
-		n.rooms[future].set(&n.rooms[present])
-		v.spare += n.count(j.shape, future)
-	}
+	r.plugin.nodes.resetFuture()
+	v.spare += r.plugin.nodes.count(j.shape, unlimited, present)
 	return v
 }
 
@@ -50,6 +48,7 @@ func reserve(r *Round, j *Job) *reservation {
 func (v *reservation) add(s seat, sign int64) {
 	v.spare -= s.node.count(v.job.shape, future)
 	s.add(future, sign)
+	v.round.plugin.nodes.diverge(s.node)
 	v.spare += s.node.count(v.job.shape, future)
 }
 

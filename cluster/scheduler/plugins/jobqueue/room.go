@@ -31,6 +31,9 @@ func (r *room) set(to *room) {
 // count returns how many pods of a shape fit.
 func (r *room) count(s *shape) int64 {
 	n := max(r.pods, 0)
+	if s.gpu.GPUs > 0 {
+		n = min(n, countGPUs(r.gpus, s.gpu))
+	}
 	for column, amount := range s.amounts {
 		if amount <= 0 {
 			continue
@@ -38,19 +41,20 @@ func (r *room) count(s *shape) int64 {
 		if r.amounts.At(column) < amount {
 			return 0
 		}
-		n = min(n, r.amounts[column]/amount)
+		if n > 1 { // Divisions are slow.
+			n = min(n, r.amounts[column]/amount)
+		}
 	}
-	if s.gpu.GPUs == 0 {
-		return n
-	}
-	return min(n, countGPUs(r.gpus, s.gpu))
+	return n
 }
 
 // countGPUs returns how often gpu.Choose can meet a request.
 func countGPUs(free []int64, r gpu.Request) (n int64) {
 	if r.GPUs == 1 || r.Milli == gpu.Whole {
 		for _, left := range free {
-			if left >= r.Milli {
+			if left == r.Milli {
+				n++
+			} else if left > r.Milli {
 				n += left / r.Milli
 			}
 		}
