@@ -32,7 +32,8 @@
 // # Steady periods
 //
 // Heartbeats are left out in steady periods (steady.go). Their timers still run, and readers see the time of the last renewal. Node status
-// reports, compactions and the restarts of watches are always simulated.
+// reports, compactions and the restarts of watches are always simulated. After 15 minutes without a disturbance, candidates for leader
+// sleep. They work out what their reads would have seen when the period ends, or when the Lease could expire.
 //
 // A steady period begins when none of the following has happened for 12 s. Any of them ends it at once:
 //
@@ -48,7 +49,7 @@
 // Changes are tolerated during the boot, in hunts and in drills of imported clusters, where nobody measures latencies. They are also
 // tolerated with 24 to 500 nodes, if the renewals take less than a twentieth of the time of etcd's disks, and the scenario has no fault
 // and no measure of the API servers or of etcd. Few requests would wait for a heartbeat there. Smaller clusters are cheap with all their
-// heartbeats.
+// heartbeats, unless they replay a table of jobs: then there is no lower limit.
 //
 // After a change of a workload, 2 s are enough, because it cannot make a heartbeat fail. Workloads are pods, Events, endpoints, disruption
 // budgets, horizontal autoscalers, custom objects, and the objects of the groups apps and batch. The 12 s still apply to the parameters of

@@ -237,7 +237,9 @@ func (s *steadiness) begin() {
 
 // skipped tells the store and the checks of a request that was left out.
 func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) {
-	etcd.NoteAnswer(server, 0)
+	if server != nil {
+		etcd.NoteAnswer(server, 0)
+	}
 	s.count(renewed != nil)
 	if renewed != nil {
 		s.cluster.store.checks.Renewed(s.cluster.simulation.Now(), by, old, renewed)

@@ -36,7 +36,8 @@ func (r *run) skipHeartbeats() {
 	}
 }
 
-// leastLightNodes is the size below which changes of objects always bring the heartbeats back, since that costs little.
+// leastLightNodes is the size below which changes of objects always bring the heartbeats back, since that costs little. It does not
+// apply to tables of jobs, which change objects for hours.
 const leastLightNodes = 24
 
 // lightHeartbeats returns a function that reports whether the heartbeats are many, and yet too few to delay other requests noticeably.
@@ -48,14 +49,23 @@ func lightHeartbeats(r *run) func() bool {
 	if measured || slices.ContainsFunc(r.plan.steps, isFault) {
 		most = 0
 	}
+	least := leastLightNodes
+	if slices.ContainsFunc(r.plan.steps, isReplay) {
+		least = 1
+	}
 	return func() bool {
 		nodes := r.cluster.Store().Count(api.Nodes)
-		return leastLightNodes <= nodes && nodes <= most
+		return least <= nodes && nodes <= most
 	}
 }
 
 func isFault(s *plannedStep) bool {
 	_, is := s.Do.(Chaos)
+	return is
+}
+
+func isReplay(s *plannedStep) bool {
+	_, is := s.Do.(Jobs)
 	return is
 }
 

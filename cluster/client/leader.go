@@ -155,7 +155,7 @@ func (e *LeaderElection) acquire(t *sim.Task) bool {
 		if won {
 			return true
 		}
-		t.For(electionPause).Wait(jitter(e.draws, purposeElection, e.config.RetryPeriod, electionJitterMilli), &e.stop)
+		e.awaitNextTry(t)
 	}
 	return false
 }

@@ -23,8 +23,9 @@ type Heartbeats struct {
 	watchers []*reflector
 	// repeating are the entries for which Repeat works.
 	repeating []*Heartbeat
+	standbys  []*standby
 	// Skipped is called for each request that is left out; renewed is nil for a read. Repeated is called for each successful Repeat. Both
-	// must only observe. Now returns the true time.
+	// must only observe. server is nil for a read that is reported afterwards. Now returns the true time.
 	Skipped  func(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process)
 	Repeated func()
 	Now      func() sim.Time
@@ -150,6 +151,10 @@ func (h *Heartbeats) SkippedAt(o api.Object) sim.Time {
 // End is called at the end of a steady period. It tells the connections when they would have received something last.
 // served is called with the API server that would have handled the last renewal of each Lease.
 func (h *Heartbeats) End(now sim.Time, served func(server *host.Process, ago time.Duration)) {
+	for _, s := range h.standbys {
+		s.wake(served)
+	}
+	h.standbys = nil
 	var last sim.Time
 	for _, b := range h.repeating {
 		if last = max(last, b.at); b.by != nil {
@@ -187,13 +192,20 @@ func equalValues[T comparable](a, b *T) bool { return a == b || a != nil && b !=
 
 // isHeartbeat reports whether a request is of a kind that components repeat periodically.
 func isHeartbeat(r *api.Request) bool {
-	return r.Resource == api.Leases && !r.DryRun && (r.Verb == api.VerbUpdate || r.Verb == api.VerbGet && r.User != nil && r.User.Candidate != "")
+	return r.Resource == api.Leases && !r.DryRun && (r.Verb == api.VerbUpdate || r.Verb == api.VerbGet && isCandidate(r.User))
+}
+
+func isCandidate(u *api.User) bool { return u != nil && u.Candidate != "" }
+
+// hasPulse reports whether the client is connected, and has made a heartbeat since the last disturbance.
+func (c *Client) hasPulse() bool {
+	return c.pulse.at != 0 && c.process.Monotonic().Sub(c.pulse.at) < c.process.Undisturbed() && c.conn.Connected()
 }
 
 // skip answers a heartbeat without sending it, if the client has made one since the last disturbance.
 func (s *call) skip() bool {
 	c, r := s.client, s.request
-	if !isHeartbeat(r) || c.pulse.at == 0 || c.process.Monotonic().Sub(c.pulse.at) >= c.process.Undisturbed() || !c.conn.Connected() {
+	if !isHeartbeat(r) || !c.hasPulse() {
 		return false
 	}
 	b := c.heartbeats.leases[key{r.Namespace, r.Name}]

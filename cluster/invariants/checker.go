@@ -90,6 +90,8 @@ type Checker struct {
 	// checks has an entry for each row of the table. starting is the one whose function is being called.
 	checks   []guarded
 	starting *guarded
+	// unpaused is true if the last sample found no pause, and nothing was committed since.
+	unpaused bool
 	// sampled is the time up to which the pauses of the checks have been counted.
 	sampled    sim.Time
 	kubelets   heldWatches
@@ -160,6 +162,7 @@ func (c *Checker) Commit(revision int64, now sim.Time, author any) {
 	c.writes.note(revision, now)
 	c.noteAuthor()
 	c.advance()
+	c.unpaused = false
 }
 
 // Renewed handles a renewal of a Lease that was left out in a steady period, and so has no revision of its own.
@@ -172,7 +175,11 @@ func (c *Checker) Renewed(now sim.Time, by *api.User, old, new api.Object) {
 
 // advance does what is due by now.
 func (c *Checker) advance() {
-	if c.now.Sub(c.sampled) >= sampleEvery {
+	switch {
+	case c.now.Sub(c.sampled) < sampleEvery:
+	case c.author == &c.renewer && c.staysUnpaused():
+		c.sampled = c.now
+	default:
 		c.sample()
 	}
 	if len(c.deadlines) > 0 {

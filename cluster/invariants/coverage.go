@@ -123,11 +123,20 @@ const sampleEvery = 500 * time.Millisecond
 
 // sample counts the time since the last sample for the checks that are paused now.
 func (c *Checker) sample() {
+	c.unpaused = true
 	for i := range c.checks {
 		g := &c.checks[i]
-		g.pauses = addPause(g.pauses, c.reason(g), c.now.Sub(c.sampled))
+		reason := c.reason(g)
+		g.pauses = addPause(g.pauses, reason, c.now.Sub(c.sampled))
+		c.unpaused = c.unpaused && reason == ""
 	}
 	c.sampled = c.now
+}
+
+// staysUnpaused reports whether a sample would find no pause, because the last one found none and only renewals were left out since.
+func (c *Checker) staysUnpaused() bool {
+	isCalm := func(l *leadership) bool { return l.isIdle() && l.steady(c.now, steadyAfter) }
+	return c.unpaused && isCalm(&c.managers) && isCalm(&c.schedulers)
 }
 
 func (c *Checker) reason(g *guarded) Reason {

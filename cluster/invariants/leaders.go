@@ -22,6 +22,9 @@ type leadership struct {
 	machine string
 	renewed sim.Time
 	held    heldWatches
+	// version is that of the Lease, which has had it since written. Renewals that are left out do not change it.
+	version string
+	written sim.Time
 	// In the following times, 0 means never.
 	// behind is the last time at which an API server returned an outdated state.
 	behind sim.Time
@@ -127,11 +130,23 @@ func (c *Checker) followLeaders() {
 		switch {
 		case l == nil:
 		case l.Name == managerName && l.Namespace == managerNamespace:
-			c.managers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
+			c.followRenewal(&c.managers, l)
 		case l.Name == schedulerName && l.Namespace == schedulerNamespace:
-			c.schedulers.renew(api.Deref(l.Spec.HolderIdentity, ""), c.outdated(l), c.now)
+			c.followRenewal(&c.schedulers, l)
 		}
 	})
+}
+
+func (c *Checker) followRenewal(l *leadership, lease *coordinationv1.Lease) {
+	if lease.ResourceVersion != l.version {
+		l.version, l.written = lease.ResourceVersion, c.now
+	}
+	l.renew(api.Deref(lease.Spec.HolderIdentity, ""), !l.isIdle() && c.outdated(lease), c.now)
+}
+
+// isIdle reports whether the renewals have long been left out, and all API servers were seen to have the last real one.
+func (l *leadership) isIdle() bool {
+	return l.renewed.Sub(l.written) > steadyAfter && l.behind < l.written
 }
 
 // followFormerLeaders notices a write by a process that does not hold its Lease. The process may have been paused or

@@ -123,6 +123,9 @@ func (w *worker) restIfIdle() {
 	if !w.idle || w.resting || w.working || w.pending || w.terminating || w.refreshing > 0 || !k.mayRest() || w.synced != w.inputs() {
 		return
 	}
+	if w.synced.mirror != nil { // Not every change of a mirror pod wakes the sync.
+		return
+	}
 	watches, settled := w.settledReads()
 	renewal := moment(0)
 	for _, t := range w.volumes.tokens { //sim:unordered finds the minimum

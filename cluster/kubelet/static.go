@@ -112,9 +112,17 @@ func (k *Kubelet) reconcileMirror(w *worker) {
 		if _, known := k.informers.node.Get("", k.config.NodeName); known {
 			k.createMirror(w.pod)
 		}
-	case mirror.DeletionTimestamp != nil, mirror.Annotations[podstatus.AnnotationMirror] != w.pod.Annotations[podstatus.AnnotationHash]:
+	case needsMirror(w.pod, mirror):
 		k.deleteMirror(mirror)
 	}
+}
+
+// needsMirror reports whether a pod is static, and its mirror pod is missing or must be replaced.
+func needsMirror(pod, mirror *corev1.Pod) bool {
+	if mirror == nil {
+		return podstatus.IsStatic(pod)
+	}
+	return mirror.DeletionTimestamp != nil || mirror.Annotations[podstatus.AnnotationMirror] != pod.Annotations[podstatus.AnnotationHash]
 }
 
 // mirrorAll creates missing mirror pods as soon as the node is registered, so that the scheduler takes their resources

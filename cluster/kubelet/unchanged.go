@@ -4,7 +4,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/kubelet/podstatus"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
@@ -12,6 +11,7 @@ import (
 // once a minute. If a sync had nothing to do, the next one with the same inputs has nothing to do either, and need not be computed.
 // It still takes its simulated time.
 type syncInputs struct {
+	mirror  *corev1.Pod
 	pod     *corev1.Pod
 	seen    *runtime.PodStatus
 	status  *statusEntry
@@ -24,6 +24,7 @@ type syncInputs struct {
 func (w *worker) inputs() syncInputs {
 	k := w.kubelet
 	in := syncInputs{pod: w.pod, seen: w.seen, status: k.statuses.entries[w.uid], probed: w.probed, resize: k.resizes.states[w.uid], network: k.node.network}
+	in.mirror = k.source.mirrorOf(w.pod)
 	if in.status != nil {
 		in.version = in.status.version
 	}
@@ -42,7 +43,7 @@ func (w *worker) unchanged() bool {
 
 // didNothing is called after a sync without actions and errors.
 func (w *worker) didNothing() {
-	w.idle = w.synced == w.inputs() && w.synced.resize == nil && !dependsOnMore(w.pod)
+	w.idle = w.synced == w.inputs() && w.synced.resize == nil && !dependsOnMore(w.pod) && !needsMirror(w.pod, w.synced.mirror)
 	w.reads = w.idle && readsObjects(w.pod)
 }
 
@@ -58,7 +59,7 @@ func (w *worker) syncUnchanged() {
 
 // dependsOnMore reports whether the status or the actions of a pod depend on the time, or on other objects.
 func dependsOnMore(pod *corev1.Pod) bool {
-	return pod.Spec.ActiveDeadlineSeconds != nil || pod.Spec.Resources != nil || podstatus.IsStatic(pod)
+	return pod.Spec.ActiveDeadlineSeconds != nil || pod.Spec.Resources != nil
 }
 
 // readsObjects reports whether each sync of a pod looks at other objects.

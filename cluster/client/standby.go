@@ -1,0 +1,110 @@
+package client
+
+import (
+	"time"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
+	"github.com/fauxkube/fauxkube/sim/host"
+)
+
+// longCalm is how long nothing must have been disturbed before candidates sleep. Shorter runs would gain little.
+const longCalm = 15 * time.Minute
+
+// standby is a candidate for leader that sleeps in a steady period. It has no timers for its reads of the Lease, and works out afterwards
+// what they would have seen. It never sleeps past the time at which the Lease could expire.
+type standby struct {
+	election *LeaderElection
+	beat     *Heartbeat
+	// last and next are the times of the reads before and after the last catchUp.
+	last, next sim.Monotonic
+	woken      sim.Signal
+}
+
+// awaitNextTry pauses between two attempts to acquire the Lease.
+func (e *LeaderElection) awaitNextTry(t *sim.Task) {
+	pause := e.drawPause()
+	if s := newStandby(e, pause); s != nil {
+		s.sleep(t)
+		pause = max(s.next.Sub(e.process.Monotonic()), 0)
+	}
+	t.For(electionPause).Wait(pause, &e.stop)
+}
+
+func (e *LeaderElection) drawPause() time.Duration {
+	return jitter(e.draws, purposeElection, e.config.RetryPeriod, electionJitterMilli)
+}
+
+// newStandby returns nil unless both the candidate's reads and the leader's renewals are being left out.
+func newStandby(e *LeaderElection, pause time.Duration) *standby {
+	c := e.lock.client
+	if !e.process.Steady() || e.process.Undisturbed() < longCalm || !isCandidate(c.config.User) || !c.hasPulse() {
+		return nil
+	}
+	beat := c.heartbeats.Of(e.config.Namespace, e.config.Name)
+	if beat.by == nil || e.lastRead == nil {
+		return nil
+	}
+	now := e.process.Monotonic()
+	s := &standby{election: e, beat: beat, last: now, next: now.Add(pause)}
+	c.heartbeats.standbys = append(c.heartbeats.standbys, s)
+	return s
+}
+
+// sleep returns when the steady period or the election ends, or when the next read may find the Lease expired.
+func (s *standby) sleep(t *sim.Task) {
+	e := s.election
+	for !s.woken.IsSet() && !e.stop.IsSet() && e.leaseValid(s.next) {
+		expiry := e.observedAt.Add(time.Duration(e.observed.seconds) * time.Second)
+		t.For(electionPause).Wait(expiry.Sub(e.process.Monotonic()), &e.stop, &s.woken)
+		s.catchUp()
+	}
+	s.woken.Set()
+}
+
+// wake is called at the end of the steady period, before a fault has any effect. served is that of Heartbeats.End.
+func (s *standby) wake(served func(server *host.Process, ago time.Duration)) {
+	if s.woken.IsSet() {
+		return
+	}
+	s.catchUp()
+	s.woken.Set()
+	c := s.election.lock.client
+	if server := c.conn.Server(); server != nil {
+		served(server, c.process.Monotonic().Sub(s.last))
+	}
+}
+
+// catchUp accounts for the reads that were due by now.
+func (s *standby) catchUp() {
+	if s.woken.IsSet() {
+		return
+	}
+	c := s.election.lock.client
+	now := c.process.Monotonic()
+	for s.next < now {
+		s.last = s.next
+		s.next = s.last.Add(c.pulse.took + s.election.drawPause())
+		c.heartbeats.Skipped(s.beat.skipped, nil, c.config.User, nil)
+		c.metrics.answered(api.VerbGet, 1, nil)
+		s.observe(now.Sub(s.last))
+	}
+	c.conn.NoteCall(now.Sub(s.last))
+}
+
+// observe takes over what the last read has seen, which was the given time ago.
+func (s *standby) observe(ago time.Duration) {
+	e, b := s.election, s.beat
+	if b.by == nil { // The Lease was written or deleted. The next read after the sleep sees that.
+		return
+	}
+	answered := s.last.Add(e.lock.client.pulse.took)
+	if ago > b.heartbeats.Now().Sub(b.at) { // It has seen an earlier renewal, so the next read sees a change too.
+		e.observedAt = answered
+		return
+	}
+	if record := recordOf(&b.skipped.Spec); !e.lastRead.equal(record) {
+		e.observed, e.observedAt = record, answered
+		*e.lastRead = record
+	}
+}
