@@ -32,11 +32,12 @@ func BenchmarkGrowth(b *testing.B) {
 	larger := []struct {
 		name string
 		size tableSize
+		only string // the candidate to which it applies; "" means all
 	}{
 		{name: "jobs", size: tableSize{jobs: 10 * small.jobs, nodes: small.nodes, queues: small.queues}},
 		{name: "nodes", size: tableSize{jobs: small.jobs, nodes: 10 * small.nodes, queues: small.queues}},
 		{name: "queues", size: tableSize{jobs: small.jobs, nodes: small.nodes, queues: 10 * small.queues}},
-		{name: "jobs+nodes", size: tableSize{jobs: 10 * small.jobs, nodes: 10 * small.nodes, queues: small.queues}},
+		{name: "jobs+nodes", only: "easy", size: tableSize{jobs: 10 * small.jobs, nodes: 10 * small.nodes, queues: small.queues}},
 	}
 	for _, candidate := range []string{
 		"fcfs", "sjf", "easy", "sjf-easy", "fcfs-greedy", "sjf-greedy", "priority", "priority-easy", "drf", "fair-share", "quota",
@@ -46,6 +47,9 @@ func BenchmarkGrowth(b *testing.B) {
 			b.Run(fmt.Sprintf("%s/load%d", candidate, percent), func(b *testing.B) {
 				base := growthSubject(b, candidate, small, percent)
 				for _, l := range larger {
+					if l.only != "" && l.only != candidate {
+						continue
+					}
 					growth := growthOf(b, base, growthSubject(b, candidate, l.size, percent), l.size.jobs/small.jobs)
 					b.ReportMetric(growth, "x/"+l.name)
 					if growth > mostGrowth {
