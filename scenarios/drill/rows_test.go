@@ -144,9 +144,12 @@ func TestAResultSaysWhatOnlyTheRealClusterShows(t *testing.T) {
 	secured := func(fields string) string {
 		return with(shop, "env: []", "env: []\n        securityContext: {"+fields+"}")
 	}
+	named := with(shop, "targetPort: 8080", "targetPort: http")
 	for _, c := range []struct{ old, present, says string }{
 		{shop, secured("runAsNonRoot: true"), "starts only if its image names a user"},
 		{shop, secured("runAsNonRoot: true, runAsUser: 7"), "new settings are not tested"},
+		{named, with(named, "8080", "9090"), "new settings are not tested"},
+		{shop, with(shop, "track: one", "track: one, track: one"), "not judged"},
 		{teamNamespace + with(shop, "default", "team") + "\n---" + shop, shop, "the change deletes a namespace"},
 	} {
 		r := drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: withoutTrials})

@@ -39,7 +39,7 @@ func (c *comparison) add(at path, old, present any) {
 	switch {
 	case isVariable(at.general):
 		f.Setting = c.secrets.Redact(at.within)
-	case isPermission(at.general):
+	case isPermission(at.general) && at.last != "runAsNonRoot", at.last == "containerPort":
 		f.Setting = c.secrets.Redact(at.last)
 	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText && !isOfTool(at.last):
 		f.Setting = c.secrets.Redact(at.last)

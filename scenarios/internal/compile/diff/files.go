@@ -101,7 +101,7 @@ func HasSameData(e Edit) bool {
 
 // jsonOfYAML has an empty result for an invalid document.
 var jsonOfYAML = memo.NewRecent(memo.ManifestBytes, func(text string) string {
-	data, _ := yaml.YAMLToJSON([]byte(text))
+	data, _ := yaml.YAMLToJSONStrict([]byte(text)) // Some tools refuse a repeated key.
 	return string(data)
 })
 
