@@ -55,6 +55,7 @@ type Cluster struct {
 	hasPolicies bool                        // whether a NetworkPolicy has been created
 	lastIP      int                         // of the nodes
 	existingIPs map[string]bool
+	resuming    *Existing // the state of the checkpoint, while New places the machines
 	kwoks       []*kwok
 	webhooks    webhooks
 	refusals    []Refusal
@@ -111,6 +112,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	}
 	c.addDisks()
 	c.addExistingDisks()
+	c.resumeDisks()
 	c.startFleet()
 	c.followProviders()
 	c.startControlPlane()
@@ -128,6 +130,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 			return nil, err
 		}
 	}
+	c.resuming = nil
 	return c, nil
 }
 

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -121,21 +122,29 @@ func (t Topology) checkExisting() error {
 	return nil
 }
 
-// beginWith has the store begin with a backup or with an existing cluster, if the topology has one.
-func (c *Cluster) beginWith(t *Topology) error {
+// beginWith has the store begin with a backup, a checkpoint or an existing cluster, if the topology has one.
+func (c *Cluster) beginWith(t *Topology) (err error) {
 	s := c.simulation
 	if c.store.backup = t.Restore; t.Restore != nil {
 		s.World().After(0, func() { c.store.replace(t.Restore, s.Now()) })
 	}
-	if t.Existing == nil {
+	if t.Checkpoint != nil {
+		if c.resuming, err = t.Checkpoint.state(); err != nil {
+			return err
+		}
+	}
+	state := cmp.Or(c.resuming, t.Existing)
+	if state == nil {
 		return nil
 	}
-	b, err := t.Existing.backup(c.store.resources)
+	b, err := state.backup(c.store.resources)
 	if err != nil {
 		return err
 	}
 	c.store.backup = b
-	c.store.OnCommit(c.webhooks.followExisting)
+	if t.Existing != nil {
+		c.store.OnCommit(c.webhooks.followExisting)
+	}
 	c.store.checks.TakeFirstStateAsGiven()
 	first := c.store.takeOver(b, s.Now()) // Before any watch begins, so that all are checked.
 	s.World().After(0, func() { c.store.announce(first) })
@@ -152,6 +161,9 @@ func (t *Topology) machineName(usual string) string {
 
 // importedAt returns the time of the existing cluster's state, or zero if there is none.
 func (c *Cluster) importedAt() time.Time {
+	if p := c.topology.Checkpoint; p != nil {
+		return p.importedAt
+	}
 	if c.topology.Existing == nil {
 		return time.Time{}
 	}

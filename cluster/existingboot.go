@@ -22,10 +22,13 @@ const (
 // awaitExisting returns when the components of an existing cluster have caught up with it, or when the task's time is up.
 func (b *Boot) awaitExisting(t *sim.Task) {
 	c := b.cluster
-	if c.topology.Existing == nil {
+	resumes := c.topology.Checkpoint != nil
+	if c.topology.Existing == nil && !resumes {
 		return
 	}
-	behind := func(n *Node) bool { return n.like != nil && !n.like.Down() && n.Up() && !n.kubelet.Synced() }
+	behind := func(n *Node) bool {
+		return (resumes || n.like != nil && !n.like.Down()) && n.Up() && !n.kubelet.Synced()
+	}
 	for t.Err() == nil && (!c.hasLeaders() || slices.ContainsFunc(c.Nodes(), behind)) {
 		t.Sleep(existingPoll)
 	}

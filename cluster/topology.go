@@ -102,6 +102,8 @@ type Topology struct {
 	// Existing is a running cluster whose state the simulation begins with. Each of its nodes must be among the Names of a pool. It
 	// excludes Restore.
 	Existing *Existing
+	// Checkpoint, if not nil, is the state that the simulation begins with. The other fields must be as they were when it was taken.
+	Checkpoint *Checkpoint
 	// MaxKubeProxies, if not 0, is the number of workers that run kube-proxy: those that are added first. The pods of the others cannot reach
 	// Services. Each kube-proxy keeps all Services and EndpointSlices, which takes too much memory with thousands of both.
 	MaxKubeProxies int

@@ -34,6 +34,9 @@ type Options struct {
 	// Restore, if not nil, is the content of a backup file from which the store is restored at the start. The clock then
 	// starts at the time of the backup, unless the scenario sets another time.
 	Restore []byte
+	// Checkpoint, if not nil, takes the place of the scenario's steps. It must be from Execution.Checkpoint of a run with the same steps,
+	// cluster and seed.
+	Checkpoint *cluster.Checkpoint
 	// SkipUnknownKinds leaves out objects of manifests whose kind is not served; the report lists them.
 	SkipUnknownKinds bool
 	// Repeat is the command that the report shows for repeating the run. By default it runs the scenario's file.

@@ -122,6 +122,7 @@ func newRun(p *plan, o Options) (*run, error) {
 	r := &run{plan: p, options: o, byID: map[string]*step{}, saved: map[string][]byte{}}
 	r.moved.plan, r.decisions.patterns = p, o.Explain
 	topology := p.cluster
+	topology.Checkpoint = o.Checkpoint
 	if o.Restore != nil && p.imported != nil {
 		return nil, errors.New("a run begins with a saved store or with a dump of a cluster, not with both")
 	}
@@ -182,10 +183,10 @@ func newRun(p *plan, o Options) (*run, error) {
 	return r, nil
 }
 
-// addSteps adds the planned steps that are not part of the setup.
+// addSteps adds the planned steps that are not part of the setup or of a checkpoint.
 func (r *run) addSteps() {
 	for _, planned := range r.plan.steps {
-		if planned.Setup {
+		if planned.Setup || r.options.Checkpoint != nil {
 			continue
 		}
 		s := &step{plannedStep: r.options.experiment.vary(planned)}
@@ -205,6 +206,9 @@ func configOf(p *plan, o *Options, topology *cluster.Topology) sim.Config {
 	}
 	if config.Start.IsZero() && p.imported != nil {
 		config.Start = p.imported.Time
+	}
+	if o.Checkpoint != nil {
+		resumeAt(o.Checkpoint, &config)
 	}
 	config.Paths = wantsSplits(p.scenario, o)
 	// A controller's process has its own watchdog, which tells a hang from a loaded host.

@@ -34,6 +34,9 @@ func ownPod(pod *corev1.Pod) *corev1.Pod {
 // inherit puts the images and containers of an existing node into the runtime.
 func (k *Kubelet) inherit() {
 	e := k.config.Existing
+	if e.Runtime != nil {
+		k.runtime.Resume(e.Runtime)
+	}
 	for _, image := range e.Object.Status.Images {
 		if len(image.Names) > 0 {
 			k.runtime.AdoptImage(image.Names[len(image.Names)-1], image.SizeBytes) // The name with the tag follows that with the digest.

@@ -2,6 +2,7 @@ package volume
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -103,6 +104,22 @@ func (d *Disks) Create(t *sim.Task, p *host.Process, name string, bytes int64, z
 func (d *Disks) Adopt(disk Disk) {
 	disk.Nodes, disk.Files = slices.Clone(disk.Nodes), map[string]string{}
 	d.byID[disk.ID], d.adoptedShared = &disk, d.adoptedShared || disk.Shared
+}
+
+// Clone returns a copy with its own disks, and without faults.
+func (d *Disks) Clone() *Disks {
+	c := *d
+	c.byName, c.byID, c.faults = map[string]*Disk{}, map[string]*Disk{}, nil
+	for id, original := range d.byID { //sim:unordered fills a map
+		disk := *original
+		disk.Nodes = slices.Clone(disk.Nodes)
+		disk.Files = maps.Clone(disk.Files)
+		c.byID[id] = &disk
+	}
+	for name, original := range d.byName { //sim:unordered fills a map
+		c.byName[name] = c.byID[original.ID]
+	}
+	return &c
 }
 
 // find returns a disk, or nil. A disk of a cloud's driver that was not created in the simulation is assumed to exist, and to be empty.

@@ -41,14 +41,14 @@ type attempt struct {
 	result   *trialResult
 }
 
-// run carries out the trial. Roll-outs need a further run after each one that cannot be undone.
-func (t trial) run(ctx context.Context) (result trialResult, err error) {
+// runFrom carries out the trial, cold if from is nil. Roll-outs need a further run after each one that cannot be undone.
+func (t trial) runFrom(ctx context.Context, from *cluster.Checkpoint) (result trialResult, err error) {
 	s := *t.drill.scenario
 	s.Spec.Expect = nil // The first run has checked them.
 	s.Spec.Steps = t.drill.stepsOfTrials()
 	defer func() { result.Of, result.Changed = &t.Trial, t.drill.options.Before != nil }()
 	for again := true; again && err == nil; {
-		again, err = guarded(t.drill, &s, endless, func(run *scenarios.Execution) (bool, error) {
+		again, err = guardedFrom(t.drill, &s, from, endless, func(run *scenarios.Execution) (bool, error) {
 			a := &attempt{trial: &t, run: run, cluster: run.Cluster(), result: &result}
 			err := a.perform(ctx)
 			if run.Ended() && ctx.Err() == nil {
@@ -65,13 +65,14 @@ func (t trial) run(ctx context.Context) (result trialResult, err error) {
 }
 
 func (a *attempt) perform(ctx context.Context) error {
-	if err := a.run.RunUntil(ctx, scenarios.At(a.drill.begins)); err != nil {
+	if err := a.reachBeginning(ctx); err != nil {
 		return err
 	}
 	a.tracker, a.meter = track(a.cluster, a.drill.inventory), a.drill.inventory.clients.Watch(a.cluster)
 	a.tracker.taken = a.Lost
 	a.drill.options.Operators.table().Start(a.cluster)
-	defer func() { a.result.Watched += a.run.Now() - a.drill.begins }()
+	began := a.run.Now()
+	defer func() { a.result.Watched += a.run.Now() - began }()
 	switch a.Kind {
 	case RollOut:
 		return a.rollOut(ctx)
@@ -141,6 +142,7 @@ func (a *attempt) close(ctx context.Context) error {
 			a.result.Findings = append(a.result.Findings, f)
 		}
 	}
+	a.addImagesOfSteps(&report.Cluster)
 	a.result.Notes = append(a.result.Notes, report.AllNotes()...)
 	return nil
 }

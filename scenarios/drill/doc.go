@@ -1,7 +1,8 @@
 // Package drill finds out what an application or an imported cluster survives, why not, and which change helps.
 //
-// A first run lets everything become ready. Each trial repeats that run, and then does one thing: it cuts the power of a node, a zone or a
-// pool, drains nodes, takes a webhook's pods away, or restarts workloads. Lost machines are repaired if Kubernetes cannot do without them.
+// A first run lets everything become ready. Each trial repeats that run or resumes it, and then does one thing: it cuts the power of a
+// node, a zone or a pool, drains nodes, takes a webhook's pods away, or restarts workloads.
+// Lost machines are repaired if Kubernetes cannot do without them.
 // A trial yields an Outcome for each workload, from the record of health and from the requests of package clients. Outcomes show
 // weaknesses, weaknesses are grouped into causes, and each cause is one finding or warning. Changes for the causes are then tried together
 // in a further drill of only the affected trials.
@@ -16,6 +17,7 @@
 //	plan.go, equivalence.go, assumptions.go       which trials follow
 //	batch.go, otherbuild.go                       running them, or reading their results
 //	attempt.go                                    one run: see loss.go, maintenance.go, rollout.go and webhooks.go
+//	warm.go                                       its start from a checkpoint of the first run
 //	tracker.go, hits.go                           what it did to each workload
 //	view.go, obstacle.go, unplaced.go             why replicas are missing, from the causes that the run has traced
 //	collateral.go                                 why replicas stopped that the trial has spared

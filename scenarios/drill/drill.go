@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -63,6 +64,8 @@ type Options struct {
 	change *change
 	// keepsFindings lets trials follow a first run with findings.
 	keepsFindings bool
+	// warmAtAnySize lets tests ignore leastWarmPods.
+	warmAtAnySize bool
 	// staying are workloads of the old version whose new pods are assumed to come to the node that has their volume.
 	staying []*Workload
 	// scope has the workloads that are tried. The first run of a change sets it.
@@ -148,6 +151,9 @@ type drill struct {
 	inventory *inventory
 	begins    time.Duration
 	plan      []trial
+	// checkpoint is nil if trials start cold. Otherwise firstFigures are those of the first run.
+	checkpoint   *cluster.Checkpoint
+	firstFigures reports.Cluster
 	// lacksNodeLoss is true if there is no node whose loss could be tried, and the options have not excluded that kind of trial.
 	lacksNodeLoss bool
 	// completedJob is true if a Job has completed in the first run, and hasIdle if a workload has no ready pod at its end.
@@ -209,7 +215,7 @@ func (d *drill) isComplete() bool { return !d.result.partial && d.cluster.LeftOu
 func (o *Options) sameTrials() Options {
 	return Options{
 		Seed: o.Seed, Repeat: o.Repeat, Started: o.Started, Skip: o.Skip, Surge: o.Surge, NoRepair: o.NoRepair, Operators: o.Operators,
-		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying, Full: o.Full, scope: o.scope,
+		Batch: batch.Options{Jobs: o.Batch.Jobs}, staying: o.staying, Full: o.Full, scope: o.scope, warmAtAnySize: o.warmAtAnySize,
 	}
 }
 
@@ -235,11 +241,19 @@ func (d *drill) finish() *Result {
 
 // guarded starts a run of a scenario and passes it to f. duration is scenarios.Options.Duration.
 func guarded[R any](d *drill, s *scenarios.Scenario, duration time.Duration, f func(*scenarios.Execution) (R, error)) (R, error) {
+	return guardedFrom(d, s, nil, duration, f)
+}
+
+// guardedFrom is guarded for a run that begins with a checkpoint, unless that is nil.
+func guardedFrom[R any](
+	d *drill, s *scenarios.Scenario, from *cluster.Checkpoint, duration time.Duration, f func(*scenarios.Execution) (R, error),
+) (R, error) {
 	o := &d.options
 	label := batch.Label{Run: fmt.Sprintf("drill of %s, seed %d", s.Metadata.Name, o.Seed), Repeat: o.Repeat, TraceName: s.Metadata.Name}
 	return batch.Guard(label, func(watch func(*sim.Simulation)) (none R, err error) {
 		run, err := scenarios.Start(s, scenarios.Options{
 			Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags, Duration: duration, Topology: d.adapt, SecondRun: s == d.scenario,
+			Checkpoint: from,
 		})
 		if err != nil {
 			return none, err

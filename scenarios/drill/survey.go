@@ -85,7 +85,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 			d.begins = run.Now() + pause
 		}
 	})
-	report, err := run.Finish(ctx)
+	report, err := d.finishFirstRun(ctx, run)
 	if err != nil || ctx.Err() != nil {
 		return 0, cmp.Or(err, context.Cause(ctx))
 	}

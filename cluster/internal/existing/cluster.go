@@ -32,6 +32,18 @@ type builder struct {
 
 // New prepares objects, without changing them. usage is by namespace/pod/container.
 func New(objects []api.Object, usage map[string]corev1.ResourceList) (*Cluster, error) {
+	b, err := newBuilder(objects)
+	if err != nil {
+		return nil, err
+	}
+	b.assignAddresses()
+	b.preparePods()
+	b.attachVolumes()
+	b.Usage = UsageOf(all[*corev1.Pod](b, api.Pods), usage)
+	return b.finish(), nil
+}
+
+func newBuilder(objects []api.Object) (*builder, error) {
 	b := &builder{Cluster: &Cluster{Nodes: map[string]*Node{}}, objects: map[*api.Resource]map[string]api.Object{}}
 	for _, o := range objects {
 		if err := b.take(o); err != nil {
@@ -40,15 +52,15 @@ func New(objects []api.Object, usage map[string]corev1.ResourceList) (*Cluster, 
 	}
 	b.prepareDefinitions()
 	b.prepareNodes()
-	b.assignAddresses()
-	b.preparePods()
-	b.attachVolumes()
-	b.Usage = UsageOf(all[*corev1.Pod](b, api.Pods), usage)
+	return b, nil
+}
+
+func (b *builder) finish() *Cluster {
 	for _, r := range api.Resources() {
 		b.Objects = append(b.Objects, all[api.Object](b, r)...)
 	}
 	slices.SortFunc(b.Custom, func(x, y *api.Custom) int { return cmp.Compare(x.UID, y.UID) })
-	return b.Cluster, nil
+	return b.Cluster
 }
 
 func (b *builder) take(o api.Object) error {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
 // annotationAttach leaves a node's volumes to the attach-detach controller.
@@ -30,6 +31,8 @@ type Node struct {
 	Disks map[types.UID]map[string]corev1.UniqueVolumeName
 	// Drivers are those of the node's CSINode.
 	Drivers []storagev1.CSINodeDriver
+	// Runtime is nil unless the node comes from another simulation.
+	Runtime *runtime.Saved
 }
 
 // Down reports whether the node had stopped reporting.
