@@ -280,11 +280,11 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 		{name: "old volume", old: plain(stored), present: update(stored), says: "1 known defect"},
 		{name: "old volume of no zone", old: plain(anywhere), present: update(anywhere), says: "its roll-out finishes only"},
 		{
-			name: "new workload on k3s", old: plain(local(recreated)), present: plain(local(recreated + "\n---" + with(recreated, "web", "db"))),
-			want: []string{"defect all-replicas-lost"},
+			name: "new workload on k3s", old: plain(local(recreated)), want: []string{"defect all-replicas-lost"},
+			present: plain(local(recreated + "\n---" + with(recreated, "web", "db"))),
 		},
 		{name: "old volume is named", old: plain(stored), present: update(stored), says: "its roll-out finishes only"},
-		{name: "old volume of no zone is judged", old: plain(anywhere), present: update(anywhere), says: "judged 1 of 1 changed object"},
+		{name: "old volume is judged", old: plain(anywhere), present: update(anywhere), says: "judged 1 of 1 changed object"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
 	})
 }

@@ -97,7 +97,9 @@ kind: KubeSchedulerConfiguration
 profiles: [{plugins: {score: {enabled: [{name: OtherNode, weight: 2}]}}}]`
 
 func schedulerWithOtherNode(staying []*Workload) *config.Configuration {
-	create := func(_ *runtime.Unknown, h *framework.Handle) (framework.Plugin, error) { return otherNode{h, staying}, nil }
+	create := func(_ *runtime.Unknown, h *framework.Handle) (framework.Plugin, error) {
+		return otherNode{h, staying}, nil
+	}
 	plugins := map[string]config.Factory{otherNode{}.Name(): create}
 	c, err := config.Load("the drill's scheduler", []byte(otherNodeProfile), config.Options{OutOfTree: plugins})
 	if err != nil {

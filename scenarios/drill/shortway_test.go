@@ -135,7 +135,7 @@ func TestTheShortWayHasTheFindingsOfTheFullDrill(t *testing.T) {
 		t.Run(fmt.Sprint(i, " ", e.name), func(t *testing.T) {
 			t.Parallel()
 			s, o := generateChange(t, *firstSeed+uint64(i), e)
-			short, err := drill.Run(t.Context(), s, o)
+			short, err := drill.Run(t.Context(), s, drill.WarmAtAnySize(o))
 			noError(t, err)
 			o.Full = true
 			full, err := drill.Run(t.Context(), s, o)
