@@ -85,7 +85,9 @@ func (d *drill) narrowOld(old *drill) {
 		t.restarts = slices.DeleteFunc(slices.Clone(t.restarts), func(i int) bool { return !scope.Has(old.inventory.workloads[i].ref) })
 	}
 	old.plan = slices.DeleteFunc(old.plan, func(t trial) bool {
-		isSame := func(own trial) bool { return own.Kind == t.Kind && own.Target == t.Target && t.Kind != RollOut }
+		isSame := func(own trial) bool {
+			return own.Kind == t.Kind && t.Kind != RollOut && (own.Target == t.Target || slices.Contains(t.Equivalent, own.Target))
+		}
 		return !t.concerns(scope) && !slices.ContainsFunc(d.plan, isSame)
 	})
 }

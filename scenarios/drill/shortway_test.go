@@ -29,6 +29,11 @@ func withSettings(a, _ *app) {
 	a.add("v1", "ConfigMap", "data: {level: info}")
 }
 
+func (a *app) addJob(label string) {
+	const pod = "{restartPolicy: Never, containers: [{name: job, image: job}]}"
+	a.add("batch/v1", "Job", "spec: {template: {metadata: {labels: {app: "+label+"}}, spec: "+pod+"}}")
+}
+
 var harmlessEdits = []edit{
 	{name: "image", apply: newImage},
 	{name: "image beside a weak workload", prepare: func(_, other *app) { other.budget = "maxUnavailable: 0" }, apply: newImage},
@@ -50,6 +55,16 @@ var harmfulEdits = []edit{
 	{name: "single replica", apply: func(a, _ *app) { a.replicas = 1 }},
 	{name: "quota", apply: func(a, _ *app) { a.add("v1", "ResourceQuota", "spec: {hard: {pods: 5}}") }},
 	{name: "new Service without a hook", apply: func(a, other *app) { a.sleepSeconds, other.service = 0, "type: NodePort" }},
+	{
+		name:    "Job in a budget",
+		prepare: func(a, _ *app) { a.budget = oneAtATime },
+		apply:   func(a, _ *app) { a.addJob(a.name) },
+	},
+	{
+		name:    "Job in a quota",
+		prepare: func(a, _ *app) { a.add("v1", "ResourceQuota", "spec: {hard: {count/pods: 6}}") },
+		apply:   func(a, _ *app) { a.addJob("job") },
+	},
 	{
 		name: "key that another workload reads",
 		prepare: func(a, other *app) {

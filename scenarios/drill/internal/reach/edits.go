@@ -9,10 +9,8 @@ import (
 	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -45,7 +43,7 @@ func editsBetween(before, after []api.Object) (all []edit) {
 	return all
 }
 
-// isSame ignores the status, and what kubectl apply records.
+// isSame ignores what kubectl apply records, and every status but the usage of a quota.
 func isSame(a, b api.Object) bool {
 	if a.GetResourceVersion() == b.GetResourceVersion() {
 		return true
@@ -63,7 +61,9 @@ func annotationsOf(o api.Object) map[string]string {
 func contentOf(o api.Object) (fields map[string]json.RawMessage) {
 	_ = json.Unmarshal(encode(o), &fields) // It is an object.
 	delete(fields, "metadata")
-	delete(fields, "status")
+	if api.ResourceOf(o) != api.ResourceQuotas {
+		delete(fields, "status")
+	}
 	return fields
 }
 
@@ -103,36 +103,14 @@ func hasParameters(o api.Object) bool {
 	return bytes.Contains(encode(o), []byte(`"paramKind"`))
 }
 
-// mayTakeRoom covers what the settled pods do not show: limits, and pods that start later.
-func (e edit) mayTakeRoom() bool {
-	switch o := e.present.(type) {
-	case nil, *corev1.Pod:
-		return false
-	case *batchv1.Job:
-		return !api.Jobs.IsReady(o)
-	case *batchv1.CronJob:
-		old, existed := e.old.(*batchv1.CronJob)
-		return !existed || !equality.Semantic.DeepEqual(withoutImages(old), withoutImages(o))
-	}
-	if e.old == nil || api.PodSpecOf(e.present) == nil {
-		return false
-	}
-	return !slices.EqualFunc(api.PodSpecOf(e.old).Containers, api.PodSpecOf(e.present).Containers, func(a, b corev1.Container) bool {
-		return equality.Semantic.DeepEqual(a.Resources, b.Resources)
-	})
-}
-
-func withoutImages(c *batchv1.CronJob) *batchv1.CronJobSpec {
-	spec := c.Spec.DeepCopy()
-	containers := spec.JobTemplate.Spec.Template.Spec.Containers
-	for i := range containers {
-		containers[i].Image = ""
-	}
-	return spec
-}
-
 // localGroups are those of add-ons whose objects have no simulated effect outside of their namespaces.
 var localGroups = []string{"bitnami.com", "cert-manager.io", "external-secrets.io", "monitoring.coreos.com"}
+
+// isLocal reports whether the objects of a kind can affect all workloads of their namespace, and no others.
+func isLocal(r *api.Resource) bool {
+	isOfAddOn := r.Namespaced && slices.Contains(localGroups, r.Group)
+	return isOfAddOn || slices.Contains([]*api.Resource{api.Ingresses, api.NetworkPolicies, api.ResourceQuotas}, r)
+}
 
 // addUsers returns false if there is no rule for an object.
 func (s *search) addUsers(o api.Object) bool {
@@ -141,6 +119,7 @@ func (s *search) addUsers(o api.Object) bool {
 	switch {
 	case r == api.Pods:
 		s.add(s.matching(func(w Workload) bool { return w.hasPod(o) })...)
+		s.addSelectedWith(o)
 	case api.PodSpecOf(o) != nil || api.IsRollout(r):
 		s.add(refs.Of(o))
 	case target.Name != "": // An autoscaler can add pods during a trial.
@@ -151,7 +130,7 @@ func (s *search) addUsers(o api.Object) bool {
 		return false
 	case slices.Contains([]*api.Resource{api.ConfigMaps, api.Secrets, api.ServiceAccounts, api.PersistentVolumeClaims}, r):
 		s.add(s.matching(func(w Workload) bool { return w.names(o) })...)
-	case r == api.Ingresses, r == api.NetworkPolicies, o.GetNamespace() != "" && slices.Contains(localGroups, r.Group):
+	case isLocal(r):
 		s.add(s.matching(func(w Workload) bool { return w.Ref.Namespace == o.GetNamespace() })...)
 	default:
 		return r.Group == rbacv1.GroupName && o.GetLabels()["kubernetes.io/bootstrapping"] == "" // No program runs that needs them.

@@ -50,6 +50,18 @@ func (s *search) selectedBy(o api.Object) []reports.Ref {
 	return s.matching(func(w Workload) bool { return w.Ref.Namespace == o.GetNamespace() && w.isSelected(selector) })
 }
 
+// addSelectedWith adds the workloads that share a budget or a Service with a pod. A budget also counts a pod that has ended.
+func (s *search) addSelectedWith(pod api.Object) {
+	for _, o := range s.objects {
+		if o.GetNamespace() != pod.GetNamespace() {
+			continue
+		}
+		if selector := selectorOf(o); selector != nil && selector.Matches(labels.Set(pod.GetLabels())) {
+			s.add(s.selectedBy(o)...)
+		}
+	}
+}
+
 func (w Workload) isSelected(selector labels.Selector) bool {
 	return slices.ContainsFunc(w.Pods, func(pod *corev1.Pod) bool { return selector.Matches(labels.Set(pod.Labels)) })
 }

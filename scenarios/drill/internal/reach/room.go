@@ -1,0 +1,57 @@
+package reach
+
+import (
+	"slices"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// mayTakeRoom reports whether an edit adds pods that run later, or changes a field of pods that other pods may notice.
+func (e edit) mayTakeRoom() bool {
+	switch o := e.present.(type) {
+	case nil, *corev1.Pod:
+		return false
+	case *batchv1.Job:
+		return !api.Jobs.IsReady(o)
+	case *batchv1.CronJob:
+		old, existed := e.old.(*batchv1.CronJob)
+		return !existed || !equality.Semantic.DeepEqual(withoutImages(old), withoutImages(o))
+	}
+	if api.PodSpecOf(e.present) == nil {
+		return false
+	}
+	return e.old == nil || !equality.Semantic.DeepEqual(withoutOwnFields(e.old), withoutOwnFields(e.present))
+}
+
+func withoutImages(c *batchv1.CronJob) *batchv1.CronJobSpec {
+	spec := c.Spec.DeepCopy()
+	containers := spec.JobTemplate.Spec.Template.Spec.Containers
+	for i := range containers {
+		containers[i].Image = ""
+	}
+	return spec
+}
+
+// withoutOwnFields returns the pod spec of a workload without the fields that are known to concern only its own pods.
+func withoutOwnFields(workload api.Object) corev1.PodSpec {
+	spec := api.Deref(api.PodSpecOf(workload).DeepCopy(), corev1.PodSpec{})
+	spec.TerminationGracePeriodSeconds = nil
+	spec.ImagePullSecrets = nil
+	spec.Volumes = slices.DeleteFunc(spec.Volumes, func(v corev1.Volume) bool { return v.ConfigMap != nil || v.Secret != nil })
+	for _, containers := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
+		for i := range containers {
+			c := &containers[i]
+			c.Image, c.ImagePullPolicy = "", ""
+			c.Command, c.Args = nil, nil
+			c.Env, c.EnvFrom = nil, nil
+			c.StartupProbe, c.ReadinessProbe, c.LivenessProbe = nil, nil, nil
+			c.Lifecycle = nil
+			c.VolumeMounts = nil
+		}
+	}
+	return spec
+}
