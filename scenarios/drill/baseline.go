@@ -174,7 +174,8 @@ func (d *drill) isWorse(t *Trial, found weakness, byConstruction bool) bool {
 			return slices.ContainsFunc(t.Victims, func(v Victim) bool { return v.Workload == w.Name && v.Outcome.avoidable.by(found.kind) > 0 })
 		})
 	}
-	outage := found.harm.includes(HarmOutage) && !had(HarmOutage, nil) && (w.Replicas > 1 || old.Replicas > 1 || t.Kind == RollOut && len(before) > 0)
+	rolledOut := t.Kind == RollOut && slices.ContainsFunc(before, func(v *Victim) bool { return v.Outcome.Recovered })
+	outage := found.harm.includes(HarmOutage) && !had(HarmOutage, nil) && (w.Replicas > 1 || old.Replicas > 1 || rolledOut)
 	lasting := found.harm == HarmBlocks && !had(HarmBlocks, nil) && !had(HarmDown, nil)
 	if found.kind == CauseMajority { // Like an outage, it depends on where the pods are.
 		outage = !slices.ContainsFunc(before, func(v *Victim) bool { return v.Outcome.MajorityLost || v.Outcome.Lowest == 0 })

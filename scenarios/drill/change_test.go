@@ -283,6 +283,7 @@ func TestTheDefaultClusterSuitsTheRulesOfTheOldVersion(t *testing.T) {
 			name: "new workload on k3s", old: plain(local(recreated)), want: []string{"defect all-replicas-lost"},
 			present: plain(local(recreated + "\n---" + with(recreated, "web", "db"))),
 		},
+		{name: "Recreate ends a stuck roll-out", old: plain(stored), present: plain(recreated)},
 		{name: "old volume is named", old: plain(stored), present: update(stored), says: "its roll-out finishes only"},
 		{name: "old volume is judged", old: plain(anywhere), present: update(anywhere), says: "judged 1 of 1 changed object"},
 		{name: "new strategy with a volume", old: plain(recreated), present: update(stored), want: never, says: "still attached"},
