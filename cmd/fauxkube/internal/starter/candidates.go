@@ -21,6 +21,8 @@ type candidate struct {
 	mayDeployOthers bool
 	// isFallback says that it is a part of another candidate, which may be unreadable, or that it seems to be out of use.
 	isFallback bool
+	// isExample says that its values are used only if its chart cannot be rendered with any others.
+	isExample bool
 	// dormant are the paths of the repository to which a suspended unit or a comment leads.
 	dormant []string
 	// isGiven says that it was a target before the search, and isFixed that no other one may replace it.

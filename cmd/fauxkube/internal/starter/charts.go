@@ -25,6 +25,8 @@ type chart struct {
 	keys []string
 	// values are the paths of further files with values.
 	values []string
+	// examples are such files among the documentation.
+	examples []string
 }
 
 // chartCandidates returns a candidate for each chart with each file of values, and then with none.
@@ -40,6 +42,9 @@ func chartCandidates(root *folder, included map[string]bool) (all []*candidate) 
 	for _, file := range others {
 		if c := chartOfValues(charts, file); c != nil && !included[file] && !slices.Contains(c.values, file) {
 			c.values = slices.Insert(c.values, 0, file)
+		}
+		if len(charts) == 1 && listing.IsYAML(file) && isExample.MatchString(file) && charts[0].takes(root.tree.keysOf(file)) {
+			charts[0].examples = append(charts[0].examples, file)
 		}
 	}
 	for _, c := range charts {
@@ -74,6 +79,8 @@ func readChart(f *folder) *chart {
 			tests = append(tests, file)
 		case valuesFile.MatchString(name), c.takes(f.tree.keysOf(file)) && !isExample.MatchString(name):
 			c.values = append(c.values, file)
+		case c.takes(f.tree.keysOf(file)):
+			c.examples = append(c.examples, file)
 		}
 		return nil
 	})
@@ -141,8 +148,10 @@ func (c *chart) candidates(sources map[string]string, isDependency bool) (all []
 		Target: project.Target{Name: nameOf(c.path), Chart: c.path, Sources: sources},
 		folder: c.folder, own: []string{c.folder.chart}, mayDeployOthers: inputs.MayLeadOn, isFallback: isDependency,
 	}
-	for _, file := range c.values {
+	for i, file := range slices.Concat(c.values, c.examples[:min(len(c.examples), mostTestsRead)]) {
 		with := plain
+		with.isExample = i >= len(c.values)
+		with.isFallback = isDependency || with.isExample
 		with.Values = project.Paths{file}
 		with.Name = strings.TrimSuffix(file, path.Ext(file))
 		if c.path == "." {

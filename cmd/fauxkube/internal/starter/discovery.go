@@ -65,11 +65,17 @@ func (d *discovery) add(ctx context.Context, candidates []*candidate) {
 			d.roots = slices.DeleteFunc(d.roots, func(earlier *candidate) bool { return !earlier.isFixed && earlier.isDeployedBy(c) })
 		}
 		d.roots = append(d.roots, c.byCluster()...)
+		d.roots = append(d.roots, c.withoutOverriding()...)
 	}
 }
 
 // needs reports whether a candidate has something that the roots do not deploy. It removes the other files of a folder of manifests.
 func (d *discovery) needs(c *candidate) bool {
+	if c.isExample {
+		isOfChart := func(root *candidate) bool { return root.Chart == c.Chart }
+		isReadable := func(root *candidate) bool { return isOfChart(root) && !root.isUnreadable() }
+		return slices.ContainsFunc(d.roots, isOfChart) && !slices.ContainsFunc(d.roots, isReadable)
+	}
 	if len(c.Files) == 0 {
 		return !slices.ContainsFunc(d.roots, c.isDeployedBy)
 	}
@@ -174,6 +180,19 @@ func (c *candidate) byCluster() (all []*candidate) {
 		all = append(all, &one)
 	}
 	return all
+}
+
+// withoutOverriding returns a further candidate if units are alternatives for the same workloads, because only the later ones count.
+func (c *candidate) withoutOverriding() []*candidate {
+	if len(c.outline.Overridden) == 0 || len(c.outline.OtherClusters) > 0 {
+		return nil
+	}
+	other := *c
+	other.Name = path.Join(c.Name, c.outline.Overridden[0].Name)
+	for _, unit := range c.outline.Overriding {
+		other.SkipSources = append(slices.Clip(other.SkipSources), unit.String())
+	}
+	return []*candidate{&other}
 }
 
 func (d *discovery) read(t *project.Target) (r reading) {

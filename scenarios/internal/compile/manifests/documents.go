@@ -73,6 +73,8 @@ type documents struct {
 	tools, hooks map[reports.Ref]bool
 	// doubts has those of the inputs, and one for each object that they do not apply.
 	doubts []doubt
+	// flawed are the files with something that is set aside.
+	flawed []string
 }
 
 // group is the objects that are made from some files.
@@ -119,6 +121,11 @@ func (d deployment) documents() *documents {
 		all.groups = append(all.groups, g)
 	}
 	all.doubts = append(all.doubts, in.doubts...)
+	for _, f := range in.flaws.Found() {
+		if f.File != "" {
+			all.flawed = append(all.flawed, f.File)
+		}
+	}
 	return all
 }
 

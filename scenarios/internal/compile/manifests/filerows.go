@@ -64,12 +64,18 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 	}
 	if len(rows) > 0 {
 		alone = diff.NewFile(e.Path, rows)
+	} else if slices.ContainsFunc(r.old.flawed, func(file string) bool { return unlists(e, filepath.Base(file)) }) {
+		alone.NotJudged = "it drops a missing or unreadable file, which was already left out of the old version here"
 	}
 	r.Files = append(r.Files, alone)
 	return rows
 }
 
 const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
+
+func unlists(e diff.Edit, name string) bool {
+	return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))
+}
 
 // changedPlace returns the first of an object's places that is in a changed file, or else the edit that is most likely to matter.
 func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
@@ -83,10 +89,7 @@ func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
 		}
 	}
 	for _, name := range []string{filepath.Base(places[0].File), filepath.Base(filepath.Dir(places[0].File))} {
-		unlists := func(e diff.Edit) bool {
-			return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))
-		}
-		if i := slices.IndexFunc(edits, unlists); i >= 0 {
+		if i := slices.IndexFunc(edits, func(e diff.Edit) bool { return unlists(e, name) }); i >= 0 {
 			return reports.Place{File: edits[i].Path, Line: diff.Line(edits[i])}
 		}
 	}

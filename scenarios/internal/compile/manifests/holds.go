@@ -2,11 +2,14 @@ package manifests
 
 import (
 	"errors"
+	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
@@ -52,11 +55,13 @@ type holder struct {
 	// excused are the flaws of known. broken are the given kustomizations and charts that the old version cannot build.
 	excused []flaws.Flaw
 	broken  []string
+	chart   string
 }
 
 // readHolding is like readPresent, but adds holds to the source until it can be read.
 func (k *known) readHolding(from *source, old *inputs, files editedFiles) (*Versions, error) {
 	h := &holder{holds: &from.options.variant.holds, known: k, old: old, files: files, excused: slices.Clone(old.flaws.Found())}
+	h.chart = from.options.Chart
 	h.units = map[gitops.Reference]*gitops.Hold{}
 	for _, f := range h.excused {
 		isGiven := f.File != "" && f.File == from.options.Chart || slices.Contains(from.options.Kustomizations, f.File)
@@ -195,7 +200,8 @@ func (h *holder) wasUnbuilt(u *gitops.Unit) bool {
 // addGiven leaves out the broken inputs if all errors are in files that the change does not edit.
 func (h *holder) addGiven(err error) bool {
 	parts := flaws.Split(err)
-	if len(h.unbuilt) == len(h.broken) || slices.ContainsFunc(parts, func(err error) bool { return h.files.mayCause(err, nil) }) {
+	mayBeNew := func(err error) bool { return h.files.mayCause(err, nil) && !h.isOldErrorOfChart(err) }
+	if len(h.unbuilt) == len(h.broken) || slices.ContainsFunc(parts, mayBeNew) {
 		return false
 	}
 	h.unbuilt = h.broken
@@ -203,6 +209,18 @@ func (h *holder) addGiven(err error) bool {
 	h.group.unapplied = reasonUnbuilt + layout.OneLine(parts[0].Error())
 	h.note(h.group.unapplied)
 	return true
+}
+
+// isOldErrorOfChart reports whether the given chart has the same error in the old version, in a file that the change does not edit.
+//
+//wording:allow Helm names the file of an error only in its text.
+func (h *holder) isOldErrorOfChart(err error) bool {
+	isSame := func(f flaws.Flaw) bool { return f.File == h.chart && flaws.Signature(f.Err) == flaws.Signature(err) }
+	isNamed := func(e diff.Edit) bool {
+		way, _ := filepath.Rel(folders.Resolve(h.chart), folders.Resolve(e.Path)) // Both are absolute.
+		return strings.Contains(err.Error(), way) || strings.Contains(err.Error(), e.Path)
+	}
+	return h.chart != "" && h.files.listed != nil && slices.ContainsFunc(h.excused, isSame) && !slices.ContainsFunc(h.files.listed, isNamed)
 }
 
 // whyUnapplied returns the reason why the present files of a unit are not applied, or "".

@@ -283,7 +283,7 @@ func (in *inputs) missingNamespaces(o Options) []string {
 	return missing
 }
 
-func appendNew(names []string, name string) []string {
+func appendNew[T comparable](names []T, name T) []T {
 	if slices.Contains(names, name) {
 		return names
 	}

@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -27,6 +28,8 @@ type Outline struct {
 	// Cluster is the one that a run would have, and OtherClusters are those whose units are left out.
 	Cluster       string
 	OtherClusters []string
+	// Overridden names the units with a workload of which a later unit has another version, and Overriding those later ones.
+	Overridden, Overriding []reports.Ref
 }
 
 // ReadOutline returns what can be read, even with an error.
@@ -45,12 +48,29 @@ func ReadOutline(files []string, o Options) (Outline, error) {
 	for _, u := range r.units {
 		outline.addUnit(u, r.sync == nil)
 	}
+	outline.addOverrides(r.applied())
 	return outline, errors.Join(err, errorsOf(r.flaws.Found()))
 }
 
 // ReadOutline returns the outline of the old version of manifests, even with an error.
 func (v OldVersion) ReadOutline(files []string, o Options) (Outline, error) {
 	return ReadOutline(v.inputs(files, o))
+}
+
+func (o *Outline) addOverrides(all []applied) {
+	first := map[reports.Ref]applied{}
+	for _, m := range all {
+		if m.unit == nil || !hasReplicas(m.Object()) {
+			continue
+		}
+		earlier, isTwice := first[refOf(m.Object())]
+		if !isTwice {
+			first[refOf(m.Object())] = m
+		} else if earlier.unit != m.unit && !reflect.DeepEqual(api.PodSpecOf(earlier.Object()), api.PodSpecOf(m.Object())) {
+			o.Overridden = appendNew(o.Overridden, unitRef(earlier.unit))
+			o.Overriding = appendNew(o.Overriding, unitRef(m.unit))
+		}
+	}
 }
 
 func (o *Outline) addUnit(u *gitops.Unit, withObjects bool) {
