@@ -57,7 +57,7 @@ func (d *drill) judgeChange(store *cluster.Store, t *tracker) {
 
 // isRemoved reports whether a workload that is gone was deleted on purpose, and not preempted or lost with its namespace.
 func (d *drill) isRemoved(w *Workload) bool {
-	return slices.Contains(d.options.change.Removed, w.ref) || w.ofOperator || api.ControllerOf(api.Meta(w.object)) != nil
+	return slices.Contains(d.givenUp(), w.ref) || w.ofOperator || api.ControllerOf(api.Meta(w.object)) != nil
 }
 
 // judgeTransition reports what has happened between the two versions.

@@ -22,6 +22,13 @@ func TestAPolicyMustNotCutANamedConnection(t *testing.T) {
 	} {
 		checkFirstRun(t, name, plain(old), plain(old+policy+c.rules), c.fails)
 	}
+	closed := old + policy + "ingress: []"
+	checkFirstRun(t, "repaired server", plain(strings.Replace(closed, "replicas: 3", "replicas: x", 1)), plain(closed), false)
+}
+
+func TestANamespaceMayTakeWhatHasLeftTheManifests(t *testing.T) {
+	kept := with(shop, "namespace: default", "namespace: team, annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}")
+	checkFirstRun(t, "not pruned", withFlux("prune: true", teamNamespace+kept+settings), withFlux("prune: true", settings), false)
 }
 
 func TestARenamedUnitMustNotRiskData(t *testing.T) {

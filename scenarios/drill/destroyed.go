@@ -30,7 +30,7 @@ func (c *change) placeOf(objects ...reports.Ref) reports.Place {
 func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	c := d.options.change
 	deletion := destruction.Between(before, destruction.Stored(store))
-	deletion.Intended, deletion.Remaining = c.Removed, c.remaining
+	deletion.Intended, deletion.Remaining = d.givenUp(), c.remaining
 	for _, loss := range deletion.Losses() {
 		if doubt := c.DoubtAbout(loss.Object); doubt != "" {
 			loss.Text += "; " + doubt

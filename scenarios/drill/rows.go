@@ -63,6 +63,20 @@ func (d *drill) watchRows(run *scenarios.Execution) (finish func()) {
 	}
 }
 
+// givenUp returns the objects that the change deletes, and those that it takes out of the manifests without pruning them.
+func (d *drill) givenUp() []reports.Ref {
+	all := slices.Clone(d.options.change.Removed)
+	if d.result.Diff == nil {
+		return all
+	}
+	for _, row := range d.result.Diff.Objects {
+		if row.Action == diff.Dropped {
+			all = append(all, row.Ref)
+		}
+	}
+	return all
+}
+
 // settleRows counts the objects of findings as judged, and adds notes about the rows that are not.
 func (r *Result) settleRows() {
 	if r.Diff == nil {

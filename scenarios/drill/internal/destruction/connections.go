@@ -58,13 +58,19 @@ func (d *Deletion) Cuts(written []api.Object) (all []Cut) {
 		}
 		for _, s := range ofType[*corev1.Service](d.After) {
 			old, existed := before.objects[refs.Of(s)].(*corev1.Service)
-			if cut := after.cut(client, s); cut != nil && existed && before.cut(before.objects[cut.Client], old) == nil {
+			if cut := after.cut(client, s); cut != nil && existed && before.admits(cut.Client, old) {
 				all = append(all, *cut)
 				break
 			}
 		}
 	}
 	return all
+}
+
+// admits reports whether a workload can connect to a Service, as far as policies and pods tell.
+func (n *network) admits(client reports.Ref, s *corev1.Service) bool {
+	hasPods := slices.ContainsFunc(ofType[*corev1.Pod](n.all), func(pod *corev1.Pod) bool { return selects(s, pod) })
+	return (hasPods || len(s.Spec.Selector) == 0) && n.cut(n.objects[client], s) == nil
 }
 
 // cut returns nil unless a workload names a Service that it cannot reach.
