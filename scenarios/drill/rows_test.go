@@ -146,7 +146,7 @@ func TestAResultSaysWhatOnlyTheRealClusterShows(t *testing.T) {
 	}
 	named := with(shop, "targetPort: 8080", "targetPort: http")
 	for _, c := range []struct{ old, present, says string }{
-		{shop, secured("runAsNonRoot: true"), "starts only if its image names a user"},
+		{shop, secured("runAsNonRoot: true"), "not judged: deployment/default/web (it now has runAsNonRoot"},
 		{shop, secured("runAsNonRoot: true, runAsUser: 7"), "new settings are not tested"},
 		{named, with(named, "8080", "9090"), "new settings are not tested"},
 		{shop, with(shop, "track: one", "track: one, track: one"), "not judged"},

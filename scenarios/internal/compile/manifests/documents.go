@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
@@ -127,6 +128,19 @@ func (d deployment) documents() *documents {
 		}
 	}
 	return all
+}
+
+// takeDataFrom gives Secrets and ConfigMaps the contents that an upgrade writes, since charts keep random values with lookup.
+// upgrade may be nil.
+func (d *documents) takeDataFrom(upgrade *inputs) {
+	if upgrade == nil {
+		return
+	}
+	for _, m := range upgrade.all() {
+		if i, known := d.index[refOf(m.Object())]; known && (m.Resource() == api.Secrets || m.Resource() == api.ConfigMaps) {
+			d.all[i].Content = m.Document()
+		}
+	}
 }
 
 // put replaces an earlier document of the same object, as applying does.

@@ -54,6 +54,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 		return nil
 	}
 	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
+	r.present.takeDataFrom(r.change.deployed)
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: diff.Compare(r.old.all, r.present.all)}
 	r.addArrived()
 	r.addHandedOver()
