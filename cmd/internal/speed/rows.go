@@ -44,7 +44,7 @@ var rows = []row{
 	nestedExpectation("nested-expectation", 5),
 	question(newImage).row("new-image", 0.3),
 	question(wholeDrill).row("drill-workloads", 0.75),
-	question(wholeCluster).row("whole-cluster", 0.5),
+	question(wholeCluster).row("whole-cluster", 0.73),
 	question(twinShard).row("twin-200", 0.9),
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
 	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
