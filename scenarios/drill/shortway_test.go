@@ -20,6 +20,8 @@ type edit struct {
 	name string
 	// prepare, if not nil, is applied to both versions.
 	prepare, apply func(a, other *app)
+	// dropsKey excludes dumps, where kubectl apply keeps a key that it has not written.
+	dropsKey bool
 }
 
 func newImage(a, _ *app) { a.image += "1" }
@@ -66,7 +68,7 @@ var harmfulEdits = []edit{
 		apply:   func(a, _ *app) { a.addJob("job") },
 	},
 	{
-		name: "key that another workload reads",
+		name: "key that another workload reads", dropsKey: true,
 		prepare: func(a, other *app) {
 			withSettings(a, other)
 			other.container = "env: [{name: LEVEL, valueFrom: {configMapKeyRef: {name: " + a.name + ", key: level}}}]"
@@ -96,7 +98,11 @@ var harmfulEdits = []edit{
 func generateChange(t *testing.T, seed uint64, e edit) (*scenarios.Scenario, drill.Options) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(seed, 0))
-	in := generate(random, allForms[random.IntN(len(allForms))], 1+random.IntN(2))
+	f := allForms[random.IntN(len(allForms))]
+	if f == asDump && e.dropsKey {
+		f = onNodes
+	}
+	in := generate(random, f, 1+random.IntN(2))
 	a, other := in.deployment(), in.deployment()
 	a.replicas, a.namespace = 3, "pair"
 	other.replicas, other.namespace = 2, "pair"
