@@ -36,8 +36,8 @@ type leaders struct {
 	manager, scheduler string
 }
 
-// Checkpoint returns the present state, and has no effect on the simulation. The error names what a checkpoint cannot hold.
-func (c *Cluster) Checkpoint() (*Checkpoint, error) {
+// CheckpointOf returns the present state, and has no effect on the simulation. The error names what a checkpoint cannot hold.
+func CheckpointOf(c *Cluster) (*Checkpoint, error) {
 	p := &Checkpoint{
 		taken:      c.simulation.Start().Add(c.simulation.Now().Duration()), //sim:allow truetime it is read by an observer
 		importedAt: c.importedAt(),
@@ -60,7 +60,7 @@ func (c *Cluster) Checkpoint() (*Checkpoint, error) {
 	}
 	runtimes := map[string]*runtime.Saved{}
 	for _, n := range p.nodes {
-		runtimes[n.Name] = c.kubeletOf(n.Name).Runtime.Save()
+		runtimes[n.Name] = runtime.Save(c.kubeletOf(n.Name).Runtime)
 	}
 	p.state = sync.OnceValues(func() (*Existing, error) { return simulatedState(objects, runtimes) })
 	return p, nil
@@ -126,7 +126,7 @@ func isSamePod(was, is *corev1.Pod) bool {
 }
 
 // resumeKubelet lets a kubelet that is placed with the cluster continue from the checkpoint, if there is one.
-func (c *Cluster) resumeKubelet(config *kubelet.Config) {
+func resumeKubelet(c *Cluster, config *kubelet.Config) {
 	n := c.resuming.node(config.NodeName)
 	if n == nil {
 		return
@@ -138,7 +138,7 @@ func (c *Cluster) resumeKubelet(config *kubelet.Config) {
 }
 
 // resumeDisks replaces the disks with those of the checkpoint, if there is one.
-func (c *Cluster) resumeDisks() {
+func resumeDisks(c *Cluster) {
 	if p := c.topology.Checkpoint; p != nil {
 		c.disks = nil
 		for _, disks := range p.disks {

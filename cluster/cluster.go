@@ -112,7 +112,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	}
 	c.addDisks()
 	c.addExistingDisks()
-	c.resumeDisks()
+	resumeDisks(c)
 	c.startFleet()
 	c.followProviders()
 	c.startControlPlane()

@@ -149,7 +149,7 @@ func (h *controlPlaneHost) startKubelet() {
 	config.Network, config.Server, config.Metrics, config.NodeIP = c.network, apiAddress, c.metrics, h.ip()
 	config.Disks, config.StaticPods, config.Runtime = c.disks, h.staticPods(), settings
 	c.addInstance(machineInstance(m, h.ip(), config.Labels, config.Capacity))
-	c.resumeKubelet(&config)
+	resumeKubelet(c, &config)
 	h.kubelet = kubelet.Spawn(m, config)
 	c.joinPods(h.kubelet, h.ip(), func() *kubeproxy.Proxy { return h.proxy })
 	m.Spawn("kube-proxy", func(p *host.Process) {

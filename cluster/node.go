@@ -62,7 +62,7 @@ func (n *Node) start(c *Cluster, p NodePool) {
 	}
 	instance.ProviderID = n.providerID
 	n.resemble(&config, instance)
-	c.resumeKubelet(&config)
+	resumeKubelet(c, &config)
 	c.addInstance(instance)
 	n.kubelet = kubelet.Spawn(n.machine, config)
 	settings := p.KubeProxy

@@ -26,7 +26,7 @@ func (e *Execution) Checkpoint() (*cluster.Checkpoint, error) {
 			return nil, fmt.Errorf("no checkpoint: the step %s may have a later effect", s.title())
 		}
 	}
-	return e.cluster.Checkpoint()
+	return cluster.CheckpointOf(e.cluster)
 }
 
 // leavesOnlyObjects reports whether all that a step does to the cluster is in the store by now.

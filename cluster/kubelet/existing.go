@@ -35,7 +35,7 @@ func ownPod(pod *corev1.Pod) *corev1.Pod {
 func (k *Kubelet) inherit() {
 	e := k.config.Existing
 	if e.Runtime != nil {
-		k.runtime.Resume(e.Runtime)
+		e.Runtime.Resume(k.runtime)
 	}
 	for _, image := range e.Object.Status.Images {
 		if len(image.Names) > 0 {

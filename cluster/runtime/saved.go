@@ -14,10 +14,10 @@ type Saved struct {
 }
 
 // Save returns the state with which Resume continues in another simulation.
-func (r *Runtime) Save() *Saved { return &Saved{store: r.store.unusedCopy(0), ids: r.ids} }
+func Save(r *Runtime) *Saved { return &Saved{store: r.store.unusedCopy(0), ids: r.ids} }
 
 // Resume gives a new runtime the images of a saved one. Adopt then adds the pods.
-func (r *Runtime) Resume(s *Saved) {
+func (s *Saved) Resume(r *Runtime) {
 	r.store = s.store.unusedCopy(r.daemon.Monotonic())
 	r.ids = s.ids
 }
