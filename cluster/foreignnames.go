@@ -28,7 +28,7 @@ var assumedNameServerPod = &corev1.Pod{
 }
 
 func (s assumedNameServer) Ask(client, address string, port int32, payload any, _ int, _ time.Duration, done func(any, error)) {
-	if denying := s.denyingPolicies(); len(denying) > 0 {
+	if denying := s.denyingPolicies(client); len(denying) > 0 {
 		s.cluster.controllers.sockets.Used = true
 		names := strings.Join(denying, " or ")
 		done(nil, fmt.Errorf("%w: NetworkPolicy %s does not allow egress to UDP port 53", podnetwork.ErrTimeout, names))
@@ -38,7 +38,7 @@ func (s assumedNameServer) Ask(client, address string, port int32, payload any, 
 	s.sockets.Host.AskAssumed(client, address, port, payload, answer, done)
 }
 
-func (s assumedNameServer) denyingPolicies() []string {
+func (s assumedNameServer) denyingPolicies(client string) []string {
 	if !s.cluster.hasPolicies {
 		return nil
 	}
@@ -51,5 +51,6 @@ func (s assumedNameServer) denyingPolicies() []string {
 	return networkpolicy.Denying(policies, networkpolicy.Connection{
 		Direction: networkingv1.PolicyTypeEgress, Pod: pod, Peer: assumedNameServerPod, PeerNamespace: system.GetLabels(),
 		Port: dns.Port, Protocol: corev1.ProtocolUDP,
+		PeerAddress: client, // CoreDNS would have an address from the same range.
 	})
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// Connection is one side of a connection between pods whose real addresses are not known.
+// Connection is one side of a connection between pods whose real addresses may be unknown.
 type Connection struct {
 	// Pod is the server for Ingress, and the client for Egress.
 	Direction networkingv1.PolicyType
@@ -20,12 +20,14 @@ type Connection struct {
 	PeerNamespace labels.Set
 	Port          int32
 	Protocol      corev1.Protocol
+	// PeerAddress is empty if it is not known.
+	PeerAddress string
 }
 
 // Denying returns the keys of the policies that isolate a pod, if it is certain that none allows the connection.
 func Denying(policies []*networkingv1.NetworkPolicy, c Connection) (keys []string) {
 	s := &subject{pod: c.Pod, peer: c.Peer, peerNamespace: c.PeerNamespace}
-	s.flow = flow{Direction: c.Direction, Port: c.Port, Protocol: c.Protocol}
+	s.flow = flow{Direction: c.Direction, Peer: c.PeerAddress, Port: c.Port, Protocol: c.Protocol}
 	for _, p := range policies {
 		if !s.isolatedBy(p) {
 			continue
@@ -49,7 +51,7 @@ func (s *subject) mayBeAllowedBy(p *networkingv1.NetworkPolicy) bool {
 
 func (s *subject) mayMatch(peers []networkingv1.NetworkPolicyPeer, ports []networkingv1.NetworkPolicyPort) bool {
 	isUnknown := func(p networkingv1.NetworkPolicyPeer) bool {
-		return p.IPBlock != nil || p.NamespaceSelector != nil && s.peerNamespace == nil
+		return p.IPBlock != nil && s.Peer == "" || p.NamespaceSelector != nil && s.peerNamespace == nil
 	}
 	if slices.ContainsFunc(peers, isUnknown) {
 		peers = nil

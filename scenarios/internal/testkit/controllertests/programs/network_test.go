@@ -61,6 +61,9 @@ func TestTheNetworkBetweenBuiltPrograms(t *testing.T) {
 	}
 	const policy = `kubectl: apply -f -,
       manifest: "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}}}"`
+	egressTo := func(block string) string {
+		return strings.Replace(policy, "{}", "{}, policyTypes: [Egress], egress: [{to: [{ipBlock: {"+block+"}}]}]", 1)
+	}
 	for _, c := range []struct {
 		name, clients, step string
 		want                []string
@@ -77,6 +80,8 @@ func TestTheNetworkBetweenBuiltPrograms(t *testing.T) {
 		{"policy", "ping, dial", policy, []string{"all answered", "i/o timeout", "localhost <nil>"}},
 		{"policy without DNS", "dial", strings.Replace(policy, "{}", "{}, policyTypes: [Egress], egress: [{ports: [{port: 7000}]}]", 1),
 			[]string{"server dial tcp: lookup server", "localhost <nil>"}},
+		{"range with DNS", "dial", egressTo("cidr: 0.0.0.0/0"), []string{"server <nil>"}},
+		{"range without DNS", "dial", egressTo("cidr: 0.0.0.0/0, except: [10.0.0.0/8]"), []string{"server dial tcp: lookup server"}},
 		{"DNSChaos", "dial", "chaos: {kind: DNSChaos, spec: {action: error, mode: all, selector: {namespaces: [default]}, duration: 1m}}",
 			[]string{"server misbehaving"}},
 		{"killed process", "wait", chaos("Pod", "container-kill, containerNames: [c]"), []string{"EOF after 0s"}},
