@@ -140,7 +140,7 @@ func (n *probeWorker) recordFailure() {
 		why, d.Inputs = " over a faulty network", []decision.Input{
 			probe, decision.Disturbed(pod, decision.Packets|decision.Latency).Decisive(),
 		}
-	case h.Built() != nil && !n.isOverloaded():
+	case (h.Built() != nil || n.sibling.ownsPort) && !n.isOverloaded():
 		why = n.closedPort(h)
 	default:
 		why, d.Inputs = " while it was overloaded", []decision.Input{probe, decision.Overload(pod).Decisive()}

@@ -30,6 +30,26 @@ func (n *probeWorker) askBuilt(c runtime.Handle, status *corev1.PodStatus) (r re
 	return unknown, "", func(p *waitingProbe) { p.get(c, server, status) }
 }
 
+// builtSibling is what the probe of a container without a program has seen of the pod's built programs. It outlasts their restarts.
+type builtSibling struct{ exists, ownsPort bool }
+
+// asksBuiltSibling reports whether another container's built program declares the probe's port, or has listened at it.
+func (n *probeWorker) asksBuiltSibling() bool {
+	port, pod := n.portInPod(), &n.pod.pod.Spec
+	if port == 0 || len(pod.Containers)+len(pod.InitContainers) == 1 {
+		return false
+	}
+	r := n.kubelet.runtime
+	for _, c := range r.Status(n.key.pod).Containers {
+		if b, spec := r.Handle(n.key.pod, c.ID).Built(), n.pod.spec(c.Name); b != nil && spec != nil {
+			open, assumed := runtime.Listens(runtime.PortsOf(spec), port, corev1.ProtocolTCP)
+			n.sibling.exists = true
+			n.sibling.ownsPort = n.sibling.ownsPort || open && !assumed || b.ListensAt(port)
+		}
+	}
+	return n.sibling.ownsPort
+}
+
 // portInPod returns 0 for a command, and for a probe of another host.
 func (n *probeWorker) portInPod() int32 {
 	switch h := &n.spec.ProbeHandler; {
@@ -45,8 +65,8 @@ func (n *probeWorker) portInPod() int32 {
 
 // listenerAt finds what listens at a port of the pod's address. server is nil for a container without a program that declares the port.
 func (n *probeWorker) listenerAt(own runtime.Handle, port int32) (server runtime.Built, listens bool) {
-	if own.Built().ListensAt(port) {
-		return own.Built(), true
+	if b := own.Built(); b != nil && b.ListensAt(port) {
+		return b, true
 	}
 	r := n.kubelet.runtime
 	for _, c := range r.Status(n.key.pod).Containers {

@@ -67,6 +67,7 @@ type probeWorker struct {
 	cause     sim.Cause // the log entry that led to the container's start
 	path      probePath
 	steady    steadyProbe
+	sibling   builtSibling
 }
 
 // add starts the probes of a pod that are not running yet.
@@ -295,7 +296,7 @@ func (n *probeWorker) answer(status *corev1.PodStatus) (r result, complaint stri
 		n.refused = true
 		return failure, n.complaint(status, id), nil
 	}
-	if c := k.runtime.Handle(n.key.pod, id); c.Built() != nil {
+	if c := k.runtime.Handle(n.key.pod, id); c.Built() != nil || n.asksBuiltSibling() {
 		return n.askBuilt(c, status)
 	}
 	return n.askApplication()

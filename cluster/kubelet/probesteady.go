@@ -23,7 +23,7 @@ func (n *probeWorker) noteSteady(r result) {
 	if r != success || n.onHold || k.probes.results[resultKey{n.id, n.key.kind}] != success || k.machine.computesAllSyncs {
 		return
 	}
-	if e := k.statuses.entries[n.key.pod]; e != nil {
+	if e := k.statuses.entries[n.key.pod]; e != nil && !n.sibling.exists {
 		n.steady = steadyProbe{pod: n.pod.pod, status: e, version: e.version, container: k.runtime.Handle(n.key.pod, n.id[len(podstatus.ContainerID("")):])}
 	}
 }

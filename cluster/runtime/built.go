@@ -67,7 +67,11 @@ func (h Handle) Built() Built {
 }
 
 // Probed records whether a built program has passed the latest probe that reached it.
-func (h Handle) Probed(probe Probe, passed bool) { h.container.server.failed[probe] = !passed }
+func (h Handle) Probed(probe Probe, passed bool) {
+	if s := h.container.server; s != nil {
+		s.failed[probe] = !passed
+	}
+}
 
 // Remount tells the built programs of a pod that a volume has been written.
 func (r *Runtime) Remount(pod *corev1.Pod, volume string) {

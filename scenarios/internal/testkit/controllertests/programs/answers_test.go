@@ -122,6 +122,14 @@ var answersToSteps = []answersCase{
 		want: []string{"held true"}, never: []string{"probe failed", "controller-exited"},
 	},
 	{
+		name: "probe from a sibling", sibling: "{name: b, image: other, readinessProbe: {grpc: {port: 8080, service: up}}}",
+		want: []string{"held true"},
+	},
+	{
+		name: "failed probe from a sibling", sibling: "{name: b, image: other, readinessProbe: {grpc: {port: 8080}}}",
+		want: []string{"held false", "NOT_SERVING"},
+	},
+	{
 		name: "probe of another sibling", container: "readinessProbe: {httpGet: {port: 99}}",
 		sibling: "{name: b, image: proxy, ports: [{containerPort: 99}]}", want: []string{"held true"},
 	},
