@@ -5,6 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 // rolling is an application whose roll-out stops so many of its three replicas.
@@ -26,9 +30,9 @@ spec:
 `, maxUnavailable)
 }
 
-func groundOf(t *testing.T, text string) *Ground {
+func groundOf(t *testing.T, text string) *plans.Ground {
 	t.Helper()
-	g, report, err := Survey(t.Context(), decoded(t, text), 1)
+	g, report, err := plans.Survey(t.Context(), decoded(t, text), 1)
 	if err != nil || !report.Held() {
 		t.Fatal(err, report)
 	}
@@ -36,14 +40,15 @@ func groundOf(t *testing.T, text string) *Ground {
 }
 
 func TestNamedKindsAreInEveryPlanOrExplained(t *testing.T) {
-	h := New(groundOf(t, small+"  hunt: {faults: [drain, node pause, scale, new disk, nodes cut off]}\n"),
-		Options{Seeds: seedsUpTo(blockSize)})
+	h := newHunt(groundOf(t, small+"  hunt: {faults: [drain, node pause, scale, new disk, nodes cut off]}\n"),
+		Options{Seeds: seedsUpTo(search.BlockSize)})
 	for _, trial := range h.searchWith(t, 1, lateWeakness) {
-		if p := trial.plan; trial.id.original() && (!p.hasKind(drain) || !p.hasKind("node pause") || !p.hasKind("scale")) {
-			t.Errorf("seed %d has only %v", trial.id.Seed, p.items)
+		if p := trial.Origin.Plan; trial.Origin.ID.Original() &&
+			(!p.HasKind(timeline.Drain) || !p.HasKind("node pause") || !p.HasKind("scale")) {
+			t.Errorf("seed %d has only %v", trial.Origin.ID.Seed, p.Items)
 		}
 	}
-	notes := h.ground.namedNotes(h.budget)
+	notes := h.ground.NamedNotes(h.budget)
 	if len(notes) != 2 || notes[0].Subject != "new disk" || !strings.Contains(notes[1].Message, "--budget") {
 		t.Errorf("notes: %v", notes)
 	}

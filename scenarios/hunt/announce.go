@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // announced is what a hunt has reported and written before its result.
@@ -57,7 +58,7 @@ func (o *Outcome) writeWhole(f *Found, number int) error {
 		return err
 	}
 	path := o.pathOf(f, number)
-	if _, err := o.writeTrial(path+".yaml", f.group.String(), f.group.Best.stating(&f.group.Finding)); err != nil {
+	if _, err := o.writeTrial(path+".yaml", f.group.String(), trials.Stating(f.group.Best, &f.group.Finding)); err != nil {
 		return err
 	}
 	f.Path, o.announced.paths = path, append(o.announced.paths, path)

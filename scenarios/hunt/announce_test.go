@@ -8,14 +8,16 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // failsFromSeed3 has one finding with seed 3, and another with all later seeds.
 func failsFromSeed3(trial *Trial) []reports.Finding {
 	switch {
-	case trial.id.Seed < 3:
+	case trial.Origin.ID.Seed < 3:
 		return nil
-	case trial.id.Seed == 3:
+	case trial.Origin.ID.Seed == 3:
 		return []reports.Finding{{Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "gc-dependents"}}
 	}
 	return []reports.Finding{pendingPod("a")}
@@ -27,10 +29,10 @@ func TestAnInterruptedHuntKeepsItsFindings(t *testing.T) {
 	var texts []string
 	o := Options{Seeds: seedsUpTo(8), Folder: t.TempDir(), Found: func(f *Found) { texts = append(texts, read(t, f.Path+".yaml")) }}
 	o.Runner = scripted(func(trial *Trial) []reports.Finding {
-		if trial.id.Seed == 7 {
+		if trial.Origin.ID.Seed == 7 {
 			cancel()
 		}
-		if trial.id.Seed == 4 && len(texts) != 1 {
+		if trial.Origin.ID.Seed == 4 && len(texts) != 1 {
 			t.Error("the finding of seed 3 has not been reported")
 		}
 		return failsFromSeed3(trial)
@@ -67,7 +69,7 @@ func (n lastFirst) Run(ctx context.Context, next func() *Trial, done func(*Trial
 		}
 		for _, t := range slices.Backward(running) {
 			r := &Result{Digest: "1", Marks: []string{"rare"}}
-			r.readFindings(failsFromSeed3(t), checks{})
+			trials.ReadFindings(r, failsFromSeed3(t), findings.Checks{})
 			done(t, r)
 		}
 	}

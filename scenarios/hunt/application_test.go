@@ -10,6 +10,11 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // slowWeb has one replica on each of three nodes. They need a minute to start.
@@ -72,12 +77,12 @@ func TestWhichFindingsCountAgainstAnApplication(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h, r := New(field(t), Options{Application: true, Accept: accepted}), &Result{}
+	h, r := newHunt(field(t), Options{Application: true, Accept: accepted}), &Result{}
 	broken := reports.Finding{Source: reports.SourcePromise, Guarantee: "endpoint-readiness"}
-	r.readFindings([]reports.Finding{outage("drilled"), outage("known"), outage("new"), broken}, checks{})
+	trials.ReadFindings(r, []reports.Finding{outage("drilled"), outage("known"), outage("new"), broken}, findings.Checks{})
 	r.Finding.Upstream = "stale-endpoints"
-	trial := h.ground.Bare(1)
-	trial.items = []item{{kind: rollOut}}
+	trial := trials.Bare(h.ground, 1)
+	trial.Origin.Items = []plans.Item{{Kind: timeline.RollOut}}
 	h.Done(trial, r)
 	h.drilled = []drillFinding{{new(outage("drilled")), drill.RollOut}}
 	h.dropRepeats()
@@ -91,7 +96,7 @@ func TestWhichFindingsCountAgainstAnApplication(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	s := h.Groups()[0].Best.mustDecode()
+	s := trials.MustDecode(h.Groups()[0].Best)
 	if !slices.Equal(s.Spec.KeepServing, []string{"deployment/default/new"}) {
 		t.Errorf("the finding's scenario judges %v", s.Spec.KeepServing)
 	}
@@ -105,19 +110,19 @@ func TestStartersAllowForFaultsAndKnownBugs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &Ground{scenario: starters[0]}
-	if err := checkOmissions(g.scenario); err != nil {
+	g := &plans.Ground{Facts: surveys.Facts{Scenario: starters[0]}}
+	if err := plans.CheckOmissions(g.Scenario); err != nil {
 		t.Error(err)
 	}
-	for _, b := range upstreamBugs {
-		if !g.ignores(b.name) {
-			t.Errorf("%s would fail a hunt", b.name)
+	for _, b := range findings.UpstreamBugs {
+		if !g.Ignores(b.Name) {
+			t.Errorf("%s would fail a hunt", b.Name)
 		}
 	}
-	if slices.ContainsFunc(g.scenario.Spec.Expect, g.judgesAvailability) {
+	if slices.ContainsFunc(g.Scenario.Spec.Expect, g.JudgesAvailability) {
 		t.Error("the loss of a single replica would fail a hunt")
 	}
-	if why := g.whyAvailabilityIsUnchecked(); !strings.Contains(why, "outsideFaults") {
+	if why := whyAvailabilityIsUnchecked(g); !strings.Contains(why, "outsideFaults") {
 		t.Errorf("availability is not checked%s", why)
 	}
 }
@@ -125,14 +130,14 @@ func TestStartersAllowForFaultsAndKnownBugs(t *testing.T) {
 func TestAnOutageIsShownAtItsBeginning(t *testing.T) {
 	const steps = "  - {at: 2m, kubectl: rollout restart deployment/web}\n  - {at: 130s, kubectl: delete pods --all}\n"
 	trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(slowWeb, 3, "Deployment", "strategy: {rollingUpdate: {maxUnavailable: 2}}", steps)}
-	report, err := scenarios.Run(t.Context(), trial.mustDecode(), scenarios.Options{Seed: 1, GetFlags: []string{"--in", "web.yaml"}})
+	report, err := scenarios.Run(t.Context(), trials.MustDecode(trial), scenarios.Options{Seed: 1, GetFlags: []string{"--in", "web.yaml"}})
 	if err != nil || report.Held() {
 		t.Fatalf("want an outage: %v", err)
 	}
 	if look := report.Objects[0].Look; !strings.Contains(look, "--at 2m10.") {
 		t.Errorf("the report suggests %q", look)
 	}
-	told, err := Tell(t.Context(), noTrials{}, trial, findingOf(&report.Findings()[0]), "")
+	told, err := Tell(t.Context(), noTrials{}, trial, findings.Of(&report.Findings()[0]), "")
 	if err != nil || told.At.Truncate(second) != 130*second {
 		t.Errorf("%v, with the story %+v", err, told)
 	}

@@ -9,10 +9,14 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 func TestOwnStepsAreNotTakenForTheHuntsChecks(t *testing.T) {
-	const addresses, again = "addresses-of-log-in-page-in-shop", "up" + afterFaults
+	const addresses, again = "addresses-of-log-in-page-in-shop", "up" + findings.AfterFaults
 	for _, c := range []struct {
 		name, wait string
 		rechecks   []string
@@ -20,8 +24,8 @@ func TestOwnStepsAreNotTakenForTheHuntsChecks(t *testing.T) {
 		whose      reports.Whose
 	}{
 		{
-			name: addresses, wait: addressCheck("shop/log-in-page"),
-			title: "service shop/log-in-page: its " + wrongAddresses, whose: reports.OfKubernetesGuarantee,
+			name: addresses, wait: findings.AddressCheck("shop/log-in-page"),
+			title: "service shop/log-in-page: its " + findings.WrongAddresses, whose: reports.OfKubernetesGuarantee,
 		},
 		{
 			name: addresses, wait: "ready(get('Service', 'shop/log-in-page'))",
@@ -33,16 +37,17 @@ func TestOwnStepsAreNotTakenForTheHuntsChecks(t *testing.T) {
 	} {
 		s := &scenarios.Scenario{Spec: format.Spec{Steps: []format.Step{{Name: c.name, Do: scenarios.Wait(c.wait)}}}}
 		failed := &reports.Finding{Source: reports.SourceStep, Subject: c.name, Object: c.name, Message: "still false"}
-		f := throughJSON(t, checksIn(s, throughJSON(t, &Trial{Rechecks: c.rechecks}).Rechecks).findingOf(failed))
-		if f.String() != c.title || f.whose(false) != c.whose {
-			t.Errorf("%s: %q, %v; want %q, %v", c.name, f, f.whose(false), c.title, c.whose)
+		f := throughJSON(t, findings.ChecksIn(s, throughJSON(t, &Trial{Rechecks: c.rechecks}).Rechecks).FindingOf(failed))
+		if f.String() != c.title || findings.Whose(f, false) != c.whose {
+			t.Errorf("%s: %q, %v; want %q, %v", c.name, f, findings.Whose(f, false), c.title, c.whose)
 		}
-		if isKnown := upstreamBugOf(f, []string{upstreamBugs[0].name}) != ""; isKnown != (c.whose != reports.OfApplication) {
+		isKnown := findings.UpstreamBugOf(f, []string{findings.UpstreamBugs[0].Name}) != ""
+		if isKnown != (c.whose != reports.OfApplication) {
 			t.Errorf("%s is put down to a bug of Kubernetes: %t", c.title, isKnown)
 		}
 		f.Service = "" // As 18a5da09 stored it.
-		if f.String() != c.title || f.whose(false) != c.whose {
-			t.Errorf("from an older journal, %s: %q, %v", c.name, f, f.whose(false))
+		if f.String() != c.title || findings.Whose(f, false) != c.whose {
+			t.Errorf("from an older journal, %s: %q, %v", c.name, f, findings.Whose(f, false))
 		}
 	}
 }
@@ -61,10 +66,11 @@ func throughJSON[T any](t *testing.T, value *T) *T {
 }
 
 func TestOnlyTheEndOfAnOperationStaysWithIt(t *testing.T) {
-	own, end := format.Step{Name: "sale" + endOf}, markDisturbances([]format.Step{undoing(format.Step{}, "sale", 0)})[0]
+	own, end := format.Step{Name: "sale" + timeline.EndOf},
+		plans.MarkDisturbances([]format.Step{plans.Undoing(format.Step{}, "sale", 0)})[0]
 	for left, step := range map[int]format.Step{1: own, 2: end} {
 		spec := &format.Spec{Steps: []format.Step{{Name: "sale"}, step}}
-		dropSteps(spec, 1, 2)
+		shrink.DropSteps(spec, 1, 2)
 		if len(spec.Steps) != left {
 			t.Errorf("without %+v, %d steps are left", step, len(spec.Steps))
 		}
@@ -82,26 +88,26 @@ func TestCommandsOfAScenario(t *testing.T) {
 		{line: "delete pod drain --timeout=0s", patient: "delete pod drain --timeout=0s"},
 		{line: note, patient: note},
 	} {
-		k := kubectl(c.line)
-		if got := patient(k, time.Minute).Commands[0]; got != c.patient || drains(k) != c.drains {
-			t.Errorf("%s: with more time %q, drains: %t", c.line, got, drains(k))
+		k := plans.Kubectl(c.line)
+		if got := timeline.Patient(k, time.Minute).Commands[0]; got != c.patient || timeline.Drains(k) != c.drains {
+			t.Errorf("%s: with more time %q, drains: %t", c.line, got, timeline.Drains(k))
 		}
 	}
 }
 
 func TestExpectationsAreJudgedByWhatTheyRead(t *testing.T) {
 	g := field(t)
-	g.workloads[0].isController = true
-	g.scenario.Spec.Expect = []format.Expectation{
+	g.Workloads[0].IsController = true
+	g.Scenario.Spec.Expect = []format.Expectation{
 		{Always: "1 <= get('Deployment','default/web').status.availableReplicas"},
 		{Always: "1 <= get('Deployment','default/db').status.availableReplicas"},
 		{Finally: "requests ('ask').failed == 0"},
 		{Finally: "events().all(e, e.message != 'requests(')"},
 	}
-	g.excuseKills()
+	g.ExcuseKills()
 	var judging []bool
-	for _, e := range g.scenario.Spec.Expect {
-		judging = append(judging, g.judgesAvailability(e))
+	for _, e := range g.Scenario.Spec.Expect {
+		judging = append(judging, g.JudgesAvailability(e))
 	}
 	if want := []bool{false, true, true, false}; !slices.Equal(judging, want) {
 		t.Errorf("these judge availability: %v, want %v", judging, want)

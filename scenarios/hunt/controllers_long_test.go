@@ -12,6 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
 )
 
 func firstSeeds(n uint64) (seeds format.Seeds) {
@@ -23,14 +25,14 @@ func firstSeeds(n uint64) (seeds format.Seeds) {
 
 func TestEachFaultOfControllersFindsItsMistake(t *testing.T) {
 	for _, c := range []struct{ mistake, kind, subject, told string }{
-		{"replaces", staleRestart, "secret", "deletes secret/default/a-copy: 200"},
-		{"two-steps", killedAfterWrite, "secret", "is killed before it gets the answer"},
-		{"two-steps", lostAnswer, "secret", "gets no answer"},
-		{"shrugs", refusedWrite, "secret", "is refused that write"},
-		{"trusts-cache", frozenWatch, "secret", "is not told that secret/default/a-"},
-		{"edges", missedChanges, "secret.metadata.annotations.value", "410 Gone"},
-		{"edges", killedBehind, "secret.metadata.annotations.value", "starts again"},
-		{"purges", staleRestart, "secret", "as they were when the fault began"},
+		{"replaces", plans.StaleRestart, "secret", "deletes secret/default/a-copy: 200"},
+		{"two-steps", plans.KilledAfterWrite, "secret", "is killed before it gets the answer"},
+		{"two-steps", plans.LostAnswer, "secret", "gets no answer"},
+		{"shrugs", plans.RefusedWrite, "secret", "is refused that write"},
+		{"trusts-cache", plans.FrozenWatch, "secret", "is not told that secret/default/a-"},
+		{"edges", plans.MissedChanges, "secret.metadata.annotations.value", "410 Gone"},
+		{"edges", plans.KilledBehind, "secret.metadata.annotations.value", "starts again"},
+		{"purges", plans.StaleRestart, "secret", "as they were when the fault began"},
 	} {
 		t.Run(c.kind, func(t *testing.T) {
 			more := fmt.Sprintf("  hunt: {faults: [%s]}\n", c.kind)
@@ -96,13 +98,13 @@ func TestARefusedWriteIsReplayed(t *testing.T) {
 }
 
 func TestAFailureThatDoesNotRepeatIsCountedAndRecorded(t *testing.T) {
-	s := copyingWith(t, "moody", "  hunt: {faults: ["+killedAfterWrite+", "+lostAnswer+"]}\n")
+	s := copyingWith(t, "moody", "  hunt: {faults: ["+plans.KilledAfterWrite+", "+plans.LostAnswer+"]}\n")
 	o, err := Run(t.Context(), s, Options{Seeds: firstSeeds(40), FailFast: true, Stories: 1, Folder: t.TempDir()})
 	if err != nil || len(o.Findings) == 0 || o.Findings[0].Story == nil {
 		t.Fatalf("%v, %v: %+v", o, err, o.Findings)
 	}
 	f := o.Findings[0]
-	if f.Shrunk.Of != sampleRuns {
+	if f.Shrunk.Of != shrink.SampleRuns {
 		t.Errorf("it failed in %d of %d runs", f.Shrunk.Failed, f.Shrunk.Of)
 	}
 	t.Log(f.Remarks, f.Repeat)

@@ -14,6 +14,10 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 const copying = `apiVersion: fauxkube.dev/v1alpha1
@@ -93,7 +97,8 @@ func TestAStoryTellsAKillAtItsTimeAndEachWriteOnce(t *testing.T) {
 
 func TestAnApplicationsScenarioKeepsItsControllers(t *testing.T) {
 	for n := range 10 {
-		if text := without("spec: {controllers: [copier], description: a}", n, 1, true); text != "" && !strings.Contains(text, "[copier]") {
+		if text := shrink.Without("spec: {controllers: [copier], description: a}", n, 1, true); text != "" &&
+			!strings.Contains(text, "[copier]") {
 			t.Errorf("without entry %d: %s", n, text)
 		}
 	}
@@ -214,13 +219,13 @@ func TestOnlyARefusedWriteShowsAnIgnoredError(t *testing.T) {
 		mistake, kind string
 		fails         bool
 	}{
-		{mistake: "shrugs", kind: refusedWrite, fails: true},
-		{mistake: "shrugs", kind: lostAnswer},
-		{mistake: "cleans", kind: refusedWrite},
+		{mistake: "shrugs", kind: plans.RefusedWrite, fails: true},
+		{mistake: "shrugs", kind: plans.LostAnswer},
+		{mistake: "cleans", kind: plans.RefusedWrite},
 	} {
 		h := surveyedCopier(t, c.mistake, sourceGoes+"  hunt: {faults: ["+c.kind+"]}\n")
 		var found []string
-		for n := range h.ground.controllers.aimed {
+		for n := range h.ground.Aimed {
 			r := h.Plan(uint64(2*n + 1)).Run(t.Context())
 			if r.Finding != nil {
 				found = append(found, fmt.Sprint(r.Finding.Reported.Code, " ", r.Finding.Object))
@@ -237,33 +242,38 @@ func TestOnlyARefusedWriteShowsAnIgnoredError(t *testing.T) {
 
 func TestARefusalBeginsBeforeItsDeletionIsSent(t *testing.T) {
 	const ms = time.Millisecond
-	of := controllerResource{"operator", "secrets"}
-	c := &controllers{writes: []controllerWrite{
-		{controllerResource: of, sent: minute, at: minute + 4*ms, number: 1, sort: sortOfWrite{verb: api.VerbPatch}},
-		{controllerResource: of, sent: minute + 4*ms, at: minute + 8*ms, number: 2, sort: sortOfWrite{verb: api.VerbDelete}},
+	of := surveys.ControllerResource{Image: "operator", Resource: "secrets"}
+	c := &surveys.Controllers{Writes: []surveys.ControllerWrite{
+		{ControllerResource: of, Sent: minute, At: minute + 4*ms, Number: 1, Sort: surveys.SortOfWrite{Verb: api.VerbPatch}},
+		{ControllerResource: of, Sent: minute + 4*ms, At: minute + 8*ms, Number: 2, Sort: surveys.SortOfWrite{Verb: api.VerbDelete}},
 	}}
-	all := (&Ground{scenario: decoded(t, small), controllers: c}).aim()
-	a := all[slices.IndexFunc(all, func(a aimed) bool { return a.kind == refusedWrite })]
-	if a.at >= minute+4*ms || a.spec.AfterWrites != 2 {
-		t.Errorf("write %d from %v on is refused, want the deletion that follows the patch at once", a.spec.AfterWrites, a.at)
+	all := (&plans.Ground{Facts: surveys.Facts{Scenario: decoded(t, small), Controllers: c}}).Aim()
+	a := all[slices.IndexFunc(all, func(a plans.Aimed) bool { return a.Kind == plans.RefusedWrite })]
+	if a.At >= minute+4*ms || a.Spec.AfterWrites != 2 {
+		t.Errorf("write %d from %v on is refused, want the deletion that follows the patch at once", a.Spec.AfterWrites, a.At)
 	}
 }
 
 func TestTheLikeliestFaultsAreAimedFirst(t *testing.T) {
-	of := controllerResource{"operator", "jobs.batch"}
-	at := func(minutes int) span { return span{time.Duration(minutes) * minute, time.Duration(minutes) * minute} }
-	c := &controllers{watched: []*watched{{controllerResource: of, bursts: []burst{{span: at(1)}, {span: at(2)}, {span: at(3), deletes: true}, {span: at(4)}}}}}
+	of := surveys.ControllerResource{Image: "operator", Resource: "jobs.batch"}
+	at := func(minutes int) timeline.Span {
+		return timeline.Span{From: time.Duration(minutes) * minute, To: time.Duration(minutes) * minute}
+	}
+	c := &surveys.Controllers{Watched: []*surveys.Watched{{
+		ControllerResource: of, Bursts: []surveys.Burst{{Span: at(1)}, {Span: at(2)}, {Span: at(3), Deletes: true}, {Span: at(4)}},
+	}}}
 	for n, minutes := range []int{1, 2} {
-		c.writes = append(c.writes, controllerWrite{controllerResource: of, at: at(minutes).to, number: n + 1})
+		c.Writes = append(c.Writes, surveys.ControllerWrite{ControllerResource: of, At: at(minutes).To, Number: n + 1})
 	}
-	first := map[string]aimed{}
-	for _, a := range slices.Backward((&Ground{scenario: decoded(t, small), controllers: c}).aim()) {
-		first[a.kind] = a
+	first := map[string]plans.Aimed{}
+	for _, a := range slices.Backward((&plans.Ground{Facts: surveys.Facts{Scenario: decoded(t, small), Controllers: c}}).Aim()) {
+		first[a.Kind] = a
 	}
-	if n := first[killedAfterWrite].spec.AfterWrites; n != 2 {
+	if n := first[plans.KilledAfterWrite].Spec.AfterWrites; n != 2 {
 		t.Errorf("the first kill follows write %d, want the last one", n)
 	}
-	if frozen, missed := first[frozenWatch].at+beforeChanges, first[missedChanges].at+beforeChanges; frozen != 2*minute || missed != 3*minute {
+	if frozen, missed := first[plans.FrozenWatch].At+plans.BeforeChanges,
+		first[plans.MissedChanges].At+plans.BeforeChanges; frozen != 2*minute || missed != 3*minute {
 		t.Errorf("the first frozen watch is at %v and the first gap at %v, want the last write and the deletion", frozen, missed)
 	}
 }

@@ -9,15 +9,17 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
 
 // fixedFault returns a move whose fault is given.
-func fixedFault(g *Ground, name, who string, at time.Duration, spec fault.Spec) move {
-	k := *g.faultNamed(name)
-	k.draw = func(*drawnFault) fault.Spec { return spec }
-	return move{kind: kind{fault: &k}, who: who, at: at, lasts: second}
+func fixedFault(g *plans.Ground, name, who string, at time.Duration, spec fault.Spec) plans.Move {
+	k := *g.FaultNamed(name)
+	k.Draw = func(*plans.DrawnFault) fault.Spec { return spec }
+	return plans.Move{Kind: plans.Kind{Fault: &k}, Who: who, At: at, Lasts: second}
 }
 
 func (h *Hunt) firstFound() *Found { return (&Outcome{Hunt: h}).foundOf(h.Groups()[0]) }
@@ -26,7 +28,7 @@ func TestAServiceWithoutEndpointsBehindAFrozenWatchIsTheControlPlanesDoing(t *te
 	for _, expectation := range []string{"", `  expect: [{name: most succeed, finally: "requests('users').successRate > 0.95"}]`} {
 		g := groundOf(t, fourReplicas+`  - {name: users, after: ready+20s, requests: {url: "http://web.default/", rate: 1, for: 1m}}
 `+expectation)
-		h := New(g, Options{})
+		h := newHunt(g, Options{})
 		trial := h.trialWith(fixedFault(g, "controller manager with an old view", "", 0, &fault.WatchChaos{
 			Action: "freeze", Mode: "all", Component: "controller-manager", Resources: []string{"endpointslices"},
 			Duration: format.Duration(12 * minute),
@@ -45,17 +47,17 @@ func TestNodesThatNoFaultHasHitAreLostByTheControlPlane(t *testing.T) {
 	kill := fixedFault(g, "controller manager kill", "", minute, &fault.ControlPlaneChaos{Action: "kill"})
 	noScheduler := fixedFault(g, "scheduler kill", "", minute, &fault.ControlPlaneChaos{Action: "kill", Component: "scheduler"})
 	for _, c := range []struct {
-		moves []move
+		moves []plans.Move
 		lost  losses
 		want  reports.Whose
 	}{
-		{moves: []move{crash, kill}, lost: losses{"node-0": minute}, want: reports.OfApplication},
-		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfControlPlane},
-		{moves: []move{crash, kill}, lost: losses{"node-0": minute, "node-1": 3 * minute}, want: reports.OfApplication},
-		{moves: []move{crash, noScheduler}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
-		{moves: []move{crash}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
+		{moves: []plans.Move{crash, kill}, lost: losses{"node-0": minute}, want: reports.OfApplication},
+		{moves: []plans.Move{crash, kill}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfControlPlane},
+		{moves: []plans.Move{crash, kill}, lost: losses{"node-0": minute, "node-1": 3 * minute}, want: reports.OfApplication},
+		{moves: []plans.Move{crash, noScheduler}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
+		{moves: []plans.Move{crash}, lost: losses{"node-0": minute, "node-1": minute}, want: reports.OfApplication},
 	} {
-		h := New(g, Options{})
+		h := newHunt(g, Options{})
 		h.Done(h.trialWith(c.moves...), &Result{
 			Finding: &Finding{Class: Expectation, Object: "serves"}, Feedback: &feedback.Record{LostNodes: c.lost}, FailedAt: 120,
 		})
@@ -69,7 +71,7 @@ func TestNodesThatNoFaultHasHitAreLostByTheControlPlane(t *testing.T) {
 	}
 }
 
-func libraryGround(t *testing.T, name string) *Ground {
+func libraryGround(t *testing.T, name string) *plans.Ground {
 	t.Helper()
 	text, err := library.Source(name)
 	if err != nil {
@@ -80,12 +82,14 @@ func libraryGround(t *testing.T, name string) *Ground {
 
 // The kubelet evicts old pods that exit with 0, so they end as Succeeded.
 func TestAFullDiskDoesNotBreakTheLibrarysRollingUpdate(t *testing.T) {
-	h := New(libraryGround(t, "rolling-update"), Options{})
+	h := newHunt(libraryGround(t, "rolling-update"), Options{})
 	full := &fault.NodeChaos{
 		Action: "disk-full", Selector: fault.Selector{Nodes: []string{"node-1"}}, Duration: format.Duration(52 * second),
 	}
-	o := &outline{luck{seed: 7014}, []move{fixedFault(h.ground, "full disk", "node-1", 300*time.Millisecond, full)}}
-	r := h.trialOf(id{Seed: 1}, o.build(h.ground, h.budget), h.ground).Run(t.Context())
+	o := &plans.Outline{
+		Luck: plans.Luck{Seed: 7014}, Moves: []plans.Move{fixedFault(h.ground, "full disk", "node-1", 300*time.Millisecond, full)},
+	}
+	r := h.trialOf(trials.ID{Seed: 1}, o.Build(h.ground, h.budget), h.ground).Run(t.Context())
 	if r.Finding != nil || !slices.ContainsFunc(r.Marks, func(mark string) bool { return strings.Contains(mark, "a pod is evicted") }) {
 		t.Errorf("want an eviction, and no finding: %v, %q", r.Finding, r.Marks)
 	}
@@ -95,15 +99,15 @@ func TestAFullDiskDoesNotBreakTheLibrarysRollingUpdate(t *testing.T) {
 func TestShrinkingTheLibrarysDrainKeepsItsWait(t *testing.T) {
 	g := libraryGround(t, "drain")
 	for seed := range uint64(100) {
-		o := &outline{luck: luck{seed: 7029 + seed, rare: []string{"apiserver/late-event"}}}
-		trial := New(g, Options{}).trialOf(id{Seed: 1}, o.build(g, DefaultBudget), g)
+		o := &plans.Outline{Luck: plans.Luck{Seed: 7029 + seed, Rare: []string{"apiserver/late-event"}}}
+		trial := newHunt(g, Options{}).trialOf(trials.ID{Seed: 1}, o.Build(g, DefaultBudget), g)
 		r := trial.Run(t.Context())
 		if r.Finding == nil {
 			continue
 		}
 		small, err := Shrink(t.Context(), Here{}, trial, r.Finding)
 		if err != nil || !strings.Contains(small.Scenario, "name: ready") {
-			t.Errorf("seed %d: the wait is gone (%v):\n%s", o.seed, err, small.Scenario)
+			t.Errorf("seed %d: the wait is gone (%v):\n%s", o.Seed, err, small.Scenario)
 		}
 		return
 	}

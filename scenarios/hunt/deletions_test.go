@@ -10,31 +10,36 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 func surveyedCopier(t *testing.T, mistake, more string) *Hunt {
 	t.Helper()
-	g, report, err := Survey(t.Context(), copyingWith(t, mistake, more), 1)
+	g, report, err := plans.Survey(t.Context(), copyingWith(t, mistake, more), 1)
 	if err != nil || !report.Held() {
 		t.Fatal(err, report)
 	}
-	return New(g, Options{})
+	return newHunt(g, Options{})
 }
 
 func TestAStaleRestartMakesAControllerDeleteASuccessor(t *testing.T) {
 	h := surveyedCopier(t, "replaces", "")
-	trial := h.Plan(uint64(1 + 2*slices.IndexFunc(h.ground.controllers.aimed, func(a aimed) bool { return a.kind == staleRestart })))
+	trial := h.Plan(uint64(1 + 2*slices.IndexFunc(h.ground.Aimed, func(a plans.Aimed) bool { return a.Kind == plans.StaleRestart })))
 	f := trial.Run(t.Context()).Finding
 	if f == nil || f.Reported.Code != reports.CodeDeletedUnderFault || f.Object != "secret/default/a-copy" {
 		t.Fatalf("found %v", f)
 	}
-	if again := trial.stating(f).Run(t.Context()).Finding; !again.Same(f) {
+	if again := trials.Stating(trial, f).Run(t.Context()).Finding; !again.Same(f) {
 		t.Errorf("the saved scenario has %v", again)
 	}
 	if r := h.Plan(1).Run(t.Context()); r.Finding != nil {
 		t.Errorf("a kill after the usual deletion: %v", r.Finding)
 	}
-	if check, _ := h.ground.endStateCheck(&plan{items: []item{{kind: staleRestart}, {kind: "node crash"}}}, nil); check.History != nil {
+	if check, _ := h.ground.EndStateCheck(&plans.Plan{Items: []plans.Item{{Kind: plans.StaleRestart}, {Kind: "node crash"}}},
+		nil); check.History != nil {
 		t.Error("deletions are compared although a node crashes")
 	}
 }
@@ -53,7 +58,7 @@ func TestAControllerMayDeleteItsDuplicates(t *testing.T) {
 	const blind = "  - {name: blind, at: 19s, chaos: {kind: ControllerChaos, spec: {action: freeze-watch, resources: [secrets], duration: 24s}}}\n"
 	const twice = "  expect: [{name: twice, eventually: \"size(list('Secret', 'default')) > 1\", within: 42s}]\n"
 	trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(copying, "tidies") + blind + twice}
-	trial.EndState, _ = surveyedCopier(t, "tidies", "").ground.endStateCheck(&plan{}, []string{"blind"})
+	trial.EndState, _ = surveyedCopier(t, "tidies", "").ground.EndStateCheck(&plans.Plan{}, []string{"blind"})
 	if r := trial.Run(t.Context()); r.Finding != nil || r.Invalid+r.Uncompared != "" {
 		t.Errorf("%v: %+v", r.Finding, r)
 	}
@@ -64,35 +69,45 @@ func TestAnInjectedKillIsNoFindingHoweverLateItStrikes(t *testing.T) {
   - {at: 8m, kubectl: [create configmap b, label configmap b copy=yes]}
   expect: [{name: available, from: up, always: "get('Deployment', 'default/copier').status.availableReplicas >= 1"}]
 `)
-	if writes := h.ground.controllers.writes; slices.ContainsFunc(writes, func(w controllerWrite) bool { return w.resource == "configmaps" }) {
+	if writes := h.ground.Controllers.Writes; slices.ContainsFunc(writes, func(w surveys.ControllerWrite) bool {
+		return w.Resource == "configmaps"
+	}) {
 		t.Errorf("faults aim at renewals of the lock: %v", writes)
 	}
-	if r := h.Plan(1).Run(t.Context()); r.Finding != nil || len(r.Failed) > 0 || r.Judged["available"] == 0 || r.Simulated < (8*minute+restartTime).Seconds() {
+	if r := h.Plan(1).Run(t.Context()); r.Finding != nil || len(r.Failed) > 0 || r.Judged["available"] == 0 ||
+		r.Simulated < (8*minute+surveys.RestartTime).Seconds() {
 		t.Errorf("%v: %+v", r.Finding, r)
 	}
 }
 
 func TestFaultsAimAtDeletionsAndAtStatesWithinBursts(t *testing.T) {
 	const ms = time.Millisecond
-	owners, sets := controllerResource{"operator", "widgets.example.com"}, controllerResource{"operator", "statefulsets.apps"}
-	c := &controllers{listsAnyVersion: true, writes: []controllerWrite{
-		{sets, second, second, 1, sortOfWrite{verb: api.VerbCreate}}, {sets, minute + 5*ms, minute + 9*ms, 2, sortOfWrite{verb: api.VerbDelete}},
-	}, watched: []*watched{{
-		controllerResource: owners, custom: true,
-		bursts:  []burst{{span{minute, minute + 20*ms}, true}, {span: span{2 * minute, 2 * minute}}},
-		changes: []change{{at: 10 * second, edits: true}, {at: 30 * second, edits: true}, {at: minute, deletes: true}, {at: minute + 20*ms, deletes: true}},
+	owners, sets := surveys.ControllerResource{Image: "operator", Resource: "widgets.example.com"},
+		surveys.ControllerResource{Image: "operator", Resource: "statefulsets.apps"}
+	c := &surveys.Controllers{ListsAnyVersion: true, Writes: []surveys.ControllerWrite{
+		{ControllerResource: sets, Sent: second, At: second, Number: 1, Sort: surveys.SortOfWrite{Verb: api.VerbCreate}},
+		{ControllerResource: sets, Sent: minute + 5*ms, At: minute + 9*ms, Number: 2, Sort: surveys.SortOfWrite{Verb: api.VerbDelete}},
+	}, Watched: []*surveys.Watched{{
+		ControllerResource: owners, Custom: true,
+		Bursts: []surveys.Burst{
+			{Span: timeline.Span{From: minute, To: minute + 20*ms}, Deletes: true}, {Span: timeline.Span{From: 2 * minute, To: 2 * minute}},
+		},
+		Changes: []surveys.Change{
+			{At: 10 * second, Edits: true}, {At: 30 * second, Edits: true}, {At: minute, Deletes: true},
+			{At: minute + 20*ms, Deletes: true},
+		},
 	}}}
-	byKind := map[string][]aimed{}
-	for _, a := range (&Ground{scenario: decoded(t, small), controllers: c}).aim() {
-		byKind[a.kind] = append(byKind[a.kind], a)
+	byKind := map[string][]plans.Aimed{}
+	for _, a := range (&plans.Ground{Facts: surveys.Facts{Scenario: decoded(t, small), Controllers: c}}).Aim() {
+		byKind[a.Kind] = append(byKind[a.Kind], a)
 	}
-	if a := byKind[killedAfterWrite][0]; a.spec.AfterWrites != 1 || a.at <= second || a.at > minute {
-		t.Errorf("the first kill follows write %d from %v on, want the deletion", a.spec.AfterWrites, a.at)
+	if a := byKind[plans.KilledAfterWrite][0]; a.Spec.AfterWrites != 1 || a.At <= second || a.At > minute {
+		t.Errorf("the first kill follows write %d from %v on, want the deletion", a.Spec.AfterWrites, a.At)
 	}
-	if a := byKind[staleRestart][0]; a.at != minute+5*ms || a.at+a.spec.Delay.Duration() < 2*minute {
-		t.Errorf("the cache stops at %v for %v, want from the owner's deletion until it has a successor", a.at, a.spec.Delay)
+	if a := byKind[plans.StaleRestart][0]; a.At != minute+5*ms || a.At+a.Spec.Delay.Duration() < 2*minute {
+		t.Errorf("the cache stops at %v for %v, want from the owner's deletion until it has a successor", a.At, a.Spec.Delay)
 	}
-	if a := byKind[missedChanges][1]; a.at > 10*second || a.at+a.spec.Duration.Duration() < 30*second {
-		t.Errorf("the gap at %v for %v does not cover both edits", a.at, a.spec.Duration)
+	if a := byKind[plans.MissedChanges][1]; a.At > 10*second || a.At+a.Spec.Duration.Duration() < 30*second {
+		t.Errorf("the gap at %v for %v does not cover both edits", a.At, a.Spec.Duration)
 	}
 }

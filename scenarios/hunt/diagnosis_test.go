@@ -10,12 +10,17 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/tell"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 const tinyCluster = "  cluster: {controlPlane: {apiservers: 1, etcd: 1, external: true}, nodePools: [{name: node, count: 2}]}\n"
 
 func TestOnlyStepsThatTheFailureNeedsAreConfirmed(t *testing.T) {
-	trial := &Trial{Seed: 1, added: []string{"a", "b", "harmless", "start"}, Scenario: small + `  - {name: start, at: 5s, kubectl: get pods}
+	trial := &Trial{Origin: trials.Origin{Added: []string{"a", "b", "harmless", "start"}}, Seed: 1,
+		Scenario: small + `  - {name: start, at: 5s, kubectl: get pods}
   - {name: a, at: 10s, kubectl: create configmap a}
   - {name: harmless, at: 11s, kubectl: create configmap harmless}
   - {name: b, at: 12s, kubectl: create configmap b}
@@ -31,7 +36,7 @@ func TestOnlyStepsThatTheFailureNeedsAreConfirmed(t *testing.T) {
 		{"it did not fail again", Shrunk{Trial: trial, Finding: f, Unsure: true}, nil},
 		{"it fails only sometimes", Shrunk{Trial: trial, Finding: f, Failed: 5, Of: 10}, nil},
 	} {
-		if got, err := c.shrunk.neededSteps(t.Context(), Here{}); err != nil || !slices.Equal(got, c.want) {
+		if got, err := shrink.NeededSteps(&c.shrunk, t.Context(), Here{}); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v (%v), want %v", c.name, got, err, c.want)
 		}
 	}
@@ -40,7 +45,7 @@ func TestOnlyStepsThatTheFailureNeedsAreConfirmed(t *testing.T) {
 func TestARunThatFailsOtherwiseConfirmsNothing(t *testing.T) {
 	want := &Finding{Class: Expectation, What: "serves", Object: "serves"}
 	for _, r := range []*Result{{Invalid: "bad"}, {Unjudged: []string{"serves"}}, {Finding: &Finding{Class: Step}}, {Finding: want}} {
-		if r.rulesOut(want) {
+		if shrink.RulesOut(r, want) {
 			t.Errorf("%+v rules the finding out", r)
 		}
 	}
@@ -53,13 +58,13 @@ func TestACauseNamesEveryNeededFault(t *testing.T) {
 		triggers = append(triggers, story.Event{Step: needed[i], Text: needed[i], Fault: true})
 	}
 	race := &reports.RootCause{Basis: reports.ByRace, Evidence: &reports.Evidence{Race: &reports.Race{}}}
-	d := newDiagnosis(&reports.Report{}, &Finding{Class: Expectation, Reported: &reports.Finding{Cause: race}}, triggers, needed)
-	c := d.cause()
-	if c.Basis != reports.ByExperiment || len(c.Evidence.Confirmed) != len(needed) || !strings.Contains(d.sentence(), "a pause") {
-		t.Errorf("the cause is %+v, in words: %s", c, d.sentence())
+	d := tell.NewDiagnosis(&reports.Report{}, &Finding{Class: Expectation, Reported: &reports.Finding{Cause: race}}, triggers, needed)
+	c := d.Cause()
+	if c.Basis != reports.ByExperiment || len(c.Evidence.Confirmed) != len(needed) || !strings.Contains(d.Sentence(), "a pause") {
+		t.Errorf("the cause is %+v, in words: %s", c, d.Sentence())
 	}
 	var text strings.Builder
-	shown := sheet.Sheet{Findings: []sheet.Finding{d.sheet()}}
+	shown := sheet.Sheet{Findings: []sheet.Finding{d.Sheet()}}
 	if err := shown.WriteTerminal(&text, sheet.Screen{Width: 60}); err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +76,7 @@ func TestACauseNamesEveryNeededFault(t *testing.T) {
 }
 
 func TestAnExcusedFindingHasNoStory(t *testing.T) {
-	finding := findingOf(new(pendingPod("web")))
+	finding := findings.Of(new(pendingPod("web")))
 	f := &Found{group: &Group{Finding: *finding}, Shrunk: &Shrunk{Trial: &Trial{Scenario: small}, Finding: finding}}
 	f.Excuse = reports.BeyondBudget
 	o := &Outcome{folder: &folder{path: t.TempDir()}}

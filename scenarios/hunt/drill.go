@@ -8,22 +8,26 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 // drillKinds has the kind of fault or operation that corresponds to each kind of trial of a drill, and what it takes from the budget.
 var drillKinds = map[drill.TrialKind]struct {
 	name  string
-	takes class
+	takes plans.Class
 }{
-	drill.NodeLoss:   {"node crash", aNode},
-	drill.ZoneLoss:   {"zone outage", aZone},
-	drill.LeaderLoss: {"control-plane host crash", aHost},
-	drill.Drain:      {drain, aNode},
-	drill.RollOut:    {rollOut, nothing},
+	drill.NodeLoss:   {"node crash", plans.OneNode},
+	drill.ZoneLoss:   {"zone outage", plans.OneZone},
+	drill.LeaderLoss: {"control-plane host crash", plans.OneHost},
+	drill.Drain:      {timeline.Drain, plans.OneNode},
+	drill.RollOut:    {timeline.RollOut, plans.Nothing},
 }
 
 // drillClasses has the classes of a drill's findings. Other findings have the class that they have in a trial.
@@ -34,16 +38,17 @@ var drillClasses = map[reports.Code]Class{
 // drill does a drill of an application. Random plans cannot replace it: their faults end, and they may miss the one node that matters.
 func (o *Outcome) drill(ctx context.Context, s *scenarios.Scenario) error {
 	g := o.Hunt.ground
-	if !g.application {
+	if !g.Application {
 		return nil
 	}
 	if o.options.Split == nil && !o.Hunt.mine(1) {
-		o.Notes = append(o.Notes, skipped("drill-in-other-shard", "", "not tried: the trials of a drill, which shard 1/%d does", o.options.Shards))
+		o.Notes = append(o.Notes, findings.Skipped("drill-in-other-shard", "", "not tried: the trials of a drill, which shard 1/%d does",
+			o.options.Shards))
 		return nil
 	}
 	o.options.Progress(Drilling, o)
 	options := drill.Options{Seed: o.Survey.Seed, Repeat: o.options.Commands.Drill, Batch: batch.Options{Jobs: 1, Split: o.options.Split}, Skip: func(kind drill.TrialKind) bool {
-		return g.excludes(drillKinds[kind].name) || kind == drill.LeaderLoss && g.sparesHosts()
+		return g.Excludes(drillKinds[kind].name) || kind == drill.LeaderLoss && g.SparesHosts()
 	}}
 	options.Accept = o.options.Accept
 	if p, ok := o.options.Runner.(Parallel); ok {
@@ -76,7 +81,7 @@ func (o *Outcome) addDrill(result *drill.Result, err error) {
 	}
 	for _, f := range result.Findings {
 		if err != nil && f.Code == reports.CodeStopped { // The error fails the hunt, and is not the application's.
-			o.Notes = append(o.Notes, skipped(f.Code, "", "%s", f.Message))
+			o.Notes = append(o.Notes, findings.Skipped(f.Code, "", "%s", f.Message))
 			continue
 		}
 		o.addDrillFinding(result, f)
@@ -86,7 +91,7 @@ func (o *Outcome) addDrill(result *drill.Result, err error) {
 
 func (o *Outcome) addDrillFinding(result *drill.Result, f *reports.Tallied) {
 	if f.Code == drill.CodeNothingTried {
-		o.Notes = append(o.Notes, skipped(f.Code, "", "the drill: %s", f.Message))
+		o.Notes = append(o.Notes, findings.Skipped(f.Code, "", "the drill: %s", f.Message))
 		return
 	}
 	found := o.foundByDrill(f, result.TrialOf(f))
@@ -132,10 +137,10 @@ func (o *Outcome) noteOutages(result *drill.Result) {
 	if longest == nil {
 		return
 	}
-	o.Outage = fmt.Sprintf("%s was down for %v in the drill", name, seconds(longest.RecoverySeconds).Round(time.Second))
+	o.Outage = fmt.Sprintf("%s was down for %v in the drill", name, timeline.Seconds(longest.RecoverySeconds).Round(time.Second))
 	message := fmt.Sprintf("%s (%s), which is no failure because it has only one replica", o.Outage, longest.Trial)
 	if down > 1 {
-		message += "; the same happened to " + count(down-1, "other workload")
+		message += "; the same happened to " + layout.Count(down-1, "other workload")
 	}
 	o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: codeDownInDrill, Subject: name, Message: message})
 }
@@ -143,13 +148,13 @@ func (o *Outcome) noteOutages(result *drill.Result) {
 // foundByDrill applies the hunt's budget and filters to a finding of the drill.
 func (o *Outcome) foundByDrill(t *reports.Tallied, trial drill.TrialKind) *Found {
 	f, g, kind := &Found{Tallied: *t, Title: t.String(), drilled: true}, o.Hunt.ground, drillKinds[trial]
-	f.Whose = findingOf(&t.Finding).whose(false)
-	class := cmp.Or(drillClasses[t.Code], classOf(&t.Finding))
-	switch beyond := g.exceeds(kind.takes, span{}, o.Hunt.budget); {
+	f.Whose = findings.Whose(findings.Of(&t.Finding), false)
+	class := cmp.Or(drillClasses[t.Code], findings.ClassOf(&t.Finding))
+	switch beyond := g.Exceeds(kind.takes, timeline.Span{}, o.Hunt.budget); {
 	case f.Excuse != "":
-	case o.options.filters(class) && (class != Expectation || o.options.filters(classOf(&t.Finding))), g.ignores(kind.name):
+	case o.options.filters(class) && (class != Expectation || o.options.filters(findings.ClassOf(&t.Finding))), g.Ignores(kind.name):
 		f.Excuse = reports.Filtered
-	case beyond != "" && !class.isBug():
+	case beyond != "" && !findings.IsBug(class):
 		f.Excuse, f.Beyond = reports.BeyondBudget, beyond
 	}
 	return f

@@ -6,6 +6,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // planned is a fault or an operation of a plan that a test writes.
@@ -14,20 +18,20 @@ type planned struct {
 	at, lasts time.Duration
 }
 
-func planWith(g *Ground, all ...planned) *plan {
-	p := &plan{}
+func planWith(g *plans.Ground, all ...planned) *plans.Plan {
+	p := &plans.Plan{}
 	for _, x := range all {
-		when := span{x.at, x.at + x.lasts}
-		for i := range operations {
-			if o := &operations[i]; o.name == x.kind {
-				p.add(g, x.kind, entry{o.takes, x.who, when})
+		when := timeline.Span{From: x.at, To: x.at + x.lasts}
+		for i := range plans.Operations {
+			if o := &plans.Operations[i]; o.Name == x.kind {
+				p.Add(g, x.kind, plans.Entry{Class: o.Takes, Who: x.who, When: when})
 			}
 		}
-		for _, k := range allFaultKinds() {
-			if k.name == x.kind {
-				f := &drawnFault{ground: g, who: x.who, lasts: format.Duration(x.lasts)}
-				spec := k.draw(f)
-				p.inject(p.add(g, x.kind, entry{k.takes, f.who, when}), x.at, spec)
+		for _, k := range plans.AllFaultKinds() {
+			if k.Name == x.kind {
+				f := &plans.DrawnFault{Ground: g, Who: x.who, Lasts: format.Duration(x.lasts)}
+				spec := k.Draw(f)
+				p.Inject(p.Add(g, x.kind, plans.Entry{Class: k.Takes, Who: f.Who, When: when}), x.at, spec)
 			}
 		}
 	}
@@ -51,19 +55,20 @@ func TestEffectsCountAgainstTheBudget(t *testing.T) {
 		"cordon of another":     {all: []planned{first, {"cordon", "b", 0, minute}}, exceeds: true},
 		"cordon of the same":    {all: []planned{first, {"cordon", "a", 0, minute}}},
 		"cordon and a lost pod": {all: []planned{{"pod kill", "", 0, 0}, {"cordon", "a", 0, minute}}},
-		"cordon and drain":      {all: []planned{{drain, "a", 0, minute}, {"cordon", "b", 0, minute}}},
+		"cordon and drain":      {all: []planned{{timeline.Drain, "a", 0, minute}, {"cordon", "b", 0, minute}}},
 		"no heartbeats":         {all: []planned{{"stale cache", "", 0, minute}}, exceeds: true},
 		"late heartbeats":       {all: []planned{{"stale cache", "", 0, 10 * second}}},
 		"new disk":              {all: []planned{first, {"new disk", "", 0, 0}}, exceeds: true},
-		"roll-out":              {all: []planned{first, {rollOut, "", 0, 0}}},
+		"roll-out":              {all: []planned{first, {timeline.RollOut, "", 0, 0}}},
 	} {
 		g := richField(t)
-		g.startUp, g.busy = x.startUp, nil
+		g.StartUp, g.Busy = x.startUp, nil
 		p := planWith(g, x.all...)
-		if how := g.exceedsInEffect(p, p.items, DefaultBudget); (how != "") != x.exceeds || g.exceedsInEffect(p, p.items, Budget{Nodes: len(g.nodes)}) != "" {
+		if how := g.ExceedsInEffect(p, p.Items, DefaultBudget); (how != "") != x.exceeds ||
+			g.ExceedsInEffect(p, p.Items, Budget{Nodes: len(g.Nodes)}) != "" {
 			t.Errorf("%s: exceeds the budget by %q", name, how)
 		}
-		if parts := g.parts(p, DefaultBudget); (len(parts) != 1) != x.exceeds {
+		if parts := g.Parts(p, DefaultBudget); (len(parts) != 1) != x.exceeds {
 			t.Errorf("%s: the parts are %v", name, parts)
 		}
 	}
@@ -71,11 +76,11 @@ func TestEffectsCountAgainstTheBudget(t *testing.T) {
 
 func TestEffectsExcuseOnlyWhatIsJudgedDuringFaults(t *testing.T) {
 	g := richField(t)
-	g.scenario.Spec.Expect = []format.Expectation{{Name: "stays", Always: "true"}, {Name: "returns", Eventually: "true"}}
+	g.Scenario.Spec.Expect = []format.Expectation{{Name: "stays", Always: "true"}, {Name: "returns", Eventually: "true"}}
 	p := planWith(g, planned{"node crash", "a", 0, minute}, planned{"cordon", "b", 0, minute})
 	for _, f := range []reports.Finding{{Source: reports.SourceExpectation, Object: "stays"}, {Source: reports.SourceExpectation, Object: "returns"}, pendingPod("a")} {
-		h := New(g, Options{})
-		h.found(&Trial{plan: p, items: p.items}, findingOf(&f))
+		h := newHunt(g, Options{})
+		h.found(&Trial{Origin: trials.Origin{Plan: p, Items: p.Items}}, findings.Of(&f))
 		if excused := f.Object == "stays"; h.Failed() == excused || (len(h.again) == 2) != excused {
 			t.Errorf("%q: failed: %t, follow-ups: %v", f.Object, h.Failed(), h.again)
 		}
@@ -83,14 +88,15 @@ func TestEffectsExcuseOnlyWhatIsJudgedDuringFaults(t *testing.T) {
 }
 
 func TestOperationsThatFailAreRepeated(t *testing.T) {
-	h := New(richField(t), Options{Random: true})
+	h := newHunt(richField(t), Options{Random: true})
 	for seed := uint64(1); ; seed++ {
 		varied := h.Plan(seed)
-		if len(varied.items) == 0 || !isOperation(varied.items[0].kind) {
+		if len(varied.Origin.Items) == 0 || !plans.IsOperation(varied.Origin.Items[0].Kind) {
 			continue
 		}
-		h.Done(varied, &Result{Failed: map[string]string{varied.items[0].step: "blocked"}})
-		if alone := h.FollowUp(); alone == nil || len(alone.items) != 1 || alone.items[0].kind != varied.items[0].kind {
+		h.Done(varied, &Result{Failed: map[string]string{varied.Origin.Items[0].Step: "blocked"}})
+		if alone := h.FollowUp(); alone == nil || len(alone.Origin.Items) != 1 ||
+			alone.Origin.Items[0].Kind != varied.Origin.Items[0].Kind {
 			t.Errorf("the follow-up is %v", alone)
 		}
 		return

@@ -8,11 +8,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
 )
 
 // groundWithEncounters plans as for real programs. The models run, which have the same faults of watches.
-func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *Ground {
+func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *plans.Ground {
 	t.Helper()
 	all, err := scenarios.Decode("web.yaml", []byte(`{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: web},
   spec: {steps: [{kubectl: [create deployment web --image=web --replicas=8, expose deployment web --port=80,
@@ -20,21 +22,21 @@ func groundWithEncounters(t *testing.T, replaced ...foreign.Component) *Ground {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g, _, err := Survey(t.Context(), all[0], 1)
+	g, _, err := plans.Survey(t.Context(), all[0], 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	g.replaced = replaced
-	g.planEncounters(managerWrites{api.Deployments.Name: {second}, api.EndpointSlices.Name: {second}})
+	g.Replaced = replaced
+	g.PlanEncounters(surveys.ManagerWrites{api.Deployments.Name: {second}, api.EndpointSlices.Name: {second}})
 	return g
 }
 
 func TestEncountersMeetKnownBugs(t *testing.T) {
 	g := groundWithEncounters(t, foreign.ControllerManager)
-	h := New(g, Options{})
+	h := newHunt(g, Options{})
 	found := map[knownbugs.Name]bool{}
 	for seed := uint64(1); seed <= 100 && len(found) < 2; seed++ {
-		if e, _ := g.encounterAt(seed); e == nil || e.fault.name != unseenChanges {
+		if e, _ := g.EncounterAt(seed); e == nil || e.Fault.Name != plans.UnseenChanges {
 			continue
 		}
 		switch r := h.Plan(seed).Run(t.Context()); {
@@ -51,17 +53,17 @@ func TestEncountersMeetKnownBugs(t *testing.T) {
 
 func TestEachEncounterComesOnceInARound(t *testing.T) {
 	g := groundWithEncounters(t, foreign.Components()...)
-	met := map[*encounter]uint64{}
+	met := map[*plans.Encounter]uint64{}
 	for seed := uint64(1); seed <= 1000; seed++ {
-		e, round := g.encounterAt(seed)
-		if (e == nil) != (seed%encounterEvery == 0) || e != nil && met[e] != round {
+		e, round := g.EncounterAt(seed)
+		if (e == nil) != (seed%plans.EncounterEvery == 0) || e != nil && met[e] != round {
 			t.Fatalf("seed %d has the encounter %v in round %d, which came %d times before", seed, e, round, met[e])
 		}
 		if e != nil {
 			met[e]++
 		}
 	}
-	if all := slices.Concat(g.encounters...); len(met) != len(all) {
+	if all := slices.Concat(g.Encounters...); len(met) != len(all) {
 		t.Errorf("%d of %d encounters came", len(met), len(all))
 	}
 }
@@ -69,12 +71,12 @@ func TestEachEncounterComesOnceInARound(t *testing.T) {
 func TestAnEncountersFaultHitsItsProgram(t *testing.T) {
 	g := groundWithEncounters(t, foreign.Scheduler)
 	for seed := uint64(1); seed <= 100; seed++ {
-		p := g.encounterPlan(seed, DefaultBudget, newDraws(seed, "plan"))
+		p := g.EncounterPlan(seed, DefaultBudget, plans.NewDraws(seed, "plan"))
 		if p == nil {
 			continue
 		}
 		hit := ""
-		switch f := p.faults[p.items[0].step].(type) {
+		switch f := p.Faults[p.Items[0].Step].(type) {
 		case *fault.WatchChaos:
 			hit = "kube-" + f.Component
 		case *fault.ControllerChaos:

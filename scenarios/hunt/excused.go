@@ -6,33 +6,27 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/serving"
 )
-
-// excusedWorkloads returns the value of Result.Excused.
-func excusedWorkloads(report *reports.Report) (names []string) {
-	for _, n := range report.AllNotes() {
-		if n.Code == serving.CodeExcused {
-			names = append(names, n.Subject)
-		}
-	}
-	return names
-}
 
 // excusedOutages sums up Result.Excused for the trials within the budget.
 type excusedOutages struct {
 	workloads []string
-	first     id
+	first     trials.ID
 	runs      int
 }
 
 func (h *Hunt) countExcused(t *Trial, r *Result) {
-	if len(r.Excused) == 0 || t.Beyond != "" || t.plan != nil && h.ground.forSeed(t.id.Seed).exceedsInEffect(t.plan, t.items, h.budget) != "" {
+	if len(r.Excused) == 0 || t.Beyond != "" || t.Origin.Plan != nil &&
+		h.ground.ForSeed(t.Origin.ID.Seed).ExceedsInEffect(t.Origin.Plan, t.Origin.Items, h.budget) != "" {
 		return
 	}
 	e := &h.excused
-	if e.runs++; e.runs == 1 || t.id.compare(e.first) < 0 {
-		e.first = t.id
+	if e.runs++; e.runs == 1 || t.Origin.ID.Compare(e.first) < 0 {
+		e.first = t.Origin.ID
 	}
 	e.workloads = slices.Compact(slices.Sorted(slices.Values(slices.Concat(e.workloads, r.Excused))))
 }
@@ -46,5 +40,6 @@ func (e *excusedOutages) notes() []reports.Note {
 	if more := len(e.workloads) - mostNamed; more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
 	}
-	return []reports.Note{skipped(serving.CodeExcused, "", "in %s, as with seed %d, %s %s", count(e.runs, "run"), e.first.Seed, names, serving.Excuse)}
+	return []reports.Note{findings.Skipped(serving.CodeExcused, "", "in %s, as with seed %d, %s %s", layout.Count(e.runs, "run"),
+		e.first.Seed, names, serving.Excuse)}
 }

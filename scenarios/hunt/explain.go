@@ -15,7 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/tell"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // maxReasons is how many different reasons for one finding are explained.
@@ -31,13 +34,13 @@ func (o *Outcome) explain(ctx context.Context) error {
 		return nil
 	}
 	defer o.sortFindings()
-	reasons, number := map[findingKey]int{}, 0
+	reasons, number := map[findings.Key]int{}, 0
 	for i := 0; i < len(o.Findings); i++ { // Shrinking can add findings.
 		f := o.Findings[i]
 		if !f.isExplained() {
 			continue
 		}
-		key := f.group.key()
+		key := findings.KeyOf(&f.group.Finding)
 		number++
 		if reasons[key]++; number <= o.options.Stories && reasons[key] <= maxReasons {
 			o.options.Progress(Explaining, o)
@@ -63,33 +66,26 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if err != nil {
 		return err
 	}
-	f.Shrunk, f.Finding = small, *small.Finding.reported()
+	f.Shrunk, f.Finding = small, *findings.Reported(small.Finding)
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
-	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.hitsControlPlane) {
+	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.HitsControlPlane) {
 		f.Whose = reports.OfApplication
 	}
 	if explained, others := g.Split(small); others != nil {
 		f.Runs, f.Seeds, o.Findings = explained.Runs, explained.Seeds, append(o.Findings, o.foundOf(others))
 	}
-	if r := small.Finding.reported(); isComparative(r) {
+	if r := findings.Reported(small.Finding); findings.IsComparative(r) {
 		f.Remarks = append(f.Remarks, "if this may differ after a fault, write spec.hunt.acceptDifferences: ["+r.Subject+"]")
 	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
 		f.Remarks = append(f.Remarks,
 			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
-	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.countsRequests(small.Finding) {
+	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.CountsRequests(small.Finding) {
 		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")
 	}
 	return nil
-}
-
-// countsRequests reports whether a finding is about an expectation that judges requests, also during faults.
-func (g *Ground) countsRequests(f *Finding) bool {
-	return f.Class == Expectation && slices.ContainsFunc(g.scenario.Complete().Spec.Expect, func(e format.Expectation) bool {
-		return f.Object == nameOf(&e) && e.OutsideFaults == nil && syntax.Parse(e.Always+e.Never+e.Finally).ReadsRequests()
-	})
 }
 
 var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
@@ -97,7 +93,7 @@ var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 // pathOf returns Found.Path for the finding with a number.
 func (o *Outcome) pathOf(f *Found, number int) string {
 	what := f.group.What
-	if r := f.group.reported(); f.group.Class == Controller {
+	if r := findings.Reported(&f.group.Finding); f.group.Class == Controller {
 		what = string(r.Code) + " " + r.Subject
 	}
 	name := strings.Trim(notInNames.ReplaceAllString(strings.ToLower(what), "-"), "-")
@@ -141,20 +137,20 @@ func (o *Outcome) writeFinding(ctx context.Context, f *Found, number int) error 
 
 // writeStory gives a shrunk finding its cause and its story. trial runs the file that was written for it.
 func (o *Outcome) writeStory(ctx context.Context, f *Found, trial *Trial) error {
-	needed, err := f.Shrunk.neededSteps(ctx, o.options.Runner)
+	needed, err := shrink.NeededSteps(f.Shrunk, ctx, o.options.Runner)
 	if err != nil {
 		return err
 	}
-	q := inquiry{trial: trial, finding: f.Shrunk.Finding, needed: needed, experiments: !o.options.NoExperiments}
-	if err := q.tell(ctx, f.Repeat); err != nil {
+	q := tell.Inquiry{Trial: trial, Finding: f.Shrunk.Finding, Needed: needed, Experiments: !o.options.NoExperiments}
+	if err := q.Tell(ctx, f.Repeat); err != nil {
 		return err
 	}
 	if o.options.Inevitable {
-		if err := q.addChances(ctx, o.options.Runner); err != nil {
+		if err := q.AddChances(ctx, o.options.Runner); err != nil {
 			return err
 		}
 	}
-	f.Story, f.Cause = q.story, cmp.Or(q.cause, f.Cause)
+	f.Story, f.Cause = q.Story, cmp.Or(q.Cause, f.Cause)
 	return errors.Join(writePage(f.Path+".md", f.Story.WriteMarkdown), writePage(f.Path+".html", f.Story.WriteHTML))
 }
 
@@ -172,9 +168,9 @@ func (o *Outcome) writePlan() error {
 // writeTrial writes the scenario of a trial, and beside it the manifests that it does not contain. Their names have a hash of the content,
 // so that findings share them, and those of earlier hunts keep theirs. It returns a trial that runs what was written.
 func (o *Outcome) writeTrial(path, title string, t *Trial) (*Trial, error) {
-	s, err := t.decode()
+	s, err := trials.Decode(t)
 	if err != nil { // That is the trial's finding.
-		return t, o.writeScenario(path, fileOf(title, t.Scenario))
+		return t, o.writeScenario(path, shrink.FileOf(title, t.Scenario))
 	}
 	copied := false
 	s, err = scenarios.WithCopies(s, func(text string) (string, error) {
@@ -195,7 +191,7 @@ func (o *Outcome) writeTrial(path, title string, t *Trial) (*Trial, error) {
 			written.Scenario = t.Scenario
 		}
 	}
-	return &written, o.writeScenario(path, fileOf(title, written.Scenario))
+	return &written, o.writeScenario(path, shrink.FileOf(title, written.Scenario))
 }
 
 const codeContainsSecrets reports.Code = "contains-secrets"
@@ -210,4 +206,24 @@ func (o *Outcome) writeScenario(path, text string) error {
 		})
 	}
 	return err
+}
+
+// keepRecording says how often a finding's scenario fails, and puts the recording of a failed run beside it. It returns a trial that replays
+// this, or nil. written is the trial of the scenario's file.
+func keepRecording(ctx context.Context, f *Found, written *Trial) *Trial {
+	small, path := f.Shrunk, f.Path+".recording"
+	f.Remarks = append(f.Remarks, fmt.Sprintf("the controller does not repeat: %s.yaml failed in %d of %d further runs", f.Path, small.Failed, small.Of))
+	if small.Origin.Recording == "" {
+		f.Remarks = append(f.Remarks, "there is no recording of a failed run, and so no story")
+		return nil
+	}
+	if _, err := scenarios.CopyRecording(ctx, small.Origin.Recording, path, trials.MustDecode(written),
+		scenarios.Options{Seed: small.Seed}); err != nil {
+		f.Remarks = append(f.Remarks, "the recording of the failed run was not kept, so there is no story: "+err.Error())
+		return nil
+	}
+	f.Repeat = layout.Command("fauxkube", "run", f.Path+".yaml", "--replay", path)
+	replay := *written
+	replay.Origin.Replay = path
+	return &replay
 }

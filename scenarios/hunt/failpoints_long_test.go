@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
 
@@ -31,19 +34,19 @@ func TestLibraryWithFailpoints(t *testing.T) {
 			runs, fired, first := 0, 0, uint64(1000*(index+1))
 			for seed := first; runs < wanted && seed < first+1000; seed++ {
 				trial := drawnTrial(t, h, seed)
-				if trial.Beyond != "" || !slices.ContainsFunc(trial.items, isFailpoint) {
+				if trial.Beyond != "" || !slices.ContainsFunc(trial.Origin.Items, isFailpoint) {
 					continue
 				}
 				runs++
 				r := trial.Run(t.Context())
-				if r.Invalid == "" && slices.ContainsFunc(trial.items, func(i item) bool {
-					return isFailpoint(i) && r.Failed[i.step] == "" && !slices.Contains(r.Waiting, i.step)
+				if r.Invalid == "" && slices.ContainsFunc(trial.Origin.Items, func(i plans.Item) bool {
+					return isFailpoint(i) && r.Failed[i.Step] == "" && !slices.Contains(r.Waiting, i.Step)
 				}) {
 					fired++
 				}
 				if f := r.Finding; f != nil && f.Upstream != "" {
 					t.Logf("seed %d: known bug %s", seed, f.Upstream)
-				} else if f != nil && !f.Class.isBug() && failsWithoutFailpoints(t, *trial, f) {
+				} else if f != nil && !findings.IsBug(f.Class) && failsWithoutFailpoints(t, *trial, f) {
 					t.Logf("seed %d, also without failpoints: %v", seed, f)
 				} else if f != nil || r.Invalid != "" {
 					t.Errorf("seed %d: %+v %s\n%s", seed, f, r.Invalid, trial.Scenario)
@@ -58,12 +61,12 @@ func TestLibraryWithFailpoints(t *testing.T) {
 
 // failsWithoutFailpoints reports whether the rest of a trial has the same finding. It tries several seeds, because failpoints shift all later timing.
 func failsWithoutFailpoints(t *testing.T, trial Trial, f *Finding) bool {
-	s, err := trial.decode()
+	s, err := trials.Decode(&trial)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Source, s.Spec.Steps = nil, slices.DeleteFunc(s.Spec.Steps, func(step format.Step) bool {
-		return slices.ContainsFunc(trial.items, func(i item) bool { return isFailpoint(i) && i.has(step) })
+		return slices.ContainsFunc(trial.Origin.Items, func(i plans.Item) bool { return isFailpoint(i) && i.Has(step) })
 	})
 	trial.Scenario = string(format.Encode(s))
 	for range 20 {
@@ -80,29 +83,29 @@ func huntWithFailpoints(t *testing.T, name string) *Hunt {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Spec.Hunt.Faults = []string{failpoint}
-	for i := range operations {
-		s.Spec.Hunt.Faults = append(s.Spec.Hunt.Faults, operations[i].name)
+	s.Spec.Hunt.Faults = []string{plans.Failpoint}
+	for i := range plans.Operations {
+		s.Spec.Hunt.Faults = append(s.Spec.Hunt.Faults, plans.Operations[i].Name)
 	}
 	seed := uint64(1)
 	if len(s.Spec.Seeds) > 0 {
 		seed = s.Spec.Seeds[0]
 	}
-	g, report, err := Survey(t.Context(), s, seed)
+	g, report, err := plans.Survey(t.Context(), s, seed)
 	if err != nil || !report.Held() {
 		t.Fatalf("it fails without faults: %v", err)
 	}
-	return New(g, Options{Random: true})
+	return newHunt(g, Options{Random: true})
 }
 
-// drawnTrial is Hunt.Plan without addNamed, which would put every operation into every plan.
+// drawnTrial is Hunt.Plan without AddNamed, which would put every operation into every plan.
 func drawnTrial(t *testing.T, h *Hunt, seed uint64) *Trial {
-	g, trial := h.ground.forSeed(seed), h.Plan(seed)
-	p := g.drawPlan(seed, h.budget)
-	s, err := g.apply(p, seed)
+	g, trial := h.ground.ForSeed(seed), h.Plan(seed)
+	p := g.DrawPlan(seed, h.budget)
+	s, err := g.Apply(p, seed)
 	if err != nil {
 		t.Fatal(err)
 	}
-	trial.Scenario, trial.items, trial.plan = string(format.Encode(s)), p.items, p
+	trial.Scenario, trial.Origin.Items, trial.Origin.Plan = string(format.Encode(s)), p.Items, p
 	return trial
 }

@@ -6,19 +6,20 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
 )
 
-func isFailpoint(i item) bool { return i.kind == failpoint }
+func isFailpoint(i plans.Item) bool { return i.Kind == plans.Failpoint }
 
 func TestNamedFailpointsAreInEveryPlan(t *testing.T) {
 	g := richField(t)
-	g.controllers, g.scenario.Spec.Hunt.Faults = nil, []string{failpoint}
-	h := New(g, Options{Random: true})
+	g.Controllers, g.Scenario.Spec.Hunt.Faults = nil, []string{plans.Failpoint}
+	h := newHunt(g, Options{Random: true})
 	var all strings.Builder
 	for seed := range uint64(150) {
 		trial := h.Plan(seed)
-		if !slices.ContainsFunc(trial.items, isFailpoint) {
+		if !slices.ContainsFunc(trial.Origin.Items, isFailpoint) {
 			t.Errorf("seed %d has no failpoint", seed)
 		}
 		all.WriteString(trial.Scenario)
@@ -32,10 +33,10 @@ func TestNamedFailpointsAreInEveryPlan(t *testing.T) {
 
 func TestFailpointsChangeNoSettingsOfAStoreAlone(t *testing.T) {
 	g := field(t)
-	g.storeAlone, g.scenario.Spec.Hunt.Faults = true, []string{failpoint}
+	g.StoreAlone, g.Scenario.Spec.Hunt.Faults = true, []string{plans.Failpoint}
 	for seed := range uint64(30) {
-		if p := g.plan(seed, DefaultBudget); len(p.items) == 0 || len(p.settings) > 0 {
-			t.Errorf("seed %d: %d faults, and the settings %q", seed, len(p.items), p.settings)
+		if p := g.RandomPlan(seed, DefaultBudget); len(p.Items) == 0 || len(p.Settings) > 0 {
+			t.Errorf("seed %d: %d faults, and the settings %q", seed, len(p.Items), p.Settings)
 		}
 	}
 }
@@ -57,24 +58,24 @@ func TestAFailpointThatNeverFiresIsReported(t *testing.T) {
 }
 
 func TestAimedPlansGetNamedFailpoints(t *testing.T) {
-	h, aimed := New(groundOf(t, small+"  hunt: {faults: [failpoint, drain, pod kill]}\n"), Options{}), 0
+	h, aimed := newHunt(groundOf(t, small+"  hunt: {faults: [failpoint, drain, pod kill]}\n"), Options{}), 0
 	for _, seed := range seedsUpTo(8) {
-		p := h.Plan(seed).plan
-		if !p.hasKind(failpoint) || p.isLearned && len(p.settings) > 0 {
-			t.Errorf("seed %d has %v, and the settings %q", seed, p.items, p.settings)
+		p := h.Plan(seed).Origin.Plan
+		if !p.HasKind(plans.Failpoint) || p.IsLearned && len(p.Settings) > 0 {
+			t.Errorf("seed %d has %v, and the settings %q", seed, p.Items, p.Settings)
 		}
-		if p.isLearned {
+		if p.IsLearned {
 			aimed++
 		}
 	}
-	if notes := h.ground.namedNotes(h.budget); len(notes) > 0 || aimed == 0 {
+	if notes := h.ground.NamedNotes(h.budget); len(notes) > 0 || aimed == 0 {
 		t.Errorf("%d aimed plans, and the notes %v", aimed, notes)
 	}
 }
 
 func TestARunCountsFirings(t *testing.T) {
 	const step = "  - {name: arm, at: 0s, chaos: {kind: FailpointChaos, spec: {failpoint: apiserver/before-answer, terms: 5*sleep(10), duration: 30s}}}\n"
-	_, report, err := Survey(t.Context(), decoded(t, small+step), 1)
+	_, report, err := plans.Survey(t.Context(), decoded(t, small+step), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // What belongs together has the same words, whatever names and numbers are in the message.
@@ -25,14 +27,14 @@ func TestFindingsAreClassified(t *testing.T) {
 		{reports.Finding{Object: "pod default/web-7c-x2", Objects: []reports.Ref{{Kind: "Pod"}}, Message: `waits for claim "data-0" on node-3. More.`}, Unsettled, "pod: waits for claim … on …", `pod default/web-7c-x2: waits for claim "data-0" on node-3`},
 		{reports.Finding{Undecided: true, Source: reports.SourceExpectation, Object: "three-ready", Message: "the run ended after 30s"}, Undecided, "the run ended after …", "undecided: the run ended after 30s"},
 	} {
-		if got := findingOf(&x.finding); got.Class != x.class || got.What != x.what || got.String() != x.title {
+		if got := findings.Of(&x.finding); got.Class != x.class || got.What != x.what || got.String() != x.title {
 			t.Errorf("%+v: %s, %q, %q; want %s, %q, %q", x.finding, got.Class, got.What, got, x.class, x.what, x.title)
 		}
 	}
 }
 
 func TestASlowRunIsNotCalledALivelock(t *testing.T) {
-	got := findingOfBug(&batch.Bug{Code: batch.CodeHang, What: "a run does not end within 5m0s"}).String()
+	got := findings.OfBug(&batch.Bug{Code: batch.CodeHang, What: "a run does not end within 5m0s"}).String()
 	if want := "stuck or too slow: a run does not end within 5m0s of the host's time"; got != want {
 		t.Errorf("the title is %q, want %q", got, want)
 	}
@@ -41,9 +43,9 @@ func TestASlowRunIsNotCalledALivelock(t *testing.T) {
 func TestAKnownBugIsOneFindingForAllServices(t *testing.T) {
 	for _, upstream := range []string{"", "stale-endpoints"} {
 		of := func(service string) *Finding {
-			name := addressesOf + service + inNamespace + "shop"
-			added := checks{services: map[string]string{name: "shop/" + service}}
-			f := added.findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Object: name, Subject: name})
+			name := findings.AddressesOf + service + findings.InNamespace + "shop"
+			added := findings.Checks{Services: map[string]string{name: "shop/" + service}}
+			f := added.FindingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Object: name, Subject: name})
 			f.Upstream = upstream
 			return f
 		}
@@ -56,12 +58,12 @@ func TestAKnownBugIsOneFindingForAllServices(t *testing.T) {
 // A hunt whose faults all failed shows nothing.
 func TestIdleHunts(t *testing.T) {
 	for _, happens := range []bool{true, false} {
-		h := New(field(t), Options{})
+		h := newHunt(field(t), Options{})
 		for range 3 {
 			trial := h.Next()
 			r := &Result{Failed: map[string]string{}}
-			for i, item := range trial.items {
-				if name := item.step; !happens || i > 0 {
+			for i, item := range trial.Origin.Items {
+				if name := item.Step; !happens || i > 0 {
 					r.Failed[name] = "there is no such pod"
 				}
 			}
@@ -85,7 +87,7 @@ func TestUnsettledAfterABrokenExpectation(t *testing.T) {
 		{[]reports.Finding{pod}, Unsettled},
 	} {
 		r := &Result{}
-		if r.readFindings(x.all, checks{}); r.Finding == nil || r.Finding.Class != x.want || len(r.Later) > 0 {
+		if trials.ReadFindings(r, x.all, findings.Checks{}); r.Finding == nil || r.Finding.Class != x.want || len(r.Later) > 0 {
 			t.Errorf("%v: %v, later %v", x.all, r.Finding, r.Later)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // folder is where hunts in one scenario write: a journal, a page, and three files for each finding. Files that no hunt has written
@@ -103,7 +104,7 @@ func writePage(path string, render func(io.Writer) error) error {
 
 // writeScenario writes a scenario. If it contains Secrets, only its owner can read it.
 func writeScenario(path, text string) (private bool, err error) {
-	if secretsOf(text).Empty() {
+	if trials.SecretsOf(text).Empty() {
 		return false, writeFile(path, []byte(text), 0o666)
 	}
 	// An existing file would keep its mode, and others may have it open.

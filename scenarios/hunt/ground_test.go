@@ -9,6 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 )
 
 // A hunt goes on with what an earlier one has found only if nothing has changed, also in the files that the scenario reads.
@@ -28,11 +30,11 @@ template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image
 		if err != nil {
 			t.Fatal(err)
 		}
-		ground, _, err := Survey(t.Context(), all[0], 1)
+		ground, _, err := plans.Survey(t.Context(), all[0], 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return ground.Identity(Options{})
+		return identity(ground, Options{})
 	}
 	if before := identity(1); before != identity(1) || before == identity(2) {
 		t.Error("the identity does not follow the manifest")
@@ -47,19 +49,19 @@ func TestMomentaryFaultsAreOver(t *testing.T) {
 		"kind: NodeChaos, spec: {action: crash, mode: one, selector: {nodes: [node-0]}}":         format.MaxDuration,
 	} {
 		s := decoded(t, small+"  - {name: fault, at: 20s, chaos: {"+action+"}}\n")
-		g, _, err := Survey(t.Context(), s, 1)
+		g, _, err := plans.Survey(t.Context(), s, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(g.busy) != 1 || (g.busy[0].to-g.busy[0].from).Round(second) != want {
-			t.Errorf("%s takes the budget during %v", action, g.busy)
+		if len(g.Busy) != 1 || (g.Busy[0].To-g.Busy[0].From).Round(second) != want {
+			t.Errorf("%s takes the budget during %v", action, g.Busy)
 		}
 	}
 }
 
 // There are faults as long as the scenario has steps.
 func TestFaultsReachTheLastStep(t *testing.T) {
-	if g := (&Ground{steps: 40 * minute}); g.window() <= g.steps {
-		t.Errorf("faults end at %v, steps at %v", g.window(), g.steps)
+	if g := (&plans.Ground{Facts: surveys.Facts{Steps: 40 * minute}}); g.Window() <= g.Steps {
+		t.Errorf("faults end at %v, steps at %v", g.Window(), g.Steps)
 	}
 }

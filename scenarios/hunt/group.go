@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
 )
 
 // Group is what trials have in common that broke in the same way.
@@ -30,8 +33,8 @@ type failure struct {
 }
 
 // addTo adds a finding to its group.
-func addTo(groups map[findingKey]*Group, t *Trial, f *Finding) {
-	key := f.key()
+func addTo(groups map[findings.Key]*Group, t *Trial, f *Finding) {
+	key := findings.KeyOf(f)
 	if groups[key] == nil {
 		groups[key] = &Group{}
 	}
@@ -39,19 +42,20 @@ func addTo(groups map[findingKey]*Group, t *Trial, f *Finding) {
 }
 
 // sorted returns groups within the budget first, then by how often they occur.
-func sorted(groups map[findingKey]*Group) []*Group {
+func sorted(groups map[findings.Key]*Group) []*Group {
 	return slices.SortedFunc(maps.Values(groups), func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs), cmp.Compare(fmt.Sprint(a.key()), fmt.Sprint(b.key())))
+		return cmp.Or(cmp.Compare(min(len(a.Beyond), 1), min(len(b.Beyond), 1)), cmp.Compare(b.Runs, a.Runs),
+			cmp.Compare(fmt.Sprint(findings.KeyOf(&a.Finding)), fmt.Sprint(findings.KeyOf(&b.Finding))))
 	})
 }
 
 func (g *Group) add(f failure) {
 	g.Runs, g.failures = g.Runs+1, append(g.failures, f)
-	if i, known := slices.BinarySearch(g.Seeds, f.id.Seed); !known {
-		g.Seeds = slices.Insert(g.Seeds, i, f.id.Seed)
+	if i, known := slices.BinarySearch(g.Seeds, f.Origin.ID.Seed); !known {
+		g.Seeds = slices.Insert(g.Seeds, i, f.Origin.ID.Seed)
 	}
-	if g.Best == nil || f.simplerThan(g.Best) {
-		g.Best, g.Finding, g.Beyond, g.Seed = f.Trial, *f.finding, f.Trial.Beyond, f.id.Seed
+	if g.Best == nil || isSimpler(f.Trial, g.Best) {
+		g.Best, g.Finding, g.Beyond, g.Seed = f.Trial, *f.finding, f.Trial.Beyond, f.Origin.ID.Seed
 	}
 }
 
@@ -65,7 +69,7 @@ func (g *Group) Split(small *Shrunk) (explained, others *Group) {
 	kinds := small.Triggers()
 	for _, f := range g.failures {
 		lacks := func(kind string) bool {
-			return !slices.ContainsFunc(f.items, func(i item) bool { return i.kind == kind })
+			return !slices.ContainsFunc(f.Origin.Items, func(i plans.Item) bool { return i.Kind == kind })
 		}
 		if slices.ContainsFunc(kinds, lacks) {
 			others.add(f)
@@ -79,10 +83,10 @@ func (g *Group) Split(small *Shrunk) (explained, others *Group) {
 	return explained, others
 }
 
-// simplerThan prefers trials within the budget, then those with fewer faults.
-func (t *Trial) simplerThan(other *Trial) bool {
+// isSimpler prefers trials within the budget, then those with fewer faults.
+func isSimpler(t *Trial, other *Trial) bool {
 	if (t.Beyond == "") != (other.Beyond == "") {
 		return t.Beyond == ""
 	}
-	return cmp.Or(cmp.Compare(len(t.items), len(other.items)), t.id.compare(other.id)) < 0
+	return cmp.Or(cmp.Compare(len(t.Origin.Items), len(other.Origin.Items)), t.Origin.ID.Compare(other.Origin.ID)) < 0
 }

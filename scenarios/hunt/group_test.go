@@ -3,6 +3,9 @@ package hunt
 import (
 	"slices"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // Runs without the fault that explains one of them have another reason.
@@ -10,9 +13,9 @@ func TestGroupsSplitByReason(t *testing.T) {
 	found := &Finding{Class: Expectation, What: "it serves"}
 	g := &Group{}
 	for seed, kinds := range [][]string{{"roll-out"}, {"stale cache", "drain"}, {"drain", "roll-out"}} {
-		trial := &Trial{id: id{Seed: uint64(seed)}, Scenario: small}
+		trial := &Trial{Origin: trials.Origin{ID: trials.ID{Seed: uint64(seed)}}, Scenario: small}
 		for _, kind := range kinds {
-			trial.items = append(trial.items, item{kind: kind, step: "up"})
+			trial.Origin.Items = append(trial.Origin.Items, plans.Item{Kind: kind, Step: "up"})
 		}
 		g.add(failure{trial, found})
 	}

@@ -10,30 +10,34 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 )
 
 // Hunt keeps what has been tried and found. It is used from one goroutine.
 type Hunt struct {
-	ground  *Ground
+	ground  *plans.Ground
 	options Options
 	budget  Budget
-	search  *search
+	search  *search.Search
 	seeds   seedList
 	next    int // see seedAt
 	// started are the trials of seeds that have been handed out, and known those that have been counted.
-	started, known map[id]bool
+	started, known map[trials.ID]bool
 	// again are the parts of trials that failed beyond the budget, and their operations that failed.
-	again []id
+	again []trials.ID
 	// journal is that of Run, or nil.
 	journal *batch.Journal[record]
 	// parts has the results of Options.Split, or is nil.
 	parts *batch.Results[*partResult]
 	// recorded are the results of earlier hunts that this one has not asked for so far.
-	recorded map[id]record
+	recorded map[trials.ID]record
 
 	// Tried counts the trials, Varied those among them that follow up on a seed. Simulated are their seconds after the boot.
 	Tried     int
@@ -46,7 +50,7 @@ type Hunt struct {
 	// Scheduling is how long pods waited for the scheduler.
 	Scheduling Waits
 	// groups are the findings that the hunt looks for, and filtered those that the options or the scenario leave out.
-	groups, filtered map[findingKey]*Group
+	groups, filtered map[findings.Key]*Group
 	// drilled are the findings of the drill, and repeats counts those of trials that only repeat them.
 	drilled []drillFinding
 	repeats int
@@ -113,150 +117,110 @@ func (w *Waits) add(ms float64, seed uint64) {
 // which trials end.
 func addend(x float64) float64 { return math.Ldexp(math.Round(math.Ldexp(x, 20)), -20) }
 
-// New begins a hunt.
-func New(g *Ground, o Options) *Hunt {
+// newHunt begins a hunt.
+func newHunt(g *plans.Ground, o Options) *Hunt {
 	h := &Hunt{
-		ground: g, options: o, budget: DefaultBudget, known: map[id]bool{}, started: map[id]bool{}, seeds: newSeedList(o.Seeds),
-		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[id]record{},
+		ground: g, options: o, budget: DefaultBudget, known: map[trials.ID]bool{}, started: map[trials.ID]bool{},
+		seeds: newSeedList(o.Seeds),
+		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[trials.ID]record{},
 		unjudged: map[string]int{}, missed: map[string]int{},
-		ignored: map[string]int{}, groups: map[findingKey]*Group{}, filtered: map[findingKey]*Group{}, paused: map[reports.Guarantee]float64{},
+		ignored: map[string]int{}, groups: map[findings.Key]*Group{}, filtered: map[findings.Key]*Group{},
+		paused: map[reports.Guarantee]float64{},
 		judged: map[string]judgement{}, vanished: map[string]vanishing{}, uncompared: map[string]int{}, failsAlone: map[string]bool{},
 	}
 	if o.filters(Expectation) {
-		h.ground = g.withoutExpectations()
+		h.ground = g.WithoutExpectations()
 	}
 	if o.Application {
 		own := *h.ground
-		own.application, h.ground = true, &own
+		own.Application, h.ground = true, &own
 	}
 	if o.Budget != nil {
 		h.budget = *o.Budget
 	}
-	h.search = newSearch(h.ground, h.budget, o.Random)
+	h.search = search.New(h.ground, h.budget, o.Random)
 	return h
 }
 
-// id names a trial: the plan of a seed, or what follows from it.
-type id struct {
-	Seed uint64 `json:"seed"`
-	// Calm selects the run without faults of the block that begins with the seed.
-	Calm bool `json:"calm,omitempty"`
-	// Variation is 0, except in the results of earlier releases.
-	Variation uint64 `json:"variation,omitempty"`
-	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.retries.
-	Part int `json:"part,omitempty"`
-	// Alone, if not 0, selects an operation of the plan, counted from 1; see Ground.alone.
-	Alone int `json:"alone,omitempty"`
-}
-
-// original reports whether the trial has the plan that was drawn for its seed.
-func (i id) original() bool { return i == id{Seed: i.Seed} }
-
-func (i id) compare(other id) int {
-	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed), cmp.Compare(i.Alone, other.Alone))
-}
-
 // planOf returns the plan of a trial, and the ground on which it takes place.
-func (h *Hunt) planOf(which id) (*plan, *Ground) {
+func (h *Hunt) planOf(which trials.ID) (*plans.Plan, *plans.Ground) {
 	if which.Calm {
-		return h.search.calm(which.Seed).build(h.ground, h.budget), h.ground
+		return h.search.Calm(which.Seed).Build(h.ground, h.budget), h.ground
 	}
 	h.catchUp(which.Seed)
-	p, g := h.search.plan(which.Seed), h.ground.forSeed(which.Seed)
+	p, g := h.search.Plan(which.Seed), h.ground.ForSeed(which.Seed)
 	if which.Part > 0 {
-		p.keep(g.retries(p, h.budget)[which.Part-1])
+		p.Keep(g.Retries(p, h.budget)[which.Part-1])
 	}
 	if which.Alone > 0 {
-		return g.alone(p, which.Alone-1, h.budget, h.search.record(which.Seed)), g.withoutExpectations()
+		return g.Alone(p, which.Alone-1, h.budget, h.search.Record(which.Seed)), g.WithoutExpectations()
 	}
 	return p, g
 }
 
 // trial returns a trial, which depends on nothing but the scenario, the budget and the id.
-func (h *Hunt) trial(which id) *Trial {
+func (h *Hunt) trial(which trials.ID) *Trial {
 	p, g := h.planOf(which)
 	return h.trialOf(which, p, g)
 }
 
-func (h *Hunt) trialOf(which id, p *plan, g *Ground) *Trial {
-	seed := p.seed
-	s, err := g.apply(p, seed)
+func (h *Hunt) trialOf(which trials.ID, p *plans.Plan, g *plans.Ground) *Trial {
+	seed := p.Seed
+	s, err := g.Apply(p, seed)
 	if err != nil {
 		panic(err)
 	}
 	t := &Trial{
-		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.beyond, items: p.items, id: which,
-		Cluster: h.ground.clusterFile, Rechecks: g.rechecks(), cache: s.Cache,
+		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Beyond: p.Beyond,
+		Cluster: h.ground.ClusterFile, Rechecks: g.Rechecks(),
+		Origin: trials.Origin{Items: p.Items, ID: which, Cache: s.Cache},
 	}
-	t.plan, t.nodes, t.Followed = p, g.nodes, h.search.blockOf(which.Seed).followed()
-	for _, step := range p.steps {
-		t.added = append(t.added, step.Name)
+	t.Origin.Plan, t.Origin.Nodes, t.Followed = p, g.Nodes, h.search.BlockOf(which.Seed).Followed()
+	for _, step := range p.Steps {
+		t.Origin.Added = append(t.Origin.Added, step.Name)
 	}
-	t.JudgedRequests = g.judgedRequests
-	t.Controllers, t.Recordings = g.controllers != nil, h.recordings
-	t.EndState, t.uncompared = g.endStateCheck(p, t.added)
+	t.JudgedRequests = g.JudgedRequests
+	t.Controllers, t.Recordings = g.Controllers != nil, h.recordings
+	t.EndState, t.Origin.Uncompared = g.EndStateCheck(p, t.Origin.Added)
 	return t
-}
-
-// Bare is the trial of a seed without faults and operations.
-func (g *Ground) Bare(seed uint64) *Trial {
-	s, err := g.apply(&plan{}, seed)
-	if err != nil {
-		panic(err)
-	}
-	return &Trial{
-		Seed: seed, File: s.File, Folders: s.Folders, Scenario: string(format.Encode(s)), Cluster: g.clusterFile, cache: s.Cache,
-		Rechecks: g.rechecks(),
-	}
-}
-
-// WithFaults returns the scenario with the faults and operations of a seed, within a budget. keep is asked about each of them.
-func (g *Ground) WithFaults(seed uint64, b Budget, keep func(step string) bool) *scenarios.Scenario {
-	p, l := g.plan(seed, b), newLedger(g, b)
-	p.keep(slices.DeleteFunc(p.items, func(i item) bool { return !keep(i.step) || !l.take(i.class, i.who, i.when) }))
-	s, err := g.apply(p, seed)
-	if err != nil {
-		panic(err)
-	}
-	return s
 }
 
 // Done takes the result of a trial.
 func (h *Hunt) Done(t *Trial, r *Result) {
-	t.recording, r.Recording = r.Recording, "" // The file does not outlast the hunt.
-	if t.plan != nil {
-		r.addFiredFailpoints(t.plan)
+	t.Origin.Recording, r.Recording = r.Recording, "" // The file does not outlast the hunt.
+	if t.Origin.Plan != nil {
+		trials.AddFiredFailpoints(r, t.Origin.Plan)
 	}
 	if h.options.Journal != nil && h.Err == nil {
-		line, err := json.Marshal(record{t.id, t.onlyTeaches, r})
+		line, err := json.Marshal(record{t.Origin.ID, t.Origin.OnlyTeaches, r})
 		if err == nil {
 			_, err = h.options.Journal.Write(append(line, '\n'))
 		}
 		h.Err = err
 	}
 	if h.Err == nil {
-		h.Err = h.journal.Append(record{t.id, t.onlyTeaches, r})
+		h.Err = h.journal.Append(record{t.Origin.ID, t.Origin.OnlyTeaches, r})
 	}
-	h.search.learn(t.id, r)
-	if !t.onlyTeaches {
+	h.search.Learn(t.Origin.ID, r)
+	if !t.Origin.OnlyTeaches {
 		h.count(t, r)
 	}
 }
 
 func (h *Hunt) count(t *Trial, r *Result) {
-	h.known[t.id] = true
+	h.known[t.Origin.ID] = true
 	h.Tried++
 	if r.Feedback != nil {
-		t.lostNodes = r.Feedback.LostUntil(cmp.Or(seconds(r.FailedAt), feedback.Open))
+		t.Origin.LostNodes = r.Feedback.LostUntil(cmp.Or(timeline.Seconds(r.FailedAt), feedback.Open))
 	}
-	if !t.id.original() {
+	if !t.Origin.ID.Original() {
 		h.Varied++
 	}
 	h.Simulated += addend(r.Simulated - r.Boot)
 	for _, m := range r.Marks {
 		h.marks[m]++
 	}
-	if t.id.original() {
+	if t.Origin.ID.Original() {
 		h.measure(t, r)
 	}
 	h.repeatFailedOperations(t, r)
@@ -267,14 +231,14 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	h.countJudged(t, r)
 	h.countEndState(t, r)
 	if r.Invalid != "" {
-		h.found(t, invalidTrial(r.InvalidField, r.Invalid))
+		h.found(t, findings.InvalidTrial(r.InvalidField, r.Invalid))
 		return
 	}
-	if t.id.Alone > 0 && isRefusal(t, r.Finding) {
+	if t.Origin.ID.Alone > 0 && isRefusal(t, r.Finding) {
 		return
 	}
 	h.foundOutages(t, r)
-	f := r.first(h.options.Only)
+	f := trials.FirstFinding(r, h.options.Only)
 	if r.Flooded && f != nil {
 		h.flooded++
 	}
@@ -285,7 +249,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	case f == nil && r.Finding != nil:
 		h.LeftOut++
 	case f == nil, f.Class == Outage:
-	case f.Upstream != "" && h.ground.ignores(f.Upstream):
+	case f.Upstream != "" && h.ground.Ignores(f.Upstream):
 		h.ignored[f.Upstream]++
 		addTo(h.filtered, t, f)
 	default:
@@ -298,26 +262,27 @@ func (h *Hunt) count(t *Trial, r *Result) {
 
 // found adds a finding to its group.
 func (h *Hunt) found(t *Trial, f *Finding) {
-	if f.Class.isBug() {
+	if findings.IsBug(f.Class) {
 		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
 	}
-	g := h.ground.forSeed(t.id.Seed)
-	if t.plan != nil && t.plan.isEncounter && f.Class == Unsettled {
-		t.blamesControlPlane = true // Shrinking shows whether the program's fault is needed.
+	g := h.ground.ForSeed(t.Origin.ID.Seed)
+	if t.Origin.Plan != nil && t.Origin.Plan.IsEncounter && f.Class == Unsettled {
+		t.Origin.BlamesControlPlane = true // Shrinking shows whether the program's fault is needed.
 	}
-	if t.plan != nil && g.judgesDuringFaults(f) {
-		failure := g.controlPlaneFailure(t.plan, t.items, t.lostNodes)
-		t.Beyond, t.blamesControlPlane = cmp.Or(t.Beyond, failure, g.exceedsInEffect(t.plan, t.items, h.budget)), failure != ""
+	if t.Origin.Plan != nil && g.JudgesDuringFaults(f) {
+		failure := g.ControlPlaneFailure(t.Origin.Plan, t.Origin.Items, t.Origin.LostNodes)
+		t.Beyond, t.Origin.BlamesControlPlane = cmp.Or(t.Beyond, failure, g.ExceedsInEffect(t.Origin.Plan, t.Origin.Items, h.budget)),
+			failure != ""
 	}
-	if t.Beyond != "" && t.plan != nil && t.id.Alone == 0 && t.id.Part == 0 {
+	if t.Beyond != "" && t.Origin.Plan != nil && t.Origin.ID.Alone == 0 && t.Origin.ID.Part == 0 {
 		// The faults within the budget may be enough, or may break something else that this finding hides.
-		parts := g.parts(t.plan, h.budget)
-		if t.blamesControlPlane {
-			parts = g.retries(t.plan, h.budget)
+		parts := g.Parts(t.Origin.Plan, h.budget)
+		if t.Origin.BlamesControlPlane {
+			parts = g.Retries(t.Origin.Plan, h.budget)
 		}
 		for i, items := range parts {
-			part := id{Seed: t.id.Seed, Variation: t.id.Variation, Part: i + 1}
-			if len(items) < len(t.items) && !slices.Contains(h.again, part) {
+			part := trials.ID{Seed: t.Origin.ID.Seed, Variation: t.Origin.ID.Variation, Part: i + 1}
+			if len(items) < len(t.Origin.Items) && !slices.Contains(h.again, part) {
 				h.again = append(h.again, part)
 			}
 		}
@@ -329,32 +294,32 @@ func (h *Hunt) found(t *Trial, f *Finding) {
 
 // measure adds up how long it took to settle after each fault and operation.
 func (h *Hunt) measure(t *Trial, r *Result) {
-	h.Scheduling.add(r.Scheduling, t.id.Seed)
-	for _, i := range t.items {
-		if slices.Contains(r.Waiting, i.step) {
+	h.Scheduling.add(r.Scheduling, t.Origin.ID.Seed)
+	for _, i := range t.Origin.Items {
+		if slices.Contains(r.Waiting, i.Step) {
 			continue
 		}
-		k := h.kinds[i.kind]
+		k := h.kinds[i.Kind]
 		if k == nil {
-			k = &KindFigures{Kind: i.kind}
-			h.kinds[i.kind] = k
+			k = &KindFigures{Kind: i.Kind}
+			h.kinds[i.Kind] = k
 		}
-		if reason, failed := r.Failed[i.step]; failed {
-			if k.Failed++; t.id.Seed >= k.FailedSeed {
-				k.Reason, k.FailedSeed = reason, t.id.Seed
+		if reason, failed := r.Failed[i.Step]; failed {
+			if k.Failed++; t.Origin.ID.Seed >= k.FailedSeed {
+				k.Reason, k.FailedSeed = reason, t.Origin.ID.Seed
 			}
 			continue
 		}
 		k.Count++
-		h.tookNode = h.tookNode || i.class != nothing && i.class != aHost
-		seconds, settled := r.Convergence[i.step]
-		if !settled || h.ground.controllers.isPeriodic() {
+		h.tookNode = h.tookNode || i.Class != plans.Nothing && i.Class != plans.OneHost
+		seconds, settled := r.Convergence[i.Step]
+		if !settled || h.ground.Controllers.IsPeriodic() {
 			continue
 		}
 		k.Settled++
 		k.Sum += addend(seconds)
-		if seconds > k.Worst || seconds == k.Worst && t.id.Seed > k.WorstSeed {
-			k.Worst, k.WorstSeed = seconds, t.id.Seed
+		if seconds > k.Worst || seconds == k.Worst && t.Origin.ID.Seed > k.WorstSeed {
+			k.Worst, k.WorstSeed = seconds, t.Origin.ID.Seed
 		}
 	}
 }

@@ -18,6 +18,12 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/sim/rare"
 )
@@ -41,31 +47,36 @@ func decoded(t *testing.T, text string) *scenarios.Scenario {
 }
 
 // field is ground for plans that are only drawn, not run.
-func field(t *testing.T) *Ground {
-	return &Ground{
-		scenario: decoded(t, small), record: &feedback.Record{},
-		steps: 5 * time.Minute, apiServers: 2, hosts: []string{"cp-0", "cp-1", "cp-2"},
-		nodes: []string{"node-0", "node-1", "node-2", "node-3"}, zones: map[string][]string{"a": {"node-0", "node-2"}, "b": {"node-1", "node-3"}},
-		workloads: []workload{{resource: api.Deployments, namespace: "default", name: "web", selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, replicas: 3}},
-	}
+func field(t *testing.T) *plans.Ground {
+	return &plans.Ground{Facts: surveys.Facts{
+		Scenario: decoded(t, small), Record: &feedback.Record{},
+		Steps: 5 * time.Minute, ApiServers: 2, Hosts: []string{"cp-0", "cp-1", "cp-2"},
+		Nodes: []string{"node-0", "node-1", "node-2", "node-3"},
+		Zones: map[string][]string{"a": {"node-0", "node-2"}, "b": {"node-1", "node-3"}},
+		Workloads: []surveys.Workload{{
+			Resource: api.Deployments, Namespace: "default", Name: "web",
+			Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}}, Replicas: 3,
+		}},
+	}}
 }
 
 // Every plan is a valid scenario, and a seed always stands for the same.
 func TestPlansAreValid(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, small+"  - {name: scale-1, kubectl: get pods}\n  - {name: drain-1-ends, kubectl: get pods}\n  cluster: {applications: [{image: shop/web, files: {/data/log: [write]}}]}\n")
-	g.traffic, g.workloads[0].mounts = true, []corev1.VolumeMount{{MountPath: "/data"}}
-	h := New(g, Options{Random: true})
+	g.Scenario = decoded(t, small+"  - {name: scale-1, kubectl: get pods}\n  - {name: drain-1-ends, kubectl: get pods}\n"+
+		"  cluster: {applications: [{image: shop/web, files: {/data/log: [write]}}]}\n")
+	g.Traffic, g.Workloads[0].Mounts = true, []corev1.VolumeMount{{MountPath: "/data"}}
+	h := newHunt(g, Options{Random: true})
 	for seed := range uint64(300) {
-		trial := h.trial(id{Seed: seed})
-		s, err := trial.decode()
+		trial := h.trial(trials.ID{Seed: seed})
+		s, err := trials.Decode(trial)
 		if err == nil {
 			err = scenarios.Check(s)
 		}
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, trial.Scenario)
 		}
-		if again := New(g, Options{Random: true}).trial(trial.id); again.Scenario != trial.Scenario {
+		if again := newHunt(g, Options{Random: true}).trial(trial.Origin.ID); again.Scenario != trial.Scenario {
 			t.Fatalf("seed %d stands for two scenarios", seed)
 		}
 	}
@@ -76,29 +87,30 @@ func TestPlansKeepTheBudget(t *testing.T) {
 	g := field(t)
 	rapid.Check(t, func(t *rapid.T) {
 		budget := Budget{Nodes: rapid.IntRange(0, 3).Draw(t, "nodes"), Hosts: rapid.IntRange(0, 2).Draw(t, "hosts"), Zones: rapid.IntRange(0, 1).Draw(t, "zones")}
-		l := newLedger(g, budget)
+		l := plans.NewLedger(g, budget)
 		type away struct {
-			class class
+			class plans.Class
 			who   int
-			when  span
+			when  timeline.Span
 		}
 		var taken []away
 		for range rapid.IntRange(1, 20).Draw(t, "faults") {
-			a := away{class: class(rapid.IntRange(1, 3).Draw(t, "class")), who: rapid.IntRange(0, 2).Draw(t, "who")}
-			a.when.from = time.Duration(rapid.IntRange(0, 300).Draw(t, "from")) * time.Second
-			a.when.to = a.when.from + time.Duration(rapid.IntRange(1, 100).Draw(t, "lasts"))*time.Second
-			if l.take(a.class, fmt.Sprint(a.who), a.when) {
+			a := away{class: plans.Class(rapid.IntRange(1, 3).Draw(t, "class")), who: rapid.IntRange(0, 2).Draw(t, "who")}
+			a.when.From = time.Duration(rapid.IntRange(0, 300).Draw(t, "from")) * time.Second
+			a.when.To = a.when.From + time.Duration(rapid.IntRange(1, 100).Draw(t, "lasts"))*time.Second
+			if l.Take(a.class, fmt.Sprint(a.who), a.when) {
 				taken = append(taken, a)
 			}
 		}
 		for now := time.Duration(0); now < 400*time.Second; now += time.Second {
-			machines := map[class]map[int]bool{aNode: {}, aHost: {}, aZone: {}}
+			machines := map[plans.Class]map[int]bool{plans.OneNode: {}, plans.OneHost: {}, plans.OneZone: {}}
 			for _, a := range taken {
-				if a.when.from <= now && now < a.when.to {
+				if a.when.From <= now && now < a.when.To {
 					machines[a.class][a.who] = true
 				}
 			}
-			if len(machines[aNode]) > budget.Nodes || len(machines[aHost]) > budget.Hosts || len(machines[aZone]) > budget.Zones {
+			if len(machines[plans.OneNode]) > budget.Nodes || len(machines[plans.OneHost]) > budget.Hosts ||
+				len(machines[plans.OneZone]) > budget.Zones {
 				t.Fatalf("at %v: %v, with the budget %+v", now, machines, budget)
 			}
 		}
@@ -108,12 +120,12 @@ func TestPlansKeepTheBudget(t *testing.T) {
 // What is drawn under one name does not depend on other draws.
 func TestDrawsAreIndependent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		d := newDraws(rapid.Uint64().Draw(t, "seed"), "test")
-		want := d.of("fault 1").between("at", 0, time.Hour)
+		d := plans.NewDraws(rapid.Uint64().Draw(t, "seed"), "test")
+		want := d.Of("fault 1").Between("at", 0, time.Hour)
 		for _, name := range rapid.SliceOf(rapid.String()).Draw(t, "others") {
-			_ = d.of(name).below("x", 10)
+			_ = d.Of(name).Below("x", 10)
 		}
-		if got := d.of("fault 1").between("at", 0, time.Hour); got != want {
+		if got := d.Of("fault 1").Between("at", 0, time.Hour); got != want {
 			t.Fatalf("%v, then %v", want, got)
 		}
 	})
@@ -132,7 +144,7 @@ func (n *needs) Run(_ context.Context, next func() *Trial, done func(*Trial, *Re
 	for t := next(); t != nil; t = next() {
 		n.runs++
 		r := &Result{Waiting: n.waiting}
-		s, err := t.decode()
+		s, err := trials.Decode(t)
 		if err == nil {
 			err = scenarios.Check(s)
 		}
@@ -152,9 +164,10 @@ func TestShrinkingFindsTheFaultsThatMatter(t *testing.T) {
 	trial := &Trial{Seed: 7, File: "small.yaml"}
 	for i := range 30 {
 		name := fmt.Sprintf("fault-%d", i)
-		trial.added = append(trial.added, name)
+		trial.Origin.Added = append(trial.Origin.Added, name)
 		s.Spec.Steps = append(s.Spec.Steps, format.Step{
-			Name: name, At: format.Duration(time.Duration(61+7*i) * time.Second), HasAt: true, Do: kubectl(fmt.Sprintf("cordon node-%d", i)), MayFail: true,
+			Name: name, At: format.Duration(time.Duration(61+7*i) * time.Second), HasAt: true,
+			Do: plans.Kubectl(fmt.Sprintf("cordon node-%d", i)), MayFail: true,
 		})
 	}
 	trial.Scenario = string(format.Encode(s))
@@ -163,7 +176,7 @@ func TestShrinkingFindsTheFaultsThatMatter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if steps, faults := small.steps(); steps != 2 || faults != 2 || runner.runs > 300 {
+	if steps, faults := shrink.CountSteps(small); steps != 2 || faults != 2 || runner.runs > 300 {
 		t.Errorf("%d steps, %d of them faults, after %d runs:\n%s", steps, faults, runner.runs, small.Scenario)
 	}
 }
@@ -172,18 +185,20 @@ func TestShrinkingFindsTheFaultsThatMatter(t *testing.T) {
 func TestShrinkingLeavesOutEndsOfOperations(t *testing.T) {
 	s := decoded(t, small)
 	s.Spec.Steps = append(s.Spec.Steps,
-		format.Step{Name: "a", At: format.Duration(time.Minute), HasAt: true, Do: kubectl("cordon node-1")},
-		undoing(format.Step{Disturbance: true, Do: kubectl("uncordon node-2")}, "a", 0),
-		format.Step{Name: "b" + endOf, Do: kubectl("uncordon node-3")},
+		format.Step{Name: "a", At: format.Duration(time.Minute), HasAt: true, Do: plans.Kubectl("cordon node-1")},
+		plans.Undoing(format.Step{Disturbance: true, Do: plans.Kubectl("uncordon node-2")}, "a", 0),
+		format.Step{Name: "b" + timeline.EndOf, Do: plans.Kubectl("uncordon node-3")},
 	)
 	for _, x := range []struct{ waiting, left []string }{{nil, []string{"a", "a-ends"}}, {[]string{"a-ends"}, []string{"a"}}} {
-		trial := &Trial{File: "small.yaml", Scenario: string(format.Encode(s)), added: []string{"a", "a-ends", "b-ends"}}
+		trial := &Trial{
+			Origin: trials.Origin{Added: []string{"a", "a-ends", "b-ends"}}, File: "small.yaml", Scenario: string(format.Encode(s)),
+		}
 		got, err := Shrink(t.Context(), &needs{words: []string{"cordon node-1"}, waiting: x.waiting}, trial, &Finding{Class: Promise, What: "it breaks"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var left []string
-		for _, step := range got.mustDecode().Spec.Steps {
+		for _, step := range trials.MustDecode(got.Trial).Spec.Steps {
 			left = append(left, step.Name)
 		}
 		if !slices.Equal(left, x.left) {
@@ -205,7 +220,7 @@ func TestEntriesAreRemovedFromTheOutsideIn(t *testing.T) {
 	const text = "spec:\n  a: {b: 1, c: 2}\n  steps:\n  - kubectl: x\n    manifest: |\n      kind: One\n      x: 1\n      ---\n      kind: Two\n"
 	var got []string
 	for n := 0; ; n++ {
-		shorter := without(text, n, 1, false)
+		shorter := shrink.Without(text, n, 1, false)
 		if shorter == "" {
 			break
 		}
@@ -230,7 +245,8 @@ func TestEntriesAreRemovedFromTheOutsideIn(t *testing.T) {
 
 // Several entries go at once, and what they consist of is not counted.
 func TestSeveralEntriesAreRemoved(t *testing.T) {
-	if got := strings.Join(strings.Fields(without("spec: {a: {b: 1, c: 2}, d: 3, e: 4, f: 5}", 0, 3, false)), " "); got != "spec: {f: 5}" {
+	if got := strings.Join(strings.Fields(shrink.Without("spec: {a: {b: 1, c: 2}, d: 3, e: 4, f: 5}", 0, 3, false)),
+		" "); got != "spec: {f: 5}" {
 		t.Error(got)
 	}
 }
@@ -240,7 +256,7 @@ func TestSimplerValues(t *testing.T) {
 		{"replicas", "10", "1 5 9"}, {"replicas", "1", ""}, {"at", "1m17.3s", "0s 1m 1m20s 1m17s"}, {"duration", "40s", "1m"}, {"after", "ready+33s", "ready+0s ready+1m ready+30s"},
 		{"after", "ready", ""},
 	} {
-		if got := strings.Join(simplerValues(x.field, x.text), " "); got != x.want {
+		if got := strings.Join(shrink.SimplerValues(x.field, x.text), " "); got != x.want {
 			t.Errorf("%s: %s: got %q, want %q", x.field, x.text, got, x.want)
 		}
 	}
@@ -250,13 +266,13 @@ func TestSimplerValues(t *testing.T) {
 func TestHuntsGoOn(t *testing.T) {
 	g := field(t)
 	var journal bytes.Buffer
-	first := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true, Journal: &journal})
+	first := newHunt(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true, Journal: &journal})
 	for range 2 {
 		trial := first.Next()
 		first.Done(trial, &Result{Simulated: 60, Finding: &Finding{Class: Promise, What: fmt.Sprint(trial.Seed)}})
 	}
 	journal.WriteString(`{"seed": 3, "resu`) // It was interrupted while it wrote.
-	second := New(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true})
+	second := newHunt(g, Options{Seeds: format.Seeds{1, 2, 3, 4}, Random: true})
 	if err := second.Resume(&journal); err != nil {
 		t.Fatal(err)
 	}
@@ -267,12 +283,12 @@ func TestHuntsGoOn(t *testing.T) {
 
 // A bug that is planted is found, shrunk and explained, in a real cluster.
 func TestHuntInACluster(t *testing.T) {
-	g, report, err := Survey(t.Context(), decoded(t, small), 1)
+	g, report, err := plans.Survey(t.Context(), decoded(t, small), 1)
 	if err != nil || !report.Held() {
 		t.Fatal(err, report.Findings())
 	}
 	g.Plant([]string{"replicaset/creates-twice"})
-	h := New(g, Options{Seeds: format.Seeds{1, 2}})
+	h := newHunt(g, Options{Seeds: format.Seeds{1, 2}})
 	if err := (Here{}).Run(t.Context(), h.Next, h.Done); err != nil {
 		t.Fatal(err)
 	}
@@ -307,14 +323,14 @@ func TestPassingStates(t *testing.T) {
   - {name: passing, eventually: "get('Deployment', 'default/web').status.availableReplicas == 4", within: 2m, after: up}
   - {name: lasting, eventually: "get('Deployment', 'default/web').status.availableReplicas == 3", within: 1m, after: fewer}
 `)
-	g, report, err := Survey(t.Context(), s, 1)
+	g, report, err := plans.Survey(t.Context(), s, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !report.Held() {
 		t.Fatal(report.Findings())
 	}
-	text := g.Bare(1).Scenario
+	text := trials.Bare(g, 1).Scenario
 	if strings.Contains(text, "passing") || !strings.Contains(text, "lasting") || strings.Contains(text, "--timeout=1m]") || !strings.Contains(text, "--timeout=") {
 		t.Error(text)
 	}
@@ -323,8 +339,10 @@ func TestPassingStates(t *testing.T) {
 // A trial that fails with and without its faults can still be made smaller: it has failed again.
 func TestShrinkingWithoutAControl(t *testing.T) {
 	s := decoded(t, small)
-	s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: "fault", At: format.Duration(time.Minute), HasAt: true, Do: kubectl("cordon node-1"), MayFail: true})
-	trial := &Trial{File: "small.yaml", Scenario: string(format.Encode(s)), added: []string{"fault"}}
+	s.Spec.Steps = append(s.Spec.Steps, format.Step{
+		Name: "fault", At: format.Duration(time.Minute), HasAt: true, Do: plans.Kubectl("cordon node-1"), MayFail: true,
+	})
+	trial := &Trial{Origin: trials.Origin{Added: []string{"fault"}}, File: "small.yaml", Scenario: string(format.Encode(s))}
 	got, err := Shrink(t.Context(), &needs{words: []string{"create deployment"}}, trial, &Finding{Class: Promise, What: "it breaks"})
 	if err != nil || got.Unsure || got.Faults() != 0 {
 		t.Errorf("%+v, %v", got, err)
@@ -333,7 +351,7 @@ func TestShrinkingWithoutAControl(t *testing.T) {
 
 // Findings of other kinds are counted, so that nobody takes a hunt with --only for one that found nothing.
 func TestFindingsThatAreLeftOutAreCounted(t *testing.T) {
-	h := New(field(t), Options{Only: []Class{Promise}})
+	h := newHunt(field(t), Options{Only: []Class{Promise}})
 	for _, class := range []Class{Promise, Unsettled, Step} {
 		h.Done(h.Next(), &Result{Finding: &Finding{Class: class, What: string(class)}})
 	}
@@ -346,10 +364,10 @@ func TestFindingsThatAreLeftOutAreCounted(t *testing.T) {
 func TestHuntsJudgeTheirOwnSeeds(t *testing.T) {
 	g := field(t)
 	var journal bytes.Buffer
-	first := New(g, Options{Seeds: format.Seeds{1, 2}, Journal: &journal})
+	first := newHunt(g, Options{Seeds: format.Seeds{1, 2}, Journal: &journal})
 	for trial := first.Next(); trial != nil; trial = first.Next() {
 		r := &Result{Digest: "1"}
-		if trial.id.Seed == 1 {
+		if trial.Origin.ID.Seed == 1 {
 			r.Finding = &Finding{Class: Promise, What: "it breaks"}
 		}
 		first.Done(trial, r)
@@ -362,7 +380,7 @@ func TestHuntsJudgeTheirOwnSeeds(t *testing.T) {
 		failed        bool
 		tried, others int
 	}{{format.Seeds{1}, true, 1, 1}, {format.Seeds{2}, false, 1, 1}, {format.Seeds{1, 2}, true, 2, 0}, {nil, true, 2, 0}} {
-		h := New(g, Options{Seeds: x.seeds})
+		h := newHunt(g, Options{Seeds: x.seeds})
 		if err := h.Resume(bytes.NewReader(journal.Bytes())); err != nil {
 			t.Fatal(err)
 		}
@@ -383,7 +401,7 @@ func TestOnlyLooksPastTheFirstFinding(t *testing.T) {
 	if r.Finding == nil || r.Finding.Class != Step {
 		t.Fatalf("%+v %s", r.Finding, r.Invalid)
 	}
-	h := New(field(t), Options{Only: []Class{Expectation}})
+	h := newHunt(field(t), Options{Only: []Class{Expectation}})
 	drawn := h.Next()
 	drawn.Scenario = text
 	h.Done(drawn, r)
@@ -397,13 +415,13 @@ func TestOnlyLooksPastTheFirstFinding(t *testing.T) {
 
 // A planted bug that nothing reaches is told from one that only breaks nothing.
 func TestPlantedBugsWithoutEffect(t *testing.T) {
-	g, _, err := Survey(t.Context(), decoded(t, small), 1)
+	g, _, err := plans.Survey(t.Context(), decoded(t, small), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	const never = "cronjob/gives-up" // There is no CronJob.
 	g.Plant([]string{never, "replicaset/creates-twice"})
-	h := New(g, Options{Seeds: format.Seeds{1, 2}})
+	h := newHunt(g, Options{Seeds: format.Seeds{1, 2}})
 	if err := (Here{}).Run(t.Context(), h.Next, h.Done); err != nil {
 		t.Fatal(err)
 	}
@@ -524,7 +542,9 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 	s := decoded(t, small)
 	s.Spec.Bugs = []string{"replicaset/creates-twice"}
 	for i := range 6 {
-		s.Spec.Steps = append(s.Spec.Steps, format.Step{Name: fmt.Sprintf("fault-%d", i), Do: kubectl(fmt.Sprintf("cordon node-%d", i)), MayFail: true})
+		s.Spec.Steps = append(s.Spec.Steps, format.Step{
+			Name: fmt.Sprintf("fault-%d", i), Do: plans.Kubectl(fmt.Sprintf("cordon node-%d", i)), MayFail: true,
+		})
 	}
 	trial := &Trial{File: "small.yaml", Scenario: string(format.Encode(s))}
 	runner := &cutOff{needs{words: []string{"creates-twice", "cordon node-4"}}}
@@ -532,7 +552,7 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if steps, _ := got.steps(); steps != 1 {
+	if steps, _ := shrink.CountSteps(got); steps != 1 {
 		t.Errorf("%d steps are left:\n%s", steps, got.Scenario)
 	}
 }
@@ -541,8 +561,8 @@ func TestShrinkingJudgesWholeRuns(t *testing.T) {
 func TestMomentsThatNeverCame(t *testing.T) {
 	never := &Result{}
 	calm := reports.Finding{Source: reports.SourceExpectation, Object: "calm", Undecided: true, Code: reports.CodeExpectationNeverCame}
-	never.readFindings([]reports.Finding{calm}, checks{})
-	h := New(field(t), Options{Random: true})
+	trials.ReadFindings(never, []reports.Finding{calm}, findings.Checks{})
+	h := newHunt(field(t), Options{Random: true})
 	if h.Done(h.Next(), never); h.Failed() || h.Idle() == nil {
 		t.Errorf("after one run: failed: %t, idle: %v", h.Failed(), h.Idle())
 	}
@@ -555,22 +575,22 @@ func TestMomentsThatNeverCame(t *testing.T) {
 func TestPlansBeyondTheBudgetHideNothing(t *testing.T) {
 	g, tried := field(t), 0
 	for seed := range uint64(300) {
-		p := g.plan(seed, DefaultBudget)
-		for _, i := range p.items {
-			if p.beyond == "" {
+		p := g.RandomPlan(seed, DefaultBudget)
+		for _, i := range p.Items {
+			if p.Beyond == "" {
 				break
 			}
 			tried++
-			h := New(g, Options{Seeds: format.Seeds{seed}, Random: true})
+			h := newHunt(g, Options{Seeds: format.Seeds{seed}, Random: true})
 			for trial := h.Next(); trial != nil; trial = h.Next() {
 				r := &Result{}
-				if slices.Contains(trial.added, i.step) {
+				if slices.Contains(trial.Origin.Added, i.Step) {
 					r.Finding = &Finding{Class: Unsettled}
 				}
 				h.Done(trial, r)
 			}
-			if want := i.class != aZone && i.class != allNodes; h.Failed() != want {
-				t.Errorf("seed %d, broken by %s: failed is %t", seed, i.step, !want)
+			if want := i.Class != plans.OneZone && i.Class != plans.AllNodes; h.Failed() != want {
+				t.Errorf("seed %d, broken by %s: failed is %t", seed, i.Step, !want)
 			}
 		}
 	}
@@ -578,3 +598,5 @@ func TestPlansBeyondTheBudgetHideNothing(t *testing.T) {
 		t.Error("no plan exceeds the budget")
 	}
 }
+
+const second, minute = time.Second, time.Minute

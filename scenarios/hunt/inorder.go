@@ -3,6 +3,8 @@ package hunt
 import (
 	"context"
 	"errors"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // inOrder is a Runner for the trials of a hunt that may stop early. It calls next and done as if one trial ran at a time, so the hunt stops
@@ -18,21 +20,21 @@ var errNotNeeded = errors.New("the hunt needs no more trials")
 func (o inOrder) Run(ctx context.Context, next func() *Trial, done func(*Trial, *Result)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	started, ended, awaited := map[id]bool{}, map[id]*Result{}, next()
+	started, ended, awaited := map[trials.ID]bool{}, map[trials.ID]*Result{}, next()
 	err := o.runner.Run(ctx, func() *Trial {
 		t := awaited
-		if t != nil && started[t.id] {
+		if t != nil && started[t.Origin.ID] {
 			t = o.upcoming(started)
 		}
 		if t != nil {
-			started[t.id] = true
+			started[t.Origin.ID] = true
 		}
 		return t
 	}, func(t *Trial, r *Result) {
-		for ended[t.id] = r; awaited != nil && ended[awaited.id] != nil; awaited = next() {
-			done(awaited, ended[awaited.id])
-			delete(ended, awaited.id)
-			delete(started, awaited.id)
+		for ended[t.Origin.ID] = r; awaited != nil && ended[awaited.Origin.ID] != nil; awaited = next() {
+			done(awaited, ended[awaited.Origin.ID])
+			delete(ended, awaited.Origin.ID)
+			delete(started, awaited.Origin.ID)
 		}
 		if awaited == nil {
 			cancel(errNotNeeded)
@@ -45,7 +47,7 @@ func (o inOrder) Run(ctx context.Context, next func() *Trial, done func(*Trial, 
 }
 
 // upcoming returns the first trial that Hunt.Next will return and that has not started, or nil.
-func (o inOrder) upcoming(started map[id]bool) *Trial {
+func (o inOrder) upcoming(started map[trials.ID]bool) *Trial {
 	h := o.hunt
 	for _, which := range h.again {
 		if !started[which] {

@@ -7,13 +7,19 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // record is a line of the journal.
 type record struct {
-	id
+	trials.ID
 	// OnlyTeaches says that the trial ran for the plans of later seeds, and did not count.
 	OnlyTeaches bool    `json:"onlyTeaches,omitempty"`
 	Result      *Result `json:"result"`
@@ -35,16 +41,16 @@ func (h *Hunt) Resume(journal io.Reader) error {
 }
 
 func (h *Hunt) resume(records []record) error {
-	var plans []id
+	var plans []trials.ID
 	for _, r := range records {
 		if r.Result == nil || r.Result.Digest == "" && r.Result.Finding == nil && r.Result.Invalid == "" {
 			return fmt.Errorf("seed %d has no result", r.Seed)
 		}
-		if h.recorded[r.id].Result == nil {
-			h.recorded[r.id] = r
-			h.search.learn(r.id, r.Result)
-			if r.id == (id{Seed: r.Seed, Variation: r.Variation}) {
-				plans = append(plans, r.id)
+		if h.recorded[r.ID].Result == nil {
+			h.recorded[r.ID] = r
+			h.search.Learn(r.ID, r.Result)
+			if r.ID == (trials.ID{Seed: r.Seed, Variation: r.Variation}) {
+				plans = append(plans, r.ID)
 			}
 		}
 	}
@@ -68,7 +74,7 @@ func (h *Hunt) Others() (n int) {
 }
 
 // take counts a recorded result.
-func (h *Hunt) take(which id) {
+func (h *Hunt) take(which trials.ID) {
 	r := h.recorded[which]
 	delete(h.recorded, which)
 	h.count(h.trial(which), r.Result)
@@ -76,7 +82,7 @@ func (h *Hunt) take(which id) {
 
 // takeFollowUps counts the recorded results of the trials in h.again, and leaves the others there.
 func (h *Hunt) takeFollowUps() {
-	var left []id
+	var left []trials.ID
 	for i := 0; i < len(h.again); i++ { // Taking one can add more.
 		switch which := h.again[i]; {
 		case h.known[which]:
@@ -114,16 +120,28 @@ const journalCommand = "hunt"
 
 // earlierOf counts what a journal of any release contains. It skips lines that it cannot read.
 func earlierOf(stored *batch.Stored) *Earlier {
-	e, findings := &Earlier{Path: stored.Path, Build: stored.Head.Build}, map[findingKey]bool{}
+	e, keys := &Earlier{Path: stored.Path, Build: stored.Head.Build}, map[findings.Key]bool{}
 	for _, line := range stored.Lines {
 		var r record
 		if json.Unmarshal(line, &r) != nil || r.Result == nil || r.OnlyTeaches {
 			continue
 		}
 		if e.Runs++; r.Result.Finding != nil {
-			findings[r.Result.Finding.key()] = true
+			keys[findings.KeyOf(r.Result.Finding)] = true
 		}
 	}
-	e.Findings = len(findings)
+	e.Findings = len(keys)
 	return e
+}
+
+// identity changes when seeds stand for other trials than before: with the scenario, the budget, or the program.
+func identity(g *plans.Ground, o Options) string {
+	hunt := newHunt(g, o)
+	h := sim.HashString(string(format.Encode(hunt.ground.Scenario)) + g.Digest + hunt.budget.String())
+	p := hunt.ground.RandomPlan(1, hunt.budget)
+	for seed := range uint64(20) { // These change with the tables from which plans are drawn.
+		q := hunt.ground.RandomPlan(seed, hunt.budget)
+		p.Items, p.Settings = append(p.Items, q.Items...), slices.Concat(p.Settings, q.Settings, q.Rare)
+	}
+	return fmt.Sprintf("%s %016x", g.Scenario.Metadata.Name, sim.Mix(h, sim.HashString(fmt.Sprint(p.Items, p.Settings, o.Random))))
 }

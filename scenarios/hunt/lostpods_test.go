@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/endstate"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -42,18 +44,21 @@ func TestTheEndStateIsNotComparedIfAFaultSparesAJob(t *testing.T) {
 	const blind = "  - {at: 59s, chaos: {kind: WatchChaos, spec: {action: freeze, component: %s, mode: all, resources: [pods], duration: 40s}}}\n"
 	const differs = "  - {name: differs, at: 50s, kubectl: [create configmap b, label configmap b copy=yes]}\n"
 	bare, unwatched := copyingWith(t, "correct", job), func(*sim.Simulation) {}
-	state, report, err := runToEnd(t.Context(), bare, 1, nil, unwatched)
+	state, report, err := endstate.RunToEnd(t.Context(), bare, 1, nil, unwatched)
 	if err != nil || state.FailedAttempts != 1 {
 		t.Fatalf("without faults: %+v, %v", state, err)
 	}
 	reference := controllercheck.NewReference([]*controllercheck.State{state, state}, nil)
-	check := &EndStateCheck{Reference: reference, Added: []string{"differs"}, Commands: commandsOf(bare, report, nil), HitsPods: true}
-	for faults, want := range map[string]string{"": "", fmt.Sprintf(blind+blind, "kubelet", "controller-manager"): podsSpared} {
+	check := &EndStateCheck{
+		Reference: reference, Added: []string{"differs"}, Commands: surveys.CommandsOf(bare, report, nil), HitsPods: true,
+	}
+	for faults, want := range map[string]string{"": "", fmt.Sprintf(blind+blind, "kubelet", "controller-manager"): endstate.PodsSpared} {
 		s := copyingWith(t, "correct", job+differs+faults)
-		if state, report, err = runToEnd(t.Context(), s, 1, reference, unwatched); err != nil {
+		if state, report, err = endstate.RunToEnd(t.Context(), s, 1, reference, unwatched); err != nil {
 			t.Fatal(err)
 		}
-		if found, why, err := check.judge(t.Context(), s, state, report, unwatched); err != nil || why != want || (len(found) > 0) != (want == "") {
+		if found, why, err := endstate.Judge(check, t.Context(), s, state, report, unwatched); err != nil || why != want ||
+			(len(found) > 0) != (want == "") {
 			t.Errorf("not compared because %q, want %q: %v, %v", why, want, found, err)
 		}
 	}

@@ -10,17 +10,24 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 // richField is a field in which every kind of fault has something to hit.
-func richField(t *testing.T) *Ground {
+func richField(t *testing.T) *plans.Ground {
 	g := field(t)
-	g.scenario = decoded(t, small+"  cluster: {applications: [{image: shop/web, cpuTime: 5ms, files: {/data/log: [write]}}]}\n")
-	g.traffic, g.disks, g.members, g.changing = true, true, 3, []string{"pods"}
-	g.workloads[0].mounts, g.workloads[0].image = []corev1.VolumeMount{{MountPath: "/data"}}, "shop/web:1"
-	g.workloads[0].hasLiveness = true
-	widgets := controllerResource{"operator", "widgets.example.com"}
-	g.controllers = &controllers{writes: []controllerWrite{{controllerResource: widgets}}, watched: []*watched{{controllerResource: widgets, bursts: []burst{{span: span{0, second}}}}}, listsAnyVersion: true}
+	g.Scenario = decoded(t, small+"  cluster: {applications: [{image: shop/web, cpuTime: 5ms, files: {/data/log: [write]}}]}\n")
+	g.Traffic, g.Disks, g.Members, g.Changing = true, true, 3, []string{"pods"}
+	g.Workloads[0].Mounts, g.Workloads[0].Image = []corev1.VolumeMount{{MountPath: "/data"}}, "shop/web:1"
+	g.Workloads[0].HasLiveness = true
+	widgets := surveys.ControllerResource{Image: "operator", Resource: "widgets.example.com"}
+	g.Controllers = &surveys.Controllers{
+		Writes: []surveys.ControllerWrite{{ControllerResource: widgets}}, Watched: []*surveys.Watched{{
+			ControllerResource: widgets, Bursts: []surveys.Burst{{Span: timeline.Span{From: 0, To: second}}},
+		}}, ListsAnyVersion: true,
+	}
 	return g
 }
 
@@ -28,7 +35,7 @@ func richField(t *testing.T) *Ground {
 func drawnChaos(t *testing.T, h *Hunt, seeds uint64, visit func(seed uint64, step format.Step, f *fault.Fault)) {
 	t.Helper()
 	for seed := range seeds {
-		for _, step := range h.ground.plan(seed, h.budget).steps {
+		for _, step := range h.ground.RandomPlan(seed, h.budget).Steps {
 			c, ok := step.Do.(scenarios.Chaos)
 			if !ok {
 				continue
@@ -44,9 +51,10 @@ func drawnChaos(t *testing.T, h *Hunt, seeds uint64, visit func(seed uint64, ste
 
 func TestEachActionIsHuntedOrSaysWhyNot(t *testing.T) {
 	drawn := map[[2]string]bool{}
-	drawnChaos(t, New(richField(t), Options{Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 1500, func(_ uint64, _ format.Step, f *fault.Fault) {
-		drawn[[2]string{f.Kind, f.Action}] = true
-	})
+	drawnChaos(t, newHunt(richField(t), Options{Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 1500,
+		func(_ uint64, _ format.Step, f *fault.Fault) {
+			drawn[[2]string{f.Kind, f.Action}] = true
+		})
 	for _, a := range fault.Actions() {
 		if is := drawn[[2]string{a.Kind, a.Name}]; is == (a.NotHunted() != "") {
 			t.Errorf("%v: drawn is %t, and the reason against it is %q; see extraFaultKinds", a, is, a.NotHunted())
@@ -64,7 +72,7 @@ func specText(step format.Step) string {
 	return string(format.Encode(&scenarios.Scenario{Spec: format.Spec{Steps: []format.Step{step}}}))
 }
 
-// hitsControlPlane judges by the document, and not by the table from which it was drawn.
+// HitsControlPlane judges by the document, and not by the table from which it was drawn.
 func hitsControlPlane(step format.Step, f *fault.Fault) bool {
 	text := specText(step)
 	switch f.Kind {
@@ -77,9 +85,9 @@ func hitsControlPlane(step format.Step, f *fault.Fault) bool {
 }
 
 func TestApplicationHuntsHitTheApplication(t *testing.T) {
-	for name, g := range map[string]*Ground{"with requests and volumes": richField(t), "without": field(t)} {
+	for name, g := range map[string]*plans.Ground{"with requests and volumes": richField(t), "without": field(t)} {
 		all, others := 0, 0
-		drawnChaos(t, New(g, Options{Application: true}), 300, func(_ uint64, step format.Step, f *fault.Fault) {
+		drawnChaos(t, newHunt(g, Options{Application: true}), 300, func(_ uint64, step format.Step, f *fault.Fault) {
 			if all++; hitsControlPlane(step, f) {
 				others++
 			}
@@ -92,12 +100,13 @@ func TestApplicationHuntsHitTheApplication(t *testing.T) {
 
 func TestApplicationHuntsSpareExternalControlPlanes(t *testing.T) {
 	g, all := richField(t), 0
-	g.scenario.Spec.Cluster.ControlPlane.External = true
-	drawnChaos(t, New(g, Options{Application: true, Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 300, func(seed uint64, step format.Step, f *fault.Fault) {
-		if all++; hitsControlPlane(step, f) {
-			t.Errorf("seed %d: %s", seed, specText(step))
-		}
-	})
+	g.Scenario.Spec.Cluster.ControlPlane.External = true
+	drawnChaos(t, newHunt(g, Options{Application: true, Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 300,
+		func(seed uint64, step format.Step, f *fault.Fault) {
+			if all++; hitsControlPlane(step, f) {
+				t.Errorf("seed %d: %s", seed, specText(step))
+			}
+		})
 	if all < 300 {
 		t.Errorf("only %d faults were drawn", all)
 	}
@@ -107,11 +116,12 @@ func TestApplicationHuntsSpareExternalControlPlanes(t *testing.T) {
 func TestPodFaultsCountAsNodesOfTheirOwn(t *testing.T) {
 	g := richField(t)
 	for seed := range uint64(500) {
-		p := g.plan(seed, DefaultBudget)
-		for _, a := range p.items {
-			for _, b := range p.items {
-				if p.beyond == "" && strings.HasPrefix(a.kind, "pod ") && a != b && b.class == aNode && a.when.from >= b.when.from && a.when.from <= b.when.to {
-					t.Fatalf("seed %d: %s comes during %s", seed, a.step, b.step)
+		p := g.RandomPlan(seed, DefaultBudget)
+		for _, a := range p.Items {
+			for _, b := range p.Items {
+				if p.Beyond == "" && strings.HasPrefix(a.Kind, "pod ") && a != b && b.Class == plans.OneNode &&
+					a.When.From >= b.When.From && a.When.From <= b.When.To {
+					t.Fatalf("seed %d: %s comes during %s", seed, a.Step, b.Step)
 				}
 			}
 		}

@@ -7,6 +7,10 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 const twoExpectations = small + `  expect:
@@ -17,14 +21,17 @@ const twoExpectations = small + `  expect:
 // Trials leave out what spec.hunt names and nothing else, and the hunt says so.
 func TestOmissions(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, twoExpectations+"  hunt: {ignore: [fragile, up], without: [roll-out, node crash], acceptUnready: [deployment/default/web]}\n")
-	h := New(g, Options{})
-	spec := h.Next().mustDecode().Spec
+	g.Scenario = decoded(t, twoExpectations+
+		"  hunt: {ignore: [fragile, up], without: [roll-out, node crash], acceptUnready: [deployment/default/web]}\n")
+	h := newHunt(g, Options{})
+	spec := trials.MustDecode(h.Next()).Spec
 	if len(spec.Expect) != 1 || spec.Expect[0].Name != "robust" || !spec.Steps[0].MayFail || len(spec.AcceptUnready) != 1 {
 		t.Errorf("a trial has %+v", spec)
 	}
 	for seed := range uint64(200) {
-		if items := g.plan(seed, DefaultBudget).items; slices.ContainsFunc(items, func(i item) bool { return g.excludes(i.kind) }) {
+		if items := g.RandomPlan(seed, DefaultBudget).Items; slices.ContainsFunc(items, func(i plans.Item) bool {
+			return g.Excludes(i.Kind)
+		}) {
 			t.Fatalf("seed %d has %v", seed, items)
 		}
 	}
@@ -40,7 +47,8 @@ func TestUnknownOmissionsAreRefused(t *testing.T) {
 		"ignore: [fragil]":   `small.yaml:11: spec.hunt.ignore[0]: unknown name "fragil": did you mean "fragile"?`,
 		"without: [rollout]": `small.yaml:11: spec.hunt.without[0]: unknown name "rollout": did you mean "roll-out"?`,
 	} {
-		if _, _, err := Survey(t.Context(), decoded(t, twoExpectations+"  hunt: {"+field+"}\n"), 1); err == nil || err.Error() != want {
+		if _, _, err := plans.Survey(t.Context(), decoded(t, twoExpectations+"  hunt: {"+field+"}\n"), 1); err == nil ||
+			err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
@@ -49,30 +57,30 @@ func TestUnknownOmissionsAreRefused(t *testing.T) {
 // A node that the scenario takes away for good counts against the budget. The hunt says so, and labels plans with a second one.
 func TestOwnFaultsUseTheBudget(t *testing.T) {
 	g := field(t)
-	g.zones = nil
-	if notes := New(g, Options{}).budgetNotes(); len(notes) > 0 {
+	g.Zones = nil
+	if notes := newHunt(g, Options{}).budgetNotes(); len(notes) > 0 {
 		t.Errorf("without a fault: %v", notes)
 	}
-	g.busy = []span{{0, format.MaxDuration}}
-	if notes := New(g, Options{}).budgetNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "--budget nodes=2") {
+	g.Busy = []timeline.Span{{From: 0, To: format.MaxDuration}}
+	if notes := newHunt(g, Options{}).budgetNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "--budget nodes=2") {
 		t.Errorf("with a fault: %v", notes)
 	}
-	l := newLedger(g, Budget{Nodes: 4})
-	if !l.take(aNode, "node-1", span{0, minute}) || l.exceeds(DefaultBudget) != "2 nodes at a time" {
-		t.Errorf("a second node exceeds the budget by %q", l.exceeds(DefaultBudget))
+	l := plans.NewLedger(g, Budget{Nodes: 4})
+	if !l.Take(plans.OneNode, "node-1", timeline.Span{From: 0, To: minute}) || l.Exceeds(DefaultBudget) != "2 nodes at a time" {
+		t.Errorf("a second node exceeds the budget by %q", l.Exceeds(DefaultBudget))
 	}
 }
 
 // An operation that scaled back too early would undo the scenario's own change.
 func TestScalingWaitsForTheScenario(t *testing.T) {
-	g, _, err := Survey(t.Context(), decoded(t, small+"  - {name: grow, at: 1m, kubectl: scale deployment/web --replicas=5}\n"), 1)
+	g, _, err := plans.Survey(t.Context(), decoded(t, small+"  - {name: grow, at: 1m, kubectl: scale deployment/web --replicas=5}\n"), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	seen := 0
 	for seed := range uint64(50) {
-		for _, step := range g.plan(seed, DefaultBudget).steps {
-			if strings.HasPrefix(step.Name, "scale-") && !strings.HasSuffix(step.Name, endOf) {
+		for _, step := range g.RandomPlan(seed, DefaultBudget).Steps {
+			if strings.HasPrefix(step.Name, "scale-") && !strings.HasSuffix(step.Name, timeline.EndOf) {
 				if seen++; step.After.Step != "grow" {
 					t.Errorf("seed %d: %s does not wait for grow", seed, step.Name)
 				}
@@ -92,20 +100,25 @@ func TestStepsOutlastFaults(t *testing.T) {
 	if f := (&Trial{Seed: 1, Scenario: string(s.Source)}).Run(t.Context()).Finding; f == nil || !strings.Contains(f.Message, "progress deadline") {
 		t.Errorf("an ordinary run finds %v", f)
 	}
-	if r := (&Ground{scenario: s, steps: time.Minute}).Bare(1).Run(t.Context()); r.Finding != nil || r.Invalid != "" {
+	if r := trials.Bare((&plans.Ground{Facts: surveys.Facts{Scenario: s, Steps: time.Minute}}), 1).Run(t.Context()); r.Finding != nil ||
+		r.Invalid != "" {
 		t.Errorf("a trial finds %v %s", r.Finding, r.Invalid)
 	}
 }
 
 // What was expected and reached must still be so after the last fault.
 func TestExpectedStatesAreKept(t *testing.T) {
-	g, _, err := Survey(t.Context(), decoded(t, small+`  - {name: db, kubectl: run db --image=db}
+	g, _, err := plans.Survey(t.Context(), decoded(t, small+`  - {name: db, kubectl: run db --image=db}
   expect: [{name: db runs, eventually: "list('Pod', 'default', 'run=db').exists(p, p.status.phase == 'Running')", after: db, within: 1m}]
 `), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := g.apply(&plan{window: 2 * minute, steps: []format.Step{{Name: "loss", At: format.Duration(minute), HasAt: true, Do: kubectl("delete pod db")}}}, 1)
+	s, err := g.Apply(&plans.Plan{
+		Window: 2 * minute, Steps: []format.Step{{
+			Name: "loss", At: format.Duration(minute), HasAt: true, Do: plans.Kubectl("delete pod db"),
+		}},
+	}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,19 +130,20 @@ func TestExpectedStatesAreKept(t *testing.T) {
 // An expectation that --only leaves out must not end runs early.
 func TestOnlyRemovesExpectations(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, twoExpectations)
+	g.Scenario = decoded(t, twoExpectations)
 	only := Options{Only: []Class{Unsettled}}
-	if left := New(g, only).Next().mustDecode().Spec.Expect; len(left) > 0 || g.Identity(only) == g.Identity(Options{}) {
-		t.Errorf("%d expectations are left, in a hunt called %s", len(left), g.Identity(only))
+	if left := trials.MustDecode(newHunt(g, only).Next()).Spec.Expect; len(left) > 0 || identity(g, only) == identity(g, Options{}) {
+		t.Errorf("%d expectations are left, in a hunt called %s", len(left), identity(g, only))
 	}
 }
 
 // What was tried in vain is named above the verdict.
 func TestFailedStepsAreNoted(t *testing.T) {
 	g := field(t)
-	g.faults = []string{"up"}
-	h := New(g, Options{})
-	h.Done(&Trial{items: []item{{kind: drain, step: "drain-1"}}}, &Result{Failed: map[string]string{"drain-1": "disruption budget", "up": "no pod"}})
+	g.Faults = []string{"up"}
+	h := newHunt(g, Options{})
+	h.Done(&Trial{Origin: trials.Origin{Items: []plans.Item{{Kind: timeline.Drain, Step: "drain-1"}}}},
+		&Result{Failed: map[string]string{"drain-1": "disruption budget", "up": "no pod"}})
 	for _, want := range []string{"drain failed 1 of 1 times, as with seed 0: disruption budget", "step up could not be injected in 1 of 1"} {
 		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {
 			t.Errorf("the notes lack %q:\n%s", want, notes)
@@ -139,7 +153,7 @@ func TestFailedStepsAreNoted(t *testing.T) {
 
 // Nodes that join later get faults too.
 func TestJoiningNodesGetFaults(t *testing.T) {
-	g, _, err := Survey(t.Context(), decoded(t, small+`  - {name: grow, at: 30s, nodes: {add: {name: late, count: 2}}}
+	g, _, err := plans.Survey(t.Context(), decoded(t, small+`  - {name: grow, at: 30s, nodes: {add: {name: late, count: 2}}}
   cluster: {nodePools: [{name: w, count: 0}]}
 `), 1)
 	if err != nil {
@@ -147,15 +161,15 @@ func TestJoiningNodesGetFaults(t *testing.T) {
 	}
 	hit := 0
 	for seed := range uint64(50) {
-		for _, i := range g.plan(seed, DefaultBudget).items {
-			if i.class == aNode {
-				if hit++; i.when.from < 30*second {
-					t.Errorf("seed %d: %s comes before its node", seed, i.step)
+		for _, i := range g.RandomPlan(seed, DefaultBudget).Items {
+			if i.Class == plans.OneNode {
+				if hit++; i.When.From < 30*second {
+					t.Errorf("seed %d: %s comes before its node", seed, i.Step)
 				}
 			}
 		}
 	}
-	if notes := strings.Join(New(g, Options{}).Omissions(), "\n"); hit == 0 || !strings.Contains(notes, "the 2 nodes that joined") {
+	if notes := strings.Join(newHunt(g, Options{}).Omissions(), "\n"); hit == 0 || !strings.Contains(notes, "the 2 nodes that joined") {
 		t.Errorf("%d faults of nodes, and these notes:\n%s", hit, notes)
 	}
 	if g.Fits(&Budget{Zones: 1}) == nil {
@@ -165,8 +179,8 @@ func TestJoiningNodesGetFaults(t *testing.T) {
 
 func TestStabilityIsNotPromised(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, small+"  expect: [{name: stays, eventually: 'true', within: 1s, stable: 1m}, {finally: 'true'}]\n")
-	h := New(g, Options{})
+	g.Scenario = decoded(t, small+"  expect: [{name: stays, eventually: 'true', within: 1s, stable: 1m}, {finally: 'true'}]\n")
+	h := newHunt(g, Options{})
 	h.Done(&Trial{}, &Result{})
 	for _, want := range []string{`checked only after faults: "stays"`, "availability during faults", "the loss of a node"} {
 		if notes := strings.Join(h.Omissions(), "\n"); !strings.Contains(notes, want) {

@@ -1,8 +1,11 @@
 package hunt
 
 import (
+	"fmt"
 	"io"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -92,3 +95,18 @@ const (
 	Tried                   // all trials have ended, or the hunt was interrupted
 	Explaining              // the next finding is about to be shrunk
 )
+
+// ParseBudget reads a budget such as nodes=2,hosts=1,zones=1. What it does not name is as in DefaultBudget.
+func ParseBudget(text string) (Budget, error) {
+	b := DefaultBudget
+	fields := map[string]*int{"nodes": &b.Nodes, "hosts": &b.Hosts, "zones": &b.Zones}
+	for part := range strings.SplitSeq(text, ",") {
+		name, value, _ := strings.Cut(part, "=")
+		n, err := strconv.Atoi(value)
+		if fields[name] == nil || err != nil || n < 0 {
+			return b, fmt.Errorf("%q: want nodes=N, hosts=N or zones=N, each once, separated by commas", part)
+		}
+		*fields[name], fields[name] = n, nil
+	}
+	return b, nil
+}

@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // Another build may draw other plans from the same seeds. The merge of its parts therefore takes what it says about a trial from the
@@ -28,62 +31,60 @@ func (o *Outcome) takeParts(ctx context.Context) error {
 		if !ok {
 			return fmt.Errorf("a part has the unknown run %q: it was changed", key)
 		}
-		t := h.ground.trialOf(which, r, kinds)
-		if len(r.Convergence) == 0 && which.original() { // It names no fault that took place, as when the store runs alone.
-			t.items = h.ground.forSeed(which.Seed).plan(which.Seed, h.budget).items
+		t := trialOfPart(h.ground, which, r, kinds)
+		if len(r.Convergence) == 0 && which.Original() { // It names no fault that took place, as when the store runs alone.
+			t.Origin.Items = h.ground.ForSeed(which.Seed).RandomPlan(which.Seed, h.budget).Items
 		}
 		// The parts of f030d107 have no Beyond. But only a plan that fails beyond the budget is tried again in parts.
-		if _, divided := slices.BinarySearch(keys, id{Seed: which.Seed, Part: 1}.key()); divided && which.original() && t.Beyond == "" {
+		if _, divided := slices.BinarySearch(keys, trials.ID{Seed: which.Seed, Part: 1}.Key()); divided && which.Original() &&
+			t.Beyond == "" {
 			t.Beyond = "as the build of the parts judged it"
 		}
 		h.count(t, &r.Result)
 	}
 	for _, seed := range h.options.Seeds {
-		if !h.known[id{Seed: seed}] {
+		if !h.known[trials.ID{Seed: seed}] {
 			return fmt.Errorf("no part has seed %d: one of them was changed", seed)
 		}
 	}
-	maps.DeleteFunc(h.known, func(which id, _ bool) bool { return !which.original() }) // This build's plans may have no such follow-ups.
+	// This build's plans may have no such follow-ups.
+	maps.DeleteFunc(h.known, func(which trials.ID, _ bool) bool { return !which.Original() })
 	return context.Cause(ctx)
 }
 
 // parseKey is the reverse of id.key.
-func parseKey(key string) (i id, ok bool) {
+func parseKey(key string) (i trials.ID, ok bool) {
 	_, _ = fmt.Sscanf(key, "%d/%d/%d/%d", &i.Seed, &i.Variation, &i.Part, &i.Alone) // That of a seed's own plan ends early.
-	return i, i.key() == key
+	return i, i.Key() == key
 }
 
-// addedStep matches the names that plan.add gives, with the kind, and with the suffix of an item's later steps. Stored results have
-// nothing else about their plans.
-var addedStep = regexp.MustCompile(`^(?:hunt-)*(.+)-\d+((?:` + endOf + `|` + thenOf + `)*)$`)
-
 // itemsByName has an item of each kind of fault and operation, by the kind as it is written in the names of steps.
-func itemsByName() map[string]item {
-	items := map[string]item{}
-	for _, k := range allFaultKinds() {
-		items[inStepNames(k.name)] = item{kind: k.name, entry: entry{class: k.takes}}
+func itemsByName() map[string]plans.Item {
+	items := map[string]plans.Item{}
+	for _, k := range plans.AllFaultKinds() {
+		items[timeline.InStepNames(k.Name)] = plans.Item{Kind: k.Name, Entry: plans.Entry{Class: k.Takes}}
 	}
-	for _, o := range operations {
-		items[inStepNames(o.name)] = item{kind: o.name, entry: entry{class: o.takes}}
+	for _, o := range plans.Operations {
+		items[timeline.InStepNames(o.Name)] = plans.Item{Kind: o.Name, Entry: plans.Entry{Class: o.Takes}}
 	}
 	return items
 }
 
-// trialOf returns a trial with the faults and operations that a result names. It has no scenario, and cannot run.
-func (g *Ground) trialOf(which id, r *partResult, kinds map[string]item) *Trial {
-	t := &Trial{Seed: which.Seed, Beyond: r.Beyond, id: which}
+// trialOfPart returns a trial with the faults and operations that a result names. It has no scenario, and cannot run.
+func trialOfPart(g *plans.Ground, which trials.ID, r *partResult, kinds map[string]plans.Item) *Trial {
+	t := &Trial{Origin: trials.Origin{ID: which}, Seed: which.Seed, Beyond: r.Beyond}
 	steps := slices.Concat(slices.Sorted(maps.Keys(r.Convergence)), slices.Sorted(maps.Keys(r.Failed)))
-	if f := r.Finding; f != nil && f.Class == Step && !slices.Contains(steps, f.reported().Subject) {
-		steps = append(steps, f.reported().Subject)
+	if f := r.Finding; f != nil && f.Class == Step && !slices.Contains(steps, findings.Reported(f).Subject) {
+		steps = append(steps, findings.Reported(f).Subject)
 	}
 	for _, step := range steps {
-		m := addedStep.FindStringSubmatch(step)
-		if m == nil || slices.ContainsFunc(g.scenario.Spec.Steps, func(own format.Step) bool { return own.Name == step }) {
+		m := timeline.AddedStep.FindStringSubmatch(step)
+		if m == nil || slices.ContainsFunc(g.Scenario.Spec.Steps, func(own format.Step) bool { return own.Name == step }) {
 			continue
 		}
 		if i, known := kinds[m[1]]; known {
-			if i.step, t.added = step, append(t.added, step); m[2] == "" {
-				t.items = append(t.items, i)
+			if i.Step, t.Origin.Added = step, append(t.Origin.Added, step); m[2] == "" {
+				t.Origin.Items = append(t.Origin.Items, i)
 			}
 		}
 	}
@@ -96,7 +97,7 @@ func (o *Outcome) noteOtherBuild() {
 	notes := split.BuildNotes()
 	if !slices.ContainsFunc(o.Hunt.parts.Keys(), isOfCalmRun) { // Such builds left variations to the merge.
 		const text = "not tried: variations of promising plans, because the parts are of another build"
-		notes = append(notes, skipped("variations-untried", "", text))
+		notes = append(notes, findings.Skipped("variations-untried", "", text))
 	}
 	o.Notes = append(notes, slices.DeleteFunc(o.Notes, func(n reports.Note) bool {
 		return n.Code == notes[0].Code || n.Code == "end-state-compared" // The drill has the first too. Results do not say whether they were compared.

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 )
 
 // Outcome is the result of Run.
@@ -123,7 +125,7 @@ func (o *Outcome) String() string {
 		{reports.AcceptedByUser, " broke (accepted)"},
 	} {
 		if n := by[c.excuse]; n > 0 {
-			parts = append(parts, count(n, "thing")+c.text)
+			parts = append(parts, layout.Count(n, "thing")+c.text)
 		}
 	}
 	if len(parts) == 0 && o.err != nil {
@@ -132,7 +134,7 @@ func (o *Outcome) String() string {
 	if len(parts) == 0 {
 		parts = []string{"nothing broke"}
 	}
-	text := strings.Join(parts, " and ") + " in " + count(o.Tally().Runs, "run")
+	text := strings.Join(parts, " and ") + " in " + layout.Count(o.Tally().Runs, "run")
 	if o.options.Shards > 0 {
 		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
 	}
@@ -147,11 +149,11 @@ func (o *Outcome) String() string {
 }
 
 func (o *Outcome) addSurveyFindings(s *scenarios.Scenario) {
-	added := checksIn(s, nil) // It may be the file of a finding.
+	added := findings.ChecksIn(s, nil) // It may be the file of a finding.
 	for _, f := range o.Survey.Findings() {
 		o.Findings = append(o.Findings, &Found{
 			Tallied: reports.Tallied{
-				Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}, Whose: added.findingOf(&f).whose(false),
+				Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}, Whose: findings.Whose(added.FindingOf(&f), false),
 			},
 			Title: "without any fault: " + f.String(),
 		})
@@ -182,14 +184,16 @@ func (o *Outcome) sortFindings() {
 
 func (o *Outcome) foundOf(g *Group) *Found {
 	f := &Found{Title: g.String(), Beyond: g.Beyond, Runs: g.Runs, group: g}
-	f.Tallied = reports.Tallied{Finding: *g.reported(), Repeat: o.options.Commands.seed(strconv.FormatUint(g.Seed, 10)), Seeds: g.Seeds}
+	f.Tallied = reports.Tallied{
+		Finding: *findings.Reported(&g.Finding), Repeat: o.options.Commands.seed(strconv.FormatUint(g.Seed, 10)), Seeds: g.Seeds,
+	}
 	if g.Beyond != "" {
 		f.Excuse = reports.BeyondBudget
 	}
-	if f.Whose = g.whose(len(o.Hunt.ground.scenario.Spec.Bugs) > 0); g.Class == Outage {
+	if f.Whose = findings.Whose(&g.Finding, len(o.Hunt.ground.Scenario.Spec.Bugs) > 0); g.Class == Outage {
 		f.Remarks = slices.Clone(f.Details)
 	}
-	if f.Whose == reports.OfApplication && g.Best.blamesControlPlane {
+	if f.Whose == reports.OfApplication && g.Best.Origin.BlamesControlPlane {
 		f.Whose = reports.OfControlPlane
 	}
 	if g.Upstream != "" {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
 
@@ -19,22 +20,22 @@ func TestFindingsWithOtherReasonsStayApart(t *testing.T) {
 }
 
 func TestInvalidTrialsAreGroupedByReason(t *testing.T) {
-	f := invalidTrial("spec.steps[1].at", "negative")
-	if !f.Same(invalidTrial("spec.steps[2].at", "negative")) || f.Same(invalidTrial("spec.timeout", "too long")) {
-		t.Errorf("the key is %+v", f.key())
+	f := findings.InvalidTrial("spec.steps[1].at", "negative")
+	if !f.Same(findings.InvalidTrial("spec.steps[2].at", "negative")) || f.Same(findings.InvalidTrial("spec.timeout", "too long")) {
+		t.Errorf("the key is %+v", findings.KeyOf(f))
 	}
 }
 
 func TestTheMarkOfTheKubeletsBugExists(t *testing.T) {
-	if !slices.Contains(marks.Names(), sandboxMark) {
-		t.Errorf("there is no mark %q", sandboxMark)
+	if !slices.Contains(marks.Names(), findings.SandboxMark) {
+		t.Errorf("there is no mark %q", findings.SandboxMark)
 	}
 }
 
 func TestPodsThatATrialLosesAreNamed(t *testing.T) {
 	trial := &Trial{Seed: 1, Scenario: `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: bare}, spec: {steps: [
   {kubectl: run db --image=db}, {at: 20s, kubectl: taint nodes --all lost=true:NoExecute}, {at: 80s, kubectl: taint nodes --all lost-}]}}`}
-	h, r := New(field(t), Options{}), trial.Run(t.Context())
+	h, r := newHunt(field(t), Options{}), trial.Run(t.Context())
 	h.Done(h.Plan(1), r)
 	if notes := h.notes(); notes[0].Code != reports.CodePodLost {
 		t.Errorf("the notes are %v %s", notes, r.Invalid)

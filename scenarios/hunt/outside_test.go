@@ -9,6 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // served is a short scenario with requests. Its placeholder is the option of the expectation.
@@ -27,11 +29,11 @@ spec:
 
 func huntOver(t *testing.T, text string, seeds format.Seeds) (h *Hunt, failed []*Trial) {
 	t.Helper()
-	g, report, err := Survey(t.Context(), decoded(t, text), 1)
+	g, report, err := plans.Survey(t.Context(), decoded(t, text), 1)
 	if err != nil || !report.Held() {
 		t.Fatal(err, report)
 	}
-	h = New(g, Options{Random: true})
+	h = newHunt(g, Options{Random: true})
 	for _, seed := range seeds {
 		trial := h.Plan(seed)
 		r := trial.Run(t.Context())
@@ -92,8 +94,8 @@ func TestALossAfterTheRecoveryIsFound(t *testing.T) {
 
 func TestAnExpectationThatNoTrialJudgedIsNamed(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, fmt.Sprintf(served, ", outsideFaults: {}"))
-	h := New(g, Options{})
+	g.Scenario = decoded(t, fmt.Sprintf(served, ", outsideFaults: {}"))
+	h := newHunt(g, Options{})
 	h.Done(h.Plan(1), &Result{})
 	if notes := h.judgedNotes(); len(notes) != 1 || notes[0].Code != codeNeverJudged {
 		t.Errorf("the notes are %v", notes)
@@ -105,11 +107,11 @@ func TestAnExpectationThatNoTrialJudgedIsNamed(t *testing.T) {
 
 func TestTrialsWithoutExpectationsAreNotCountedAsUnjudged(t *testing.T) {
 	g := field(t)
-	g.scenario = decoded(t, fmt.Sprintf(served, ", outsideFaults: {}"))
-	h := New(g, Options{})
+	g.Scenario = decoded(t, fmt.Sprintf(served, ", outsideFaults: {}"))
+	h := newHunt(g, Options{})
 	h.Done(h.Plan(1), &Result{Judged: map[string]float64{"none is lost": 0.5}})
 	h.Done(h.Plan(2), &Result{})
-	h.Done(&Trial{id: id{Seed: 2, Alone: 1}}, &Result{})
+	h.Done(&Trial{Origin: trials.Origin{ID: trials.ID{Seed: 2, Alone: 1}}}, &Result{})
 	if notes := h.judgedNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "in 1 of 2 runs, for 50 %") {
 		t.Errorf("the notes are %v", notes)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/page"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )
 
@@ -48,13 +49,13 @@ func (o *Outcome) Page() *page.Hunt {
 
 func (o *Outcome) addFigures(p *page.Hunt) {
 	h := o.Hunt
-	simulated := cmp.Or(strings.TrimSuffix(seconds(h.Simulated).Round(time.Minute).String(), "0s"), layout.Seconds(h.Simulated))
-	p.Summary = fmt.Sprintf("%s in %v, %s simulated", count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
+	simulated := cmp.Or(strings.TrimSuffix(timeline.Seconds(h.Simulated).Round(time.Minute).String(), "0s"), layout.Seconds(h.Simulated))
+	p.Summary = fmt.Sprintf("%s in %v, %s simulated", layout.Count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
 	if o.Resumed > 0 {
-		p.Summary = count(o.Resumed, "earlier run") + " and " + p.Summary
+		p.Summary = layout.Count(o.Resumed, "earlier run") + " and " + p.Summary
 	}
 	if o.Drilled > 0 {
-		p.Summary += ", and a drill of " + count(o.Drilled, "run")
+		p.Summary += ", and a drill of " + layout.Count(o.Drilled, "run")
 	}
 	for _, k := range h.Figures() {
 		if k.Settled > 0 {
@@ -62,10 +63,10 @@ func (o *Outcome) addFigures(p *page.Hunt) {
 		}
 	}
 	if s := h.Scheduling; s.Runs > 0 {
-		rounded := func(ms float64) time.Duration { return seconds(ms / 1000).Round(time.Millisecond) }
+		rounded := func(ms float64) time.Duration { return timeline.Seconds(ms / 1000).Round(time.Millisecond) }
 		p.Scheduling = fmt.Sprintf("pods waited for the scheduler for %v (p99, average of the runs), at most %v, with seed %d", rounded(s.Sum/float64(s.Runs)), rounded(s.Worst), s.WorstSeed)
 	}
-	if len(h.ground.replaced) > 0 { // Only models mark their rare states.
+	if len(h.ground.Replaced) > 0 { // Only models mark their rare states.
 		return
 	}
 	for _, name := range marks.Names() {

@@ -10,8 +10,12 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // partResult is the result of a trial in a part.
@@ -21,34 +25,20 @@ type partResult struct {
 	Beyond string `json:"beyond,omitempty"`
 }
 
-// calmSuffix ends the key of a run without faults.
-const calmSuffix = "/calm"
-
-func isOfCalmRun(key string) bool { return strings.HasSuffix(key, calmSuffix) }
-
-// key names a trial in a part. That of a seed's own plan is the seed.
-func (i id) key() string {
-	if i.Calm {
-		return fmt.Sprint(i.Seed, calmSuffix)
-	}
-	if i.original() {
-		return strconv.FormatUint(i.Seed, 10)
-	}
-	return fmt.Sprintf("%d/%d/%d/%d", i.Seed, i.Variation, i.Part, i.Alone)
-}
+func isOfCalmRun(key string) bool { return strings.HasSuffix(key, trials.CalmSuffix) }
 
 func batchName(s *scenarios.Scenario) string { return "the hunt in " + s.Metadata.Name }
 
 // openParts opens the results of Options.Split. If time limits the hunt, the merge takes the seeds that the shards had time for.
-func (h *Hunt) openParts(g *Ground) (err error) {
+func (h *Hunt) openParts(g *plans.Ground) (err error) {
 	o := &h.options
 	if o.Split == nil {
 		return nil
 	}
-	if name := batchName(g.scenario); o.Split.OfOtherBuild() {
+	if name := batchName(g.Scenario); o.Split.OfOtherBuild() {
 		h.parts, err = batch.AsPlanned[*partResult](o.Split, name)
 	} else {
-		h.parts, err = batch.Open[*partResult](o.Split, name, g.Identity(*o))
+		h.parts, err = batch.Open[*partResult](o.Split, name, identity(g, *o))
 	}
 	if err != nil || o.Split.Sharding() || o.For == 0 {
 		return err
@@ -73,17 +63,17 @@ func (o *Outcome) timeNotes() []reports.Note {
 		return nil
 	}
 	for _, seed := range seeds {
-		counts[blockNumber(seed)%uint64(len(counts))]++
+		counts[search.BlockNumber(seed)%uint64(len(counts))]++
 	}
 	least := slices.Min(counts)
 	return []reports.Note{{Kind: reports.Remark, Code: "seeds-of-shards", Message: fmt.Sprintf("the shards had time for %s: at most %d each, and shard %d/%d for %d",
-		count(len(seeds), "seed"), slices.Max(counts), slices.Index(counts, least)+1, len(counts), least)}}
+		layout.Count(len(seeds), "seed"), slices.Max(counts), slices.Index(counts, least)+1, len(counts), least)}}
 }
 
 // notInParts returns the first trial of next that has to run, or nil. It counts those before it, whose results are known.
 func (h *Hunt) notInParts(ctx context.Context, next func() *Trial) *Trial {
 	for t := next(); t != nil && ctx.Err() == nil; t = next() {
-		r, found, err := h.parts.Get(t.id.key())
+		r, found, err := h.parts.Get(t.Origin.ID.Key())
 		if err != nil {
 			h.Err = err
 			return nil
@@ -99,7 +89,7 @@ func (h *Hunt) notInParts(ctx context.Context, next func() *Trial) *Trial {
 // extent says what the trials took: the host's time, or a number of shards.
 func (o *Outcome) extent() string {
 	if shards := o.options.Split.Merged(); shards > 0 {
-		return count(shards, "shard")
+		return layout.Count(shards, "shard")
 	}
 	return o.Took.Round(100 * time.Millisecond).String()
 }
@@ -107,9 +97,9 @@ func (o *Outcome) extent() string {
 // addToPart keeps the result of a shard's trial. It leaves out the host's time, so that a shard always gives the same part.
 // Of shards that share a block, only one keeps each result.
 func (h *Hunt) addToPart(t *Trial, r *Result) {
-	if h.Err == nil && h.asksFor(t.id.Seed) {
+	if h.Err == nil && h.asksFor(t.Origin.ID.Seed) {
 		kept := partResult{*r, t.Beyond}
 		kept.Host = 0
-		h.Err = h.parts.Put(t.id.key(), &kept)
+		h.Err = h.parts.Put(t.Origin.ID.Key(), &kept)
 	}
 }

@@ -9,21 +9,12 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 )
 
 // maxNamedChecks is how many of the checks that paused are named in a note.
 const maxNamedChecks = 3
-
-// pausedChecks returns the value of Result.Paused.
-func pausedChecks(report *reports.Report) map[reports.Guarantee]float64 {
-	paused := map[reports.Guarantee]float64{}
-	for _, c := range report.Checks {
-		if c.JudgedShare < 1 {
-			paused[c.Guarantee] = 1 - c.JudgedShare
-		}
-	}
-	return paused
-}
 
 func (h *Hunt) countPauses(r *Result) {
 	for check, share := range r.Paused { //sim:unordered each check has a sum of its own
@@ -44,6 +35,7 @@ func (h *Hunt) pauseNotes() []reports.Note {
 	for _, check := range checks[:min(len(checks), maxNamedChecks)] {
 		lowest = append(lowest, fmt.Sprintf("%s %.1f %%", check, percent(check)))
 	}
-	return []reports.Note{skipped(reports.CodeChecksPaused, "trials",
-		"%s paused while faults made exceptions to their guarantees; the lowest shares of the runs' time in which they judged: %s", count(len(checks), "check"), strings.Join(lowest, ", "))}
+	return []reports.Note{findings.Skipped(reports.CodeChecksPaused, "trials",
+		"%s paused while faults made exceptions to their guarantees; the lowest shares of the runs' time in which they judged: %s",
+		layout.Count(len(checks), "check"), strings.Join(lowest, ", "))}
 }

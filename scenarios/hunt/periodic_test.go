@@ -4,22 +4,25 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 func TestAPeriodicControllerMustNotCreateAnObjectTwice(t *testing.T) {
 	const rest = "  - {at: 4m, wait: 'true'}\n  acceptWrites: [ConfigMap]\n"
 	const lost = "  - {name: lost, at: 50s, chaos: {kind: ControllerChaos, spec: {action: lose-answer, resources: [configmaps]}}}\n"
 	h := surveyedCopier(t, "periodic", rest)
-	if got := (&Outcome{Hunt: h}).String(); !strings.Contains(got, "not compared (configmap)") || !h.ground.controllers.isPeriodic() {
+	if got := (&Outcome{Hunt: h}).String(); !strings.Contains(got, "not compared (configmap)") || !h.ground.Controllers.IsPeriodic() {
 		t.Errorf("the verdict is %q", got)
 	}
 	trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(copying, "periodic") + lost + rest}
-	trial.EndState, _ = h.ground.endStateCheck(&plan{}, []string{"lost"})
+	trial.EndState, _ = h.ground.EndStateCheck(&plans.Plan{}, []string{"lost"})
 	r := trial.Run(t.Context())
 	if r.Finding == nil || r.Finding.Reported.Reason != "DuplicateObject" {
 		t.Fatalf("%v: %+v", r.Finding, r)
 	}
-	if again := trial.stating(r.Finding).Run(t.Context()).Finding; !again.Same(r.Finding) {
+	if again := trials.Stating(trial, r.Finding).Run(t.Context()).Finding; !again.Same(r.Finding) {
 		t.Errorf("the saved scenario has %v", again)
 	}
 }

@@ -3,9 +3,8 @@ package hunt
 import (
 	"context"
 	"maps"
-	"slices"
 
-	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
@@ -15,9 +14,9 @@ const mostCompared = 50
 // WithoutEffect lists the planted bugs whose code was never reached: trials go exactly the same without them. compared is in how many trials
 // that was seen. A hunt that finds nothing says nothing about such a bug.
 func (h *Hunt) WithoutEffect(ctx context.Context, r Runner) (bugs []string, compared int, err error) {
-	tried := sorting.Sorted(maps.Keys(h.known), id.compare) //sim:unordered they are sorted
+	tried := sorting.Sorted(maps.Keys(h.known), trials.ID.Compare) //sim:unordered they are sorted
 	tried = tried[:min(len(tried), mostCompared)]
-	for _, bug := range h.ground.scenario.Spec.Bugs {
+	for _, bug := range h.ground.Scenario.Spec.Bugs {
 		matters, err := h.matters(ctx, r, bug, tried)
 		if err != nil {
 			return nil, 0, err
@@ -30,9 +29,9 @@ func (h *Hunt) WithoutEffect(ctx context.Context, r Runner) (bugs []string, comp
 }
 
 // matters reports whether one of some trials goes another way without a bug.
-func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (matters bool, err error) {
+func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []trials.ID) (matters bool, err error) {
 	var twin *Trial
-	digests := map[id]string{}
+	digests := map[trials.ID]string{}
 	err = r.Run(ctx, func() *Trial {
 		if twin != nil {
 			next := twin
@@ -47,23 +46,10 @@ func (h *Hunt) matters(ctx context.Context, r Runner, bug string, tried []id) (m
 		twin = with.WithoutBug(bug)
 		return with
 	}, func(t *Trial, result *Result) {
-		if other, both := digests[t.id]; both && other != result.Digest {
+		if other, both := digests[t.Origin.ID]; both && other != result.Digest {
 			matters = true
 		}
-		digests[t.id] = result.Digest
+		digests[t.Origin.ID] = result.Digest
 	})
 	return matters, err
-}
-
-// WithoutBug is the trial with one planted bug less.
-func (t *Trial) WithoutBug(bug string) *Trial {
-	s, err := t.decode()
-	if err != nil {
-		panic(err) // It has run.
-	}
-	s.Source, s.Spec.AllHeartbeats = nil, true // A run with a planted bug has all heartbeats.
-	s.Spec.Bugs = slices.DeleteFunc(slices.Clone(s.Spec.Bugs), func(b string) bool { return b == bug })
-	other := *t
-	other.Scenario = string(format.Encode(s))
-	return &other
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -56,7 +57,7 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 		return err
 	}
 	watch(nil)
-	bare := ground.scenario
+	bare := ground.Scenario
 	if o.folder != nil {
 		if err := o.folder.keepCluster(ground); err != nil {
 			return err
@@ -67,7 +68,7 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 		return err
 	}
 	defer o.Hunt.journal.Close() // Each record has been written when it was appended.
-	if ground.controllers != nil && o.folder != nil && !o.options.Split.Sharding() {
+	if ground.Controllers != nil && o.folder != nil && !o.options.Split.Sharding() {
 		folder, err := os.MkdirTemp("", "fauxkube-recordings-")
 		if err != nil {
 			return err
@@ -96,7 +97,7 @@ func (o *Outcome) run(ctx context.Context, s *scenarios.Scenario, watch func(*si
 }
 
 // survey runs the scenario without faults. It returns nil if there is nothing to hunt for.
-func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(*sim.Simulation)) (*Ground, error) {
+func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(*sim.Simulation)) (*plans.Ground, error) {
 	bare, seed := *s, uint64(1)
 	bare.Spec.Bugs = nil // What is planted may show without a fault, and must be found all the same.
 	if len(s.Spec.Seeds) > 0 {
@@ -106,7 +107,7 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 		return nil, err
 	}
 	options := scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true, NoExperiments: o.options.NoExperiments}
-	ground, report, err := survey(ctx, &bare, options, watch)
+	ground, report, err := plans.SurveyWith(ctx, &bare, options, watch)
 	if err != nil || ctx.Err() != nil {
 		return nil, err
 	}
@@ -121,7 +122,8 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 		}
 		return nil, nil
 	}
-	if only := s.Spec.Hunt.Faults; ground.controllers == nil && slices.ContainsFunc(only, func(k string) bool { return k == allOfControllers || isOfController(k) }) {
+	if only := s.Spec.Hunt.Faults; ground.Controllers == nil &&
+		slices.ContainsFunc(only, func(k string) bool { return k == plans.AllOfControllers || plans.IsOfController(k) }) {
 		return nil, fmt.Errorf("%s: --faults or spec.hunt.faults names faults of a real controller, but none runs in this scenario; --program IMAGE=FILE adds one", o.Scenario)
 	}
 	if err := ground.Fits(o.options.Budget); err != nil {
@@ -131,13 +133,13 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 }
 
 // resume begins the hunt with the results in the folder's journal.
-func (o *Outcome) resume(g *Ground) (err error) {
-	h := New(g, o.options)
+func (o *Outcome) resume(g *plans.Ground) (err error) {
+	h := newHunt(g, o.options)
 	if err := h.openParts(g); err != nil {
 		return err
 	}
 	if o.folder != nil && !o.options.Split.Sharding() && !o.options.Split.OfOtherBuild() {
-		if h.journal, err = o.folder.openJournal(g.Identity(o.options), o.options.Fresh); err != nil {
+		if h.journal, err = o.folder.openJournal(identity(g, o.options), o.options.Fresh); err != nil {
 			return err
 		}
 		if err := h.resume(h.journal.Resumed); err != nil {

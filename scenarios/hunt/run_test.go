@@ -15,6 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // scripted is a Runner that does not simulate: each trial has the findings that the function returns.
@@ -23,7 +27,7 @@ type scripted func(*Trial) []reports.Finding
 func (s scripted) Run(ctx context.Context, next func() *Trial, done func(*Trial, *Result)) error {
 	for t := next(); t != nil && ctx.Err() == nil; t = next() {
 		r := &Result{Digest: "1"}
-		r.readFindings(s(t), checks{})
+		trials.ReadFindings(r, s(t), findings.Checks{})
 		done(t, r)
 	}
 	return context.Cause(ctx)
@@ -76,7 +80,7 @@ func TestWordingChangesNoVerdictAndNoGroup(t *testing.T) {
 		func() string { return strings.Repeat(string(rune('a'+random.IntN(26))), 1+random.IntN(9)) },
 	} {
 		out := mustRun(t, decoded(t, small), Options{Seeds: seedsUpTo(24), Runner: scripted(func(trial *Trial) []reports.Finding {
-			f := kinds[trial.id.Seed%uint64(len(kinds))]
+			f := kinds[trial.Origin.ID.Seed%uint64(len(kinds))]
 			f.Message = message()
 			return []reports.Finding{f}
 		})})
@@ -96,7 +100,7 @@ func TestExcusedFindingsAreShown(t *testing.T) {
 		only  []Class
 		fails func(*Trial) bool
 	}{
-		reports.Filtered:     {[]Class{Promise}, func(t *Trial) bool { return t.id.Seed%2 == 0 }},
+		reports.Filtered:     {[]Class{Promise}, func(t *Trial) bool { return t.Origin.ID.Seed%2 == 0 }},
 		reports.BeyondBudget: {nil, func(t *Trial) bool { return t.Beyond != "" }},
 	} {
 		out := mustRun(t, decoded(t, small), Options{Seeds: seedsUpTo(60), Only: x.only, Folder: t.TempDir(), Runner: scripted(func(trial *Trial) []reports.Finding {
@@ -129,9 +133,9 @@ func TestNotesOfTheRunWithoutFaultsAreKept(t *testing.T) {
 }
 
 func TestPausesOfChecksAreSummedUp(t *testing.T) {
-	h := New(field(t), Options{})
+	h := newHunt(field(t), Options{})
 	paused := &Result{Simulated: 100}
-	paused.read(&reports.Report{Checks: []reports.CheckCoverage{{Guarantee: "pod-gc-node", JudgedShare: .5}}}, nil)
+	trials.Read(paused, &reports.Report{Checks: []reports.CheckCoverage{{Guarantee: "pod-gc-node", JudgedShare: .5}}}, nil)
 	h.Done(h.Next(), paused)
 	h.Done(h.Next(), &Result{Simulated: 300})
 	if notes := h.pauseNotes(); len(notes) != 1 || !strings.Contains(notes[0].Message, "pod-gc-node 87.5 %") {
@@ -143,7 +147,7 @@ func TestInterruptedHuntsKeepTheirFindingsAndResume(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o := Options{Seeds: seedsUpTo(5), Folder: t.TempDir(), Runner: scripted(func(trial *Trial) []reports.Finding {
-		if trial.id.Seed != 2 {
+		if trial.Origin.ID.Seed != 2 {
 			return nil
 		}
 		cancel()
@@ -182,12 +186,13 @@ func TestJournalsOfOtherBuildsAreReadAndKept(t *testing.T) {
 // seedWith returns the first seed whose plan is short and has a kind of item.
 func seedWith(t *testing.T, s *scenarios.Scenario, kind string) format.Seeds {
 	t.Helper()
-	g, _, err := Survey(t.Context(), s, 1)
+	g, _, err := plans.Survey(t.Context(), s, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for seed := range uint64(2000) {
-		if items := g.plan(seed, DefaultBudget).items; len(items) <= 2 && slices.ContainsFunc(items, func(i item) bool { return i.kind == kind }) {
+		if items := g.RandomPlan(seed, DefaultBudget).Items; len(items) <= 2 &&
+			slices.ContainsFunc(items, func(i plans.Item) bool { return i.Kind == kind }) {
 			return format.Seeds{seed}
 		}
 	}
@@ -215,11 +220,12 @@ spec:
 		ignore         string
 		maxUnavailable int
 		fails          bool
-	}{{"", 0, true}, {"", 1, false}, {drain, 0, false}} {
+	}{{"", 0, true}, {"", 1, false}, {timeline.Drain, 0, false}} {
 		s := decoded(t, fmt.Sprintf(scenario, x.ignore, x.maxUnavailable))
-		out := mustRun(t, s, Options{Seeds: seedWith(t, s, drain), Random: true, FailFast: true})
-		if out.Hunt.kinds[drain].Failed == 0 || out.Hunt.Failed() != x.fails || x.fails && out.Findings[0].Reason != reports.ReasonDisruptionBudget {
-			t.Errorf("%+v: %v; drains: %+v", x, out, out.Hunt.kinds[drain])
+		out := mustRun(t, s, Options{Seeds: seedWith(t, s, timeline.Drain), Random: true, FailFast: true})
+		if out.Hunt.kinds[timeline.Drain].Failed == 0 || out.Hunt.Failed() != x.fails ||
+			x.fails && out.Findings[0].Reason != reports.ReasonDisruptionBudget {
+			t.Errorf("%+v: %v; drains: %+v", x, out, out.Hunt.kinds[timeline.Drain])
 		}
 	}
 }

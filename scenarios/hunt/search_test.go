@@ -10,6 +10,10 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -20,14 +24,16 @@ type world func(*Trial, *feedback.Record) *Result
 // lateWeakness has a small margin for two seconds, long after the first roll-out. It fails if a pod is taken then.
 func lateWeakness(t *Trial, survey *feedback.Record) *Result {
 	g := feedback.Gauge{Name: "serves/0", Expectation: "serves"}
-	if i := slices.IndexFunc(t.plan.moves, func(m move) bool { return m.name() == rollOut }); i >= 0 {
-		from := t.plan.moves[i].at + 83*second
+	if i := slices.IndexFunc(t.Origin.Plan.Moves, func(m plans.Move) bool { return m.Name() == timeline.RollOut }); i >= 0 {
+		from := t.Origin.Plan.Moves[i].At + 83*second
 		g.Value, g.When = 1, feedback.Span{From: from, To: from + 2*second}
 	}
 	record := *survey
 	record.Gauges = []feedback.Gauge{g}
 	r := &Result{Digest: "1", Feedback: &record, States: []State{State(sim.HashString(t.Scenario) % 40)}}
-	if slices.ContainsFunc(t.plan.moves, func(m move) bool { return m.role() == takesPods && g.When.Contains(m.at) }) {
+	if slices.ContainsFunc(t.Origin.Plan.Moves, func(m plans.Move) bool {
+		return search.RoleOf(m.Kind) == search.TakesPods && g.When.Contains(m.At)
+	}) {
 		r.Finding = &Finding{Class: Unsettled, What: "it breaks"}
 	}
 	return r
@@ -49,24 +55,24 @@ func (h *Hunt) searchWith(t *testing.T, workers int, w world) (all []*Trial) {
 			return all
 		}
 		for _, trial := range slices.Backward(running) {
-			h.Done(trial, w(trial, h.ground.record))
+			h.Done(trial, w(trial, h.ground.Record))
 		}
 		all = append(all, running...)
 	}
 }
 
 // trialWith returns a trial with some moves, which repeats the survey until they begin.
-func (h *Hunt) trialWith(moves ...move) *Trial {
-	o := &outline{h.ground.surveyLuck(), moves}
-	return h.trialOf(id{Seed: 1}, o.build(h.ground, Budget{Nodes: 99}), h.ground)
+func (h *Hunt) trialWith(moves ...plans.Move) *Trial {
+	o := &plans.Outline{Luck: h.ground.SurveyLuck(), Moves: moves}
+	return h.trialOf(trials.ID{Seed: 1}, o.Build(h.ground, Budget{Nodes: 99}), h.ground)
 }
 
 // plansOf returns the scenarios of the trials that count, by their seeds.
-func plansOf(trials []*Trial) map[uint64]string {
+func plansOf(tried []*Trial) map[uint64]string {
 	plans := map[uint64]string{}
-	for _, t := range trials {
-		if !t.onlyTeaches && t.id.original() {
-			plans[t.id.Seed] = t.Scenario
+	for _, t := range tried {
+		if !t.Origin.OnlyTeaches && t.Origin.ID.Original() {
+			plans[t.Origin.ID.Seed] = t.Scenario
 		}
 	}
 	return plans
@@ -80,12 +86,12 @@ func TestPlansBuildOnTheRunsThatCameClosest(t *testing.T) {
 		return r
 	}
 	found := func(w world) int {
-		h := New(g, Options{Seeds: seedsUpTo(6 * blockSize)})
+		h := newHunt(g, Options{Seeds: seedsUpTo(6 * search.BlockSize)})
 		h.searchWith(t, 1, w)
 		blocks := map[uint64]bool{}
 		for _, group := range h.Groups() {
 			for _, seed := range group.Seeds {
-				blocks[blockNumber(seed)] = true
+				blocks[search.BlockNumber(seed)] = true
 			}
 		}
 		return len(blocks)
@@ -96,15 +102,15 @@ func TestPlansBuildOnTheRunsThatCameClosest(t *testing.T) {
 }
 
 func TestASeedHasOnePlanHoweverTheHuntRuns(t *testing.T) {
-	g, seeds := groundOf(t, small), seedsUpTo(blockSize+20)
+	g, seeds := groundOf(t, small), seedsUpTo(search.BlockSize+20)
 	var journal bytes.Buffer
-	trials := New(g, Options{Seeds: seeds, Journal: &journal}).searchWith(t, 1, lateWeakness)
-	want := plansOf(trials)
+	tried := newHunt(g, Options{Seeds: seeds, Journal: &journal}).searchWith(t, 1, lateWeakness)
+	want := plansOf(tried)
 	if distinct := slices.Compact(slices.Sorted(maps.Values(want))); len(distinct) != len(seeds) {
 		t.Fatalf("%d seeds have %d plans", len(seeds), len(distinct))
 	}
-	for _, trial := range trials {
-		if err := scenarios.Check(trial.mustDecode()); err != nil {
+	for _, trial := range tried {
+		if err := scenarios.Check(trials.MustDecode(trial)); err != nil {
 			t.Fatalf("%v\n%s", err, trial.Scenario)
 		}
 	}
@@ -119,17 +125,17 @@ func TestASeedHasOnePlanHoweverTheHuntRuns(t *testing.T) {
 			t.Errorf("%s, %d seeds count, want %d", how, len(got), count)
 		}
 	}
-	check("with 9 workers", plansOf(New(g, Options{Seeds: seeds}).searchWith(t, 9, lateWeakness)), len(seeds))
-	check("alone", plansOf(New(g, Options{Seeds: format.Seeds{67, 37}}).searchWith(t, 2, lateWeakness)), 2)
+	check("with 9 workers", plansOf(newHunt(g, Options{Seeds: seeds}).searchWith(t, 9, lateWeakness)), len(seeds))
+	check("alone", plansOf(newHunt(g, Options{Seeds: format.Seeds{67, 37}}).searchWith(t, 2, lateWeakness)), 2)
 	for _, shards := range []uint64{2, 3} {
 		all := map[uint64]string{}
 		for shard := range shards {
-			h := New(g, Options{Seeds: seeds, Shard: shard + 1, Shards: shards})
+			h := newHunt(g, Options{Seeds: seeds, Shard: shard + 1, Shards: shards})
 			maps.Copy(all, plansOf(h.searchWith(t, 2, lateWeakness)))
 		}
 		check("in shards", all, len(seeds))
 	}
-	resumed := New(g, Options{Seeds: seeds})
+	resumed := newHunt(g, Options{Seeds: seeds})
 	if err := resumed.Resume(bytes.NewReader(journal.Bytes()[:journal.Len()/3])); err != nil || resumed.Others() > 0 {
 		t.Fatalf("%v, %d results do not count", err, resumed.Others())
 	}
@@ -157,9 +163,9 @@ func TestEachShardGetsSeedsAndTakesWholeBlocksIfItCan(t *testing.T) {
 }
 
 func TestAFailureOfTheRunWithoutFaultsIsReported(t *testing.T) {
-	h := New(groundOf(t, small), Options{Seeds: format.Seeds{blockSize + 1}})
+	h := newHunt(groundOf(t, small), Options{Seeds: format.Seeds{search.BlockSize + 1}})
 	h.searchWith(t, 1, func(trial *Trial, _ *feedback.Record) *Result {
-		if len(trial.items) == 0 {
+		if len(trial.Origin.Items) == 0 {
 			return &Result{Finding: &Finding{Class: Unsettled, What: "it breaks by itself"}}
 		}
 		return &Result{}
@@ -197,7 +203,7 @@ func TestFeedbackHasMarginsMomentsAndPods(t *testing.T) {
 	if stays := r.Feedback.Stays["deployment/default/web"]; len(stays) != 8 {
 		t.Errorf("want four old and four new pods: %v", stays)
 	}
-	if plain := ran(t, trial.mustDecode()); plain.Digest != r.Digest {
+	if plain := ran(t, trials.MustDecode(trial)); plain.Digest != r.Digest {
 		t.Errorf("the digest is %s with feedback, and %s without", r.Digest, plain.Digest)
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // This file decides which trial comes next.
@@ -18,7 +20,7 @@ func (h *Hunt) Next() *Trial {
 		return t
 	}
 	if seed, ok := h.firstOpen(); ok {
-		return h.start(id{Seed: seed})
+		return h.start(trials.ID{Seed: seed})
 	}
 	return nil
 }
@@ -43,38 +45,38 @@ func (h *Hunt) firstOpen() (uint64, bool) {
 	}
 }
 
-func (h *Hunt) start(which id) *Trial {
+func (h *Hunt) start(which trials.ID) *Trial {
 	h.started[which] = true
 	return h.prepared(which)
 }
 
 // prepared returns a trial that knows whether it counts.
-func (h *Hunt) prepared(which id) *Trial {
+func (h *Hunt) prepared(which trials.ID) *Trial {
 	t := h.trial(which)
-	t.onlyTeaches = which.Calm || which.original() && !h.asksFor(which.Seed)
+	t.Origin.OnlyTeaches = which.Calm || which.Original() && !h.asksFor(which.Seed)
 	return t
 }
 
 // isOpen reports whether a seed is the hunt's, and has not been handed out.
 func (h *Hunt) isOpen(seed uint64) bool {
-	return h.mine(seed) && !h.known[id{Seed: seed}] && !h.started[id{Seed: seed}]
+	return h.mine(seed) && !h.known[trials.ID{Seed: seed}] && !h.started[trials.ID{Seed: seed}]
 }
 
 // firstReady returns the first trial for an open seed that needs no further result, other than those in taken.
-func (h *Hunt) firstReady(taken map[id]bool) (id, bool) {
-	isReady := func(which id) bool {
-		return !taken[which] && !h.started[which] && (which.Calm || len(h.search.missing(which.Seed)) == 0)
+func (h *Hunt) firstReady(taken map[trials.ID]bool) (trials.ID, bool) {
+	isReady := func(which trials.ID) bool {
+		return !taken[which] && !h.started[which] && (which.Calm || len(h.search.Missing(which.Seed)) == 0)
 	}
 	h.firstOpen()
 	for n := h.next; ; n++ {
 		seed, ok := h.seedAt(n)
 		if !ok {
-			return id{}, false
+			return trials.ID{}, false
 		}
 		if !h.isOpen(seed) {
 			continue
 		}
-		candidates := append(h.search.missing(seed), id{Seed: seed})
+		candidates := append(h.search.Missing(seed), trials.ID{Seed: seed})
 		if i := slices.IndexFunc(candidates, isReady); i >= 0 {
 			return candidates[i], true
 		}
@@ -92,12 +94,12 @@ func (h *Hunt) FollowUp() *Trial {
 }
 
 // Plan is the trial that was drawn for a seed. It first runs the trials that this depends on, unless Done has got their results.
-func (h *Hunt) Plan(seed uint64) *Trial { return h.trial(id{Seed: seed}) }
+func (h *Hunt) Plan(seed uint64) *Trial { return h.trial(trials.ID{Seed: seed}) }
 
 // catchUp runs the trials whose results a seed lacks.
 func (h *Hunt) catchUp(seed uint64) {
-	for _, which := range h.search.missing(seed) {
-		h.search.learn(which, h.trial(which).Run(context.Background()))
+	for _, which := range h.search.Missing(seed) {
+		h.search.Learn(which, h.trial(which).Run(context.Background()))
 	}
 }
 
@@ -134,8 +136,8 @@ func newSeedList(seeds format.Seeds) seedList {
 	l := seedList{places: map[uint64]uint64{}, blocks: map[uint64]uint64{}}
 	for _, seed := range slices.Compact(slices.Sorted(slices.Values(seeds))) {
 		l.places[seed] = uint64(len(l.places))
-		if _, known := l.blocks[blockNumber(seed)]; !known {
-			l.blocks[blockNumber(seed)] = uint64(len(l.blocks))
+		if _, known := l.blocks[search.BlockNumber(seed)]; !known {
+			l.blocks[search.BlockNumber(seed)] = uint64(len(l.blocks))
 		}
 	}
 	return l
@@ -145,9 +147,9 @@ func newSeedList(seeds format.Seeds) seedList {
 func (l seedList) isOf(shard batch.Shard, seed uint64) bool {
 	switch {
 	case len(l.places) == 0:
-		return shard.Has(blockNumber(seed) + 1)
+		return shard.Has(search.BlockNumber(seed) + 1)
 	case len(l.blocks) >= shard.Of:
-		return shard.Has(l.blocks[blockNumber(seed)] + 1)
+		return shard.Has(l.blocks[search.BlockNumber(seed)] + 1)
 	}
 	return shard.Has(l.places[seed]*uint64(min(shard.Of, len(l.places)))/uint64(len(l.places)) + 1)
 }

@@ -124,7 +124,7 @@ func (o *Outcome) whyFailed(findings int) string {
 			kinds = append(kinds, f.Shrunk.Triggers()...)
 		}
 	}
-	text := count(findings, "thing") + " broke in " + count(o.Tally().Runs, "run")
+	text := layout.Count(findings, "thing") + " broke in " + layout.Count(o.Tally().Runs, "run")
 	if o.options.Shards > 0 {
 		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
 	}
@@ -147,13 +147,14 @@ func (o *Outcome) history() (texts []string) {
 		if e.Build != batch.Build() {
 			why = fmt.Sprintf("the last hunt was done by another build (%s)", e.Build)
 		}
-		texts = append(texts, why+": beginning anew", fmt.Sprintf("its journal has %s with %s, and is kept as %s", count(e.Runs, "run"), count(e.Findings, "finding"), e.Path))
+		texts = append(texts, why+": beginning anew", fmt.Sprintf("its journal has %s with %s, and is kept as %s",
+			layout.Count(e.Runs, "run"), layout.Count(e.Findings, "finding"), e.Path))
 	}
 	if o.Resumed > 0 {
-		texts = append(texts, "going on after "+count(o.Resumed, "run")+" with these seeds; --fresh begins anew")
+		texts = append(texts, "going on after "+layout.Count(o.Resumed, "run")+" with these seeds; --fresh begins anew")
 	}
 	if n := o.Hunt.Others(); n > 0 {
-		texts = append(texts, count(n, "run")+" of earlier hunts with other seeds do not count here")
+		texts = append(texts, layout.Count(n, "run")+" of earlier hunts with other seeds do not count here")
 	}
 	if o.EarlierFolder != "" {
 		texts = append(texts, "what earlier hunts found is in "+o.EarlierFolder)
@@ -199,7 +200,7 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			n.Text = o.Scenario + ": " + n.Text
 			all.Notes = append(all.Notes, n)
 		}
-		if all.Extent = count(runs, "run"); len(o.options.Seeds) > 0 {
+		if all.Extent = layout.Count(runs, "run"); len(o.options.Seeds) > 0 {
 			all.Extent = layout.SeedRanges(o.options.Seeds) + ": " + all.Extent
 		}
 	}

@@ -10,6 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 const pair = `apiVersion: fauxkube.dev/v1alpha1
@@ -28,28 +31,30 @@ spec:
 
 // Like TestShrinkingFindsTheFaultsThatMatter, with real runs: two nodes crash among 28 faults of the control plane.
 func TestTwoRealFaultsOfThirty(t *testing.T) {
-	g, _, err := Survey(t.Context(), decoded(t, pair), 1)
+	g, _, err := plans.Survey(t.Context(), decoded(t, pair), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	harmless := slices.DeleteFunc(slices.Clone(faultKinds), func(k faultKind) bool { return k.takes != nothing || k.follow != nil || k.longest > time.Minute })
-	p, l := &plan{window: longestWindow}, newLedger(g, DefaultBudget)
-	for i := 0; len(p.items) < 30; i++ {
-		if n := len(p.items); n == 11 || n == 23 {
-			node := g.nodes[n/20]
+	harmless := slices.DeleteFunc(slices.Clone(plans.FaultKinds), func(k plans.FaultKind) bool {
+		return k.Takes != plans.Nothing || k.Follow != nil || k.Longest > time.Minute
+	})
+	p, l := &plans.Plan{Window: plans.LongestWindow}, plans.NewLedger(g, DefaultBudget)
+	for i := 0; len(p.Items) < 30; i++ {
+		if n := len(p.Items); n == 11 || n == 23 {
+			node := g.Nodes[n/20]
 			crash := &fault.NodeChaos{Action: "crash", Selector: fault.Selector{Nodes: []string{node}}, Duration: format.Duration(4 * minute)}
-			p.inject(p.add(g, "node crash", entry{}), 12*minute+time.Duration(n)*second, crash)
+			p.Inject(p.Add(g, "node crash", plans.Entry{}), 12*minute+time.Duration(n)*second, crash)
 			continue
 		}
-		p.addFault(g, l, harmless, newDraws(1, fmt.Sprint(i)))
+		p.AddFault(g, l, harmless, plans.NewDraws(1, fmt.Sprint(i)))
 	}
-	s, err := g.apply(p, 1)
+	s, err := g.Apply(p, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	trial := &Trial{Seed: 1, Scenario: string(format.Encode(s)), items: p.items}
-	for _, step := range p.steps {
-		trial.added = append(trial.added, step.Name)
+	trial := &Trial{Origin: trials.Origin{Items: p.Items}, Seed: 1, Scenario: string(format.Encode(s))}
+	for _, step := range p.Steps {
+		trial.Origin.Added = append(trial.Origin.Added, step.Name)
 	}
 	found := trial.Run(t.Context()).Finding
 	if found == nil || found.What != "a node is ready" {
@@ -67,7 +72,8 @@ func TestTwoRealFaultsOfThirty(t *testing.T) {
 
 // A finding about an application is shown with that application and cluster, and with faults as far apart as they were.
 func TestShrinkingKeepsTheApplication(t *testing.T) {
-	trial := &Trial{Seed: 1, added: []string{"first", "needless", "second"}, Scenario: string(format.Encode(decoded(t, small+`  - {name: more, at: 7s, kubectl: scale deployment web --replicas=5}
+	trial := &Trial{Origin: trials.Origin{Added: []string{"first", "needless", "second"}}, Seed: 1,
+		Scenario: string(format.Encode(decoded(t, small+`  - {name: more, at: 7s, kubectl: scale deployment web --replicas=5}
   - {name: first, at: 13s, kubectl: cordon node-0}
   - {name: needless, at: 1m, kubectl: cordon node-1}
   - {name: second, at: 3m24s, kubectl: cordon node-2}
@@ -104,9 +110,9 @@ func (hitsThePod) Run(_ context.Context, next func() *Trial, done func(*Trial, *
 
 func TestShrinkingDropsWhatOnlyMovedThePods(t *testing.T) {
 	g := field(t)
-	trial := New(g, Options{}).trialWith(
-		move{kind: kind{operation: operationNamed(rollOut)}, workload: &g.workloads[0], at: minute},
-		move{kind: kind{operation: operationNamed(drain)}, who: "node-2", at: 5 * minute, lasts: minute},
+	trial := newHunt(g, Options{}).trialWith(
+		plans.Move{Kind: plans.Kind{Operation: plans.OperationNamed(timeline.RollOut)}, Workload: &g.Workloads[0], At: minute},
+		plans.Move{Kind: plans.Kind{Operation: plans.OperationNamed(timeline.Drain)}, Who: "node-2", At: 5 * minute, Lasts: minute},
 	)
 	small, err := Shrink(t.Context(), hitsThePod{}, trial, &Finding{Class: Expectation, What: "it breaks"})
 	if err != nil || small.Faults() != 1 || !strings.Contains(small.Scenario, "drain node-0") {

@@ -9,6 +9,13 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 )
 
@@ -53,14 +60,15 @@ func TestABlockedDrainIsRepeatedInTheStateThatBlockedIt(t *testing.T) {
 	g := groundOf(t, fourReplicas+`  - {name: few, kubectl: scale deployment/web --replicas=3}
   - {after: few+25m, kubectl: scale deployment/web --replicas=5}
 `)
-	nodes := g.nodesOfFirst(2 * minute)
-	p := &plan{luck: g.surveyLuck(), window: g.window()}
-	p.placeOperation(newLedger(g, DefaultBudget), operationNamed(drain), &drawnOperation{ground: g, node: nodes[0]}, 2*minute, second)
-	s, err := g.apply(g.alone(p, inPlace, DefaultBudget, g.record), 1)
+	nodes := nodesOfFirst(g, 2*minute)
+	p := &plans.Plan{Luck: g.SurveyLuck(), Window: g.Window()}
+	p.PlaceOperation(plans.NewLedger(g, DefaultBudget), plans.OperationNamed(timeline.Drain),
+		&plans.DrawnOperation{Ground: g, Node: nodes[0]}, 2*minute, second)
+	s, err := g.Apply(g.Alone(p, plans.InPlace, DefaultBudget, g.Record), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f := ran(t, s).Lead(); f == nil || f.Subject != p.items[0].step || f.Reason != reports.ReasonDisruptionBudget {
+	if f := ran(t, s).Lead(); f == nil || f.Subject != p.Items[0].Step || f.Reason != reports.ReasonDisruptionBudget {
 		t.Errorf("want the blocked drain, got %v", f)
 	}
 }
@@ -68,11 +76,12 @@ func TestABlockedDrainIsRepeatedInTheStateThatBlockedIt(t *testing.T) {
 // The drained node has lost its pod when the scenario is at rest, and a drain of any other would hang.
 func TestABlockedDrainIsRepeatedWhereItsWorkloadHasGone(t *testing.T) {
 	g := groundOf(t, fourReplicas+"  - {after: ready+3m, kubectl: scale deployment/web --replicas=1}\n")
-	before, after := g.nodesOfFirst(2*minute), g.nodesOfFirst(g.window())
+	before, after := nodesOfFirst(g, 2*minute), nodesOfFirst(g, g.Window())
 	emptied := before[slices.IndexFunc(before, func(node string) bool { return node != after[0] })]
-	p := &plan{window: g.window()}
-	p.placeOperation(newLedger(g, DefaultBudget), operationNamed(drain), &drawnOperation{ground: g, node: emptied}, 2*minute, second)
-	s, err := g.apply(g.alone(p, 0, DefaultBudget, g.record), 1)
+	p := &plans.Plan{Window: g.Window()}
+	p.PlaceOperation(plans.NewLedger(g, DefaultBudget), plans.OperationNamed(timeline.Drain),
+		&plans.DrawnOperation{Ground: g, Node: emptied}, 2*minute, second)
+	s, err := g.Apply(g.Alone(p, 0, DefaultBudget, g.Record), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,19 +92,19 @@ func TestABlockedDrainIsRepeatedWhereItsWorkloadHasGone(t *testing.T) {
 
 func TestALongBlindnessOfTheControlPlaneIsBeyondTheBudget(t *testing.T) {
 	for lasts, isBeyond := range map[format.Duration]bool{format.Duration(30 * second): false, format.Duration(12 * minute): true} {
-		g, p := &Ground{scenario: decoded(t, fourReplicas)}, &plan{}
+		g, p := &plans.Ground{Facts: surveys.Facts{Scenario: decoded(t, fourReplicas)}}, &plans.Plan{}
 		frozen := &fault.WatchChaos{
 			Action: "freeze", Component: "controller-manager", Resources: []string{"endpointslices"}, Duration: lasts,
 		}
-		p.inject(p.add(g, "frozen watch", entry{}), 0, frozen)
-		if how := g.exceedsInEffect(p, p.items, DefaultBudget); (how != "") != isBeyond {
+		p.Inject(p.Add(g, "frozen watch", plans.Entry{}), 0, frozen)
+		if how := g.ExceedsInEffect(p, p.Items, DefaultBudget); (how != "") != isBeyond {
 			t.Errorf("a freeze of %v exceeds the budget by %q", lasts, how)
 		}
 	}
 }
 
 func TestShrinkingKeepsWaitsAndTheCause(t *testing.T) {
-	trial := &Trial{Seed: 1, added: []string{"first"},
+	trial := &Trial{Origin: trials.Origin{Added: []string{"first"}}, Seed: 1,
 		Scenario: string(format.Encode(decoded(t, fourReplicas+`  - {name: calm, wait: "true"}
   - {name: first, at: 13s, kubectl: cordon node-0}
 `)))}
@@ -107,8 +116,8 @@ func TestShrinkingKeepsWaitsAndTheCause(t *testing.T) {
 	causedBy := func(kind reports.CauseKind) *Finding {
 		return &Finding{Class: Expectation, Reported: &reports.Finding{Subject: "e", Cause: &reports.RootCause{Kind: kind}}}
 	}
-	s := &shrinker{scenario: decoded(t, fourReplicas), want: causedBy(reports.CauseNode)}
-	if !s.isWanted(causedBy(reports.CauseNode)) || s.isWanted(causedBy(reports.CauseScheduling)) {
+	s := &shrink.Shrinker{Scenario: decoded(t, fourReplicas), Want: causedBy(reports.CauseNode)}
+	if !s.IsWanted(causedBy(reports.CauseNode)) || s.IsWanted(causedBy(reports.CauseScheduling)) {
 		t.Error("only the finding with the same cause must count")
 	}
 }
@@ -131,9 +140,9 @@ func TestAHuntSaysWhetherItStillReachesNewStates(t *testing.T) {
 	g := groundOf(t, fourReplicas)
 	for lastNew, want := range map[uint64]string{5: "5 states; the last 35 seeds reached no new one",
 		38: "seed 38 still reached a new one"} {
-		h := New(g, Options{Random: true})
+		h := newHunt(g, Options{Random: true})
 		for _, seed := range slices.Backward(seedsUpTo(40)) {
-			h.exploration.add(&Trial{id: id{Seed: seed}}, &Result{States: []State{State(min(seed, lastNew))}})
+			h.exploration.add(&Trial{Origin: trials.Origin{ID: trials.ID{Seed: seed}}}, &Result{States: []State{State(min(seed, lastNew))}})
 		}
 		if got := h.explored(); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
@@ -146,12 +155,12 @@ func TestAHuntSaysWhetherItStillReachesNewStates(t *testing.T) {
 }
 
 // nodesOfFirst returns the nodes of the first workload at a time of the survey.
-func (g *Ground) nodesOfFirst(at time.Duration) []string {
-	return aim{record: g.record, workload: &g.workloads[0], at: at}.nodes(g)
+func nodesOfFirst(g *plans.Ground, at time.Duration) []string {
+	return search.Aim{Record: g.Record, Workload: &g.Workloads[0], At: at}.Nodes(g)
 }
 
 func TestRequestsThatAreExpectedToFailAreNoFindingWithoutTheirExpectation(t *testing.T) {
-	h := New(groundOf(t, small+`  - {name: lost, after: up+20s, requests: {url: "http://nowhere.default/", count: 2}}
+	h := newHunt(groundOf(t, small+`  - {name: lost, after: up+20s, requests: {url: "http://nowhere.default/", count: 2}}
   expect: [{name: all fail, finally: "requests('lost').failed > 0"}]
   hunt: {ignore: [all fail]}
 `), Options{})
@@ -162,7 +171,7 @@ func TestRequestsThatAreExpectedToFailAreNoFindingWithoutTheirExpectation(t *tes
 
 func TestBlockedDrainsAreOneFindingWhereverTheyAreInAPlan(t *testing.T) {
 	failed := func(step string) *Finding {
-		return findingOf(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Subject: step})
+		return findings.Of(&reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepFailed, Subject: step})
 	}
 	if !failed("drain-5").Same(failed("drain-8")) || failed("deploy-1").Same(failed("deploy-2")) {
 		t.Error("only the numbers of added drains must make no difference")

@@ -7,15 +7,21 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 func TestAnUpgradeNeedsADisruptionBudget(t *testing.T) {
 	for _, evictable := range []int{1, 3} {
-		h := New(groundOf(t, fmt.Sprintf(slowWeb, evictable, "Deployment", "paused: false", "")), Options{})
-		nodes := aim{record: h.ground.record, workload: &h.ground.workloads[0], at: 3 * minute}.nodes(h.ground)
-		trial := h.trialWith(move{kind: kind{operation: operationNamed(drain)}, who: nodes[0], others: nodes[1:], at: 3 * minute})
+		h := newHunt(groundOf(t, fmt.Sprintf(slowWeb, evictable, "Deployment", "paused: false", "")), Options{})
+		nodes := search.Aim{Record: h.ground.Record, Workload: &h.ground.Workloads[0], At: 3 * minute}.Nodes(h.ground)
+		trial := h.trialWith(plans.Move{
+			Kind: plans.Kind{Operation: plans.OperationNamed(timeline.Drain)}, Who: nodes[0], Others: nodes[1:], At: 3 * minute,
+		})
 		r := trial.Run(t.Context())
-		if h.Done(trial, r); h.Failed() != (evictable > 1) || r.Invalid != "" || len(r.Failed) > 0 || len(trial.items) != 3 {
+		if h.Done(trial, r); h.Failed() != (evictable > 1) || r.Invalid != "" || len(r.Failed) > 0 || len(trial.Origin.Items) != 3 {
 			t.Errorf("with %d evictable: %+v", evictable, r)
 		}
 	}
@@ -25,7 +31,7 @@ func TestAnOutageWithoutRoomToSurgeOnlyWarns(t *testing.T) {
 	text := fmt.Sprintf(slowWeb, 1, "Deployment", "strategy: {rollingUpdate: {maxUnavailable: 1}}",
 		"  - {at: 2m, kubectl: rollout restart deployment/web}\n  - {at: 130s, kubectl: delete pods --all}\n")
 	trial := &Trial{Seed: 1, Scenario: strings.Replace(text, "image: web,", "image: web, ports: [{containerPort: 80, hostPort: 80}],", 1)}
-	h, r := New(field(t), Options{}), trial.Run(t.Context())
+	h, r := newHunt(field(t), Options{}), trial.Run(t.Context())
 	if h.Done(trial, r); h.Failed() || len(h.excused.notes()) != 1 {
 		t.Errorf("want only a warning: %+v", r)
 	}
@@ -46,10 +52,11 @@ func TestAnAcceptedOutageCoversAlways(t *testing.T) {
 }
 
 func TestADrainThatFinishesAloneDoesNotWarn(t *testing.T) {
-	h := New(field(t), Options{})
-	h.kinds[drain] = &KindFigures{Kind: drain, Failed: 1}
+	h := newHunt(field(t), Options{})
+	h.kinds[timeline.Drain] = &KindFigures{Kind: timeline.Drain, Failed: 1}
 	for _, f := range []*Finding{nil, {Class: Step}} {
-		h.repeatFailedOperations(&Trial{id: id{Alone: 1}, items: []item{{kind: drain}}}, &Result{Finding: f})
+		h.repeatFailedOperations(&Trial{Origin: trials.Origin{ID: trials.ID{Alone: 1}, Items: []plans.Item{{Kind: timeline.Drain}}}},
+			&Result{Finding: f})
 		if slices.ContainsFunc(h.Omissions(), func(s string) bool { return strings.Contains(s, "drain failed") }) != (f != nil) {
 			t.Errorf("after %v: %v", f, h.Omissions())
 		}

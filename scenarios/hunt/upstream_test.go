@@ -9,35 +9,38 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 )
 
 // Without its repair, the scenario of each bug of Kubernetes leads to a finding that names it. That fails a hunt unless it is ignored.
 func TestUpstreamBugsAreRecognized(t *testing.T) {
-	for _, b := range upstreamBugs {
-		s, err := library.Load(b.name)
+	for _, b := range findings.UpstreamBugs {
+		s, err := library.Load(b.Name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		g, spec := field(t), &s.Spec
-		g.scenario, s.Source, spec.Expect = s, nil, nil
+		g.Scenario, s.Source, spec.Expect = s, nil, nil
 		spec.Steps = spec.Steps[:len(spec.Steps)-1]
-		if b.name == "stale-endpoints" || b.name == "leaked-replicaset" { // Their runs would end before anything fails.
+		if b.Name == "stale-endpoints" || b.Name == "leaked-replicaset" { // Their runs would end before anything fails.
 			spec.Steps = append(spec.Steps, format.Step{
 				Name: "addresses", At: format.Duration(15 * minute), HasAt: true, Within: format.Duration(second),
-				Do: scenarios.Wait(addressCheck("default/missing")),
+				Do: scenarios.Wait(findings.AddressCheck("default/missing")),
 			})
 		}
 		trial := &Trial{Seed: 1, Scenario: string(format.Encode(s))}
 		r := trial.Run(t.Context())
-		if r.Finding == nil || r.Finding.Upstream != b.name || upstreamBugOf(r.Finding, nil) != "" {
-			t.Fatalf("%s leads to %+v %s", b.name, r.Finding, r.Invalid)
+		if r.Finding == nil || r.Finding.Upstream != b.Name || findings.UpstreamBugOf(r.Finding, nil) != "" {
+			t.Fatalf("%s leads to %+v %s", b.Name, r.Finding, r.Invalid)
 		}
-		for _, ignore := range [][]string{nil, {b.name}} {
+		for _, ignore := range [][]string{nil, {b.Name}} {
 			spec.Hunt.Ignore = ignore
-			h := New(g, Options{})
+			h := newHunt(g, Options{})
 			h.Done(trial, r)
-			if noted := strings.Contains(strings.Join(h.Omissions(), " "), "ignored bug "+b.name); h.Failed() == noted || noted != (ignore != nil) {
+			if noted := strings.Contains(strings.Join(h.Omissions(), " "), "ignored bug "+b.Name); h.Failed() == noted ||
+				noted != (ignore != nil) {
 				t.Errorf("with %v ignored, failed: %t, noted: %t", ignore, h.Failed(), noted)
 			}
 		}
@@ -58,7 +61,7 @@ func TestAReplacedClaimAloneIsNotStale(t *testing.T) {
 		t.Fatalf("the run ends with %+v %s", r.Finding, r.Invalid)
 	}
 	symptom := &Finding{Reported: &reports.Finding{Reason: "FailedMount"}}
-	if bug := upstreamBugOf(symptom, r.metBugs); bug != "" {
+	if bug := findings.UpstreamBugOf(symptom, trials.MetBugs(r)); bug != "" {
 		t.Errorf("a failed mount would count as %s", bug)
 	}
 }
@@ -87,7 +90,7 @@ func TestWhichPodsARebootLeavesWithoutASandbox(t *testing.T) {
 		trial := &Trial{Seed: 1, Scenario: fmt.Sprintf(scenario, c.spec, c.at)}
 		r := trial.Run(t.Context())
 		symptom := &Finding{Reported: &reports.Finding{Reason: "SandboxLost"}}
-		if marked := upstreamBugOf(symptom, r.metBugs); marked != c.want {
+		if marked := findings.UpstreamBugOf(symptom, trials.MetBugs(r)); marked != c.want {
 			t.Errorf("%s, at %s: marked as %q, want %q", c.spec, c.at, marked, c.want)
 		}
 		if r.Invalid != "" || (r.Finding == nil) != (c.want == "") || r.Finding != nil && r.Finding.Upstream != c.want {
@@ -108,13 +111,13 @@ const fullDisk = "  - {at: 30s, chaos: {kind: NodeChaos, spec: {action: disk-ful
 func TestAFloodEndsATrialAndItsStory(t *testing.T) {
 	trial := &Trial{Seed: 1, Scenario: surging + fullDisk}
 	r := trial.Run(t.Context())
-	if r.Finding == nil || r.Finding.Upstream != floodBug || r.Simulated > 180 {
+	if r.Finding == nil || r.Finding.Upstream != findings.FloodBug || r.Simulated > 180 {
 		t.Fatalf("after %.0f s: %+v %s", r.Simulated, r.Finding, r.Invalid)
 	}
 	if told, err := Tell(t.Context(), Here{}, trial, r.Finding, ""); err != nil || told.At > 3*minute {
 		t.Errorf("%v, %+v", err, told)
 	}
-	h := New(groundOf(t, surging+"  hunt: {ignore: [daemonset-flood]}\n"), Options{Random: true})
+	h := newHunt(groundOf(t, surging+"  hunt: {ignore: [daemonset-flood]}\n"), Options{Random: true})
 	h.Done(h.Next(), r)
 	if h.Failed() || h.Idle() == nil || !strings.Contains(h.Idle().Error(), "no run came to its end") {
 		t.Errorf("a hunt with only that run has failed: %t, and is idle: %v", h.Failed(), h.Idle())

@@ -6,19 +6,13 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
-
-// vanishedNotes returns the value of Result.Vanished.
-func vanishedNotes(report *reports.Report) []reports.Note {
-	return slices.DeleteFunc(report.AllNotes(), func(n reports.Note) bool {
-		return n.Code != reports.CodePodLost && n.Code != reports.CodeFailedAndRemoved && n.Code != reports.CodeJobReplaced
-	})
-}
 
 // vanishing is a note of Result.Vanished with the number of trials that had it. The text is that of the first of them.
 type vanishing struct {
 	note  reports.Note
-	first id
+	first trials.ID
 	runs  int
 }
 
@@ -26,8 +20,8 @@ func (h *Hunt) countVanished(t *Trial, r *Result) {
 	for _, n := range r.Vanished {
 		key := string(n.Code) + " " + n.Subject
 		v := h.vanished[key]
-		if v.runs++; v.runs == 1 || t.id.compare(v.first) < 0 {
-			v.note, v.first = n, t.id
+		if v.runs++; v.runs == 1 || t.Origin.ID.Compare(v.first) < 0 {
+			v.note, v.first = n, t.Origin.ID
 		}
 		h.vanished[key] = v
 	}

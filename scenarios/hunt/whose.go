@@ -20,20 +20,3 @@ func (f *Found) whoseText() string {
 	}
 	return whoseTexts[f.Whose]
 }
-
-// whose says whose bug a finding is. planted says that its run had planted bugs.
-func (f *Finding) whose(planted bool) reports.Whose {
-	switch {
-	case f.Class == Controller:
-		return reports.OfController
-	case f.Upstream != "":
-		return reports.OfKubernetesKnown
-	case planted && f.Class != Outage:
-		return reports.OfKubernetesPlanted
-	case f.Class == Promise, f.checksAddresses(), f.reported().Code == reports.CodeOrphaned:
-		return reports.OfKubernetesGuarantee
-	case f.Class.isBug():
-		return reports.OfSimulator
-	}
-	return reports.OfApplication
-}

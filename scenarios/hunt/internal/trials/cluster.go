@@ -1,0 +1,28 @@
+package trials
+
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+)
+
+// clusters has the files of keepCluster that this process has read.
+var clusters memo.Cache
+
+type clusterPath string
+
+// ClusterAt returns the cache for scenarios that name a file of keepCluster.
+func ClusterAt(path string) (*memo.Cache, error) {
+	return memo.Get(&clusters, clusterPath(path), func() (*memo.Cache, error) {
+		s, err := scenarios.FromCluster(filepath.Base(path), scenarios.ClusterOptions{Read: func(name string) ([]byte, error) {
+			return folders.Disk(filepath.Dir(path) + string(os.PathSeparator) + name)
+		}})
+		if err != nil {
+			return nil, err
+		}
+		return s.Cache, nil
+	})
+}

@@ -1,0 +1,5 @@
+// Package trials runs one scenario with one seed, and returns what a hunt needs of its report.
+//
+// A [Trial] is the text of an ordinary scenario file and a seed. It can therefore run in another process, and be kept as a file.
+// Its [Result] is stored in journals and in the parts of shards. A [Runner] runs many trials.
+package trials
