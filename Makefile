@@ -297,18 +297,19 @@ lint-kubernetes:
 
 # etcd, NATS and their clients in bin/services, and the servers with known bugs. The first build takes about five minutes of processor time.
 SERVICES_BIN = $(CURDIR)/bin/services
-.PHONY: services lint-services
+.PHONY: services hunt-services lint-services
 services: build
-	cd scenarios/services && for system in etcd nats; do \
-	  $(CURDIR)/bin/fauxkube build ./$$system/server -o $(SERVICES_BIN)/$$system && \
-	  $(CURDIR)/bin/fauxkube build ./$$system/client -o $(SERVICES_BIN)/$$system-client && \
-	  $(CURDIR)/bin/fauxkube build ./$$system/server -o $(SERVICES_BIN)/$$system-faulty -- -modfile faulty.mod || exit 1; \
-	done
+	scenarios/services/build $(CURDIR)/bin/fauxkube $(SERVICES_BIN) etcd etcd-client etcd-3.5.0 nats nats-client nats-2.10.22
 
 # Those programs under faults, and the speed of three idle members of etcd. See scenarios/services/README.md.
 long-services: services
-	cd scenarios/services && $(LONG_TEST) ./etcd/client
+	cd scenarios/services && $(LONG_TEST) ./etcd/client ./nats/client
 	cd scenarios/services && $(VERBOSE_TEST) . -bench . -benchtime 1x -program $(CURDIR)/bin/fauxkube -programs $(SERVICES_BIN)
+
+# Hunts for one published bug, such as BUG=etcd-14370. It is not part of check-long, because hunts do not find each of them.
+hunt-services: build
+	cd scenarios/services && $(VERBOSE_TEST) . -run '^TestAHuntFindsAPublishedBug$$' -bug $(or $(BUG),$(error set BUG, such as BUG=etcd-14370)) \
+	  -program $(CURDIR)/bin/fauxkube -programs $(SERVICES_BIN)
 
 lint-services:
 	$(GO) vet -C scenarios/services -tags long,$(TAGS) ./...

@@ -1,5 +1,5 @@
 // This module holds the programs that `make services` builds, so that no other module imports them.
-// faulty.mod is the same for versions with known bugs.
+// The script build derives other versions from it.
 module github.com/fauxkube/fauxkube/scenarios/services
 
 go 1.26.0
@@ -8,6 +8,7 @@ require (
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/nats-io/nats-server/v2 v2.10.23
 	github.com/nats-io/nats.go v1.36.0
+	go.etcd.io/etcd/api/v3 v3.6.18
 	go.etcd.io/etcd/client/pkg/v3 v3.6.18
 	go.etcd.io/etcd/client/v3 v3.6.18
 	go.etcd.io/etcd/server/v3 v3.6.18
@@ -54,7 +55,6 @@ require (
 	github.com/tmc/grpc-websocket-proxy v0.0.0-20201229170055-e5319fda7802 // indirect
 	github.com/xiang90/probing v0.0.0-20190116061207-43a291ad63a2 // indirect
 	go.etcd.io/bbolt v1.4.4 // indirect
-	go.etcd.io/etcd/api/v3 v3.6.18 // indirect
 	go.etcd.io/etcd/pkg/v3 v3.6.18 // indirect
 	go.etcd.io/raft/v3 v3.6.0 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.1 // indirect

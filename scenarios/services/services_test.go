@@ -55,6 +55,11 @@ func withClient(scenario, server string) setup {
 	return setup{scenario, server, []string{"--program", "client=" + filepath.Join(*programs, filepath.Dir(scenario)+"-client")}}
 }
 
+func (s setup) serverFlag() string {
+	image, _, _ := strings.Cut(s.server, "-")
+	return "--program=" + image + "=" + filepath.Join(*programs, s.server)
+}
+
 func (s setup) run(tb testing.TB, seed int) (r report) {
 	tb.Helper()
 	if *program == "" {
@@ -64,8 +69,7 @@ func (s setup) run(tb testing.TB, seed int) (r report) {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	server := filepath.Dir(s.scenario) + "=" + filepath.Join(*programs, s.server)
-	arguments := []string{"run", scenario, fmt.Sprint("--seed=", seed), "--program", server, "--json=-", "--no-experiments"}
+	arguments := []string{"run", scenario, fmt.Sprint("--seed=", seed), s.serverFlag(), "--json=-", "--no-experiments"}
 	arguments = append(arguments, "--second-runs=0") // A later flag can replace it.
 	var messages bytes.Buffer
 	command := exec.CommandContext(tb.Context(), *program, append(arguments, s.flags...)...)
@@ -81,6 +85,17 @@ func (s setup) run(tb testing.TB, seed int) (r report) {
 	r.processorTime = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	tb.Logf("%s, seed %d: %s, with %.1f s of processor time", s.server, seed, r.Verdict, r.processorTime.Seconds())
 	return r
+}
+
+// clientText returns the client's last lines in a failed run.
+func (r report) clientText() string {
+	var lines []string
+	for _, l := range r.Printed {
+		if l.Container == "client" {
+			lines = append(lines, l.Text)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 func has(remarks []remark, code string) bool {
@@ -101,9 +116,8 @@ func wantSymptom(t *testing.T, s setup, symptom string) int {
 	const mostSeeds = 40
 	for seed := 1; seed <= mostSeeds; seed++ {
 		r := s.run(t, seed)
-		i := slices.IndexFunc(r.Printed, func(l line) bool { return l.Container == "client" && strings.Contains(l.Text, symptom) })
-		if i >= 0 && has(r.Findings, "program-failed") {
-			t.Log(r.Printed[i].Text)
+		if text := r.clientText(); strings.Contains(text, symptom) && has(r.Findings, "program-failed") {
+			t.Log(text)
 			return seed
 		}
 		wantHeld(t, r)
@@ -143,9 +157,9 @@ func TestKnownBugsAppearAndControlsHold(t *testing.T) {
 		faulty, control setup
 		symptom         string
 	}{
-		{withClient("etcd/lost-write.yaml", "etcd-faulty"), withClient("etcd/lost-write.yaml", "etcd"), "has lost the write"},
-		{withClient("etcd/divergence.yaml", "etcd-faulty"), withClient("etcd/divergence.yaml", "etcd"), "have diverged"},
-		{withClient("nats/kills.yaml", "nats-faulty"), withClient("nats/kills.yaml", "nats"), "the stream does not exist"},
+		{withClient("etcd/lost-write.yaml", "etcd-3.5.0"), withClient("etcd/lost-write.yaml", "etcd"), "has lost a write"},
+		{withClient("etcd/divergence.yaml", "etcd-3.5.0"), withClient("etcd/divergence.yaml", "etcd"), "have diverged"},
+		{withClient("nats/kills.yaml", "nats-2.10.22"), withClient("nats/kills.yaml", "nats"), "the stream does not exist"},
 		{power, power.withSettings("sync", "INTERVAL=always"), "confirmed data is lost"},
 	} {
 		t.Run(filepath.Base(bug.faulty.scenario), func(t *testing.T) {

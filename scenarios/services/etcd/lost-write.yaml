@@ -12,30 +12,7 @@ spec:
     - {name: node, count: 1, zones: [a]}
     - {name: client, count: 1, taints: [{key: client, effect: NoSchedule}]}
   steps:
-  - kubectl: apply -f -
-    manifest: |
-      apiVersion: v1
-      kind: Service
-      metadata: {name: etcd}
-      spec: {selector: {app: etcd}, ports: [{port: 2379}]}
-      ---
-      apiVersion: apps/v1
-      kind: StatefulSet
-      metadata: {name: etcd}
-      spec:
-        selector: {matchLabels: {app: etcd}}
-        volumeClaimTemplates:
-        - metadata: {name: data}
-          spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-        template:
-          metadata: {labels: {app: etcd}}
-          spec:
-            containers:
-            - name: etcd
-              image: etcd
-              args: [--data-dir=/data/etcd, "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://etcd:2379"]
-              readinessProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 2}
-              volumeMounts: [{name: data, mountPath: /data}]
+  - kubectl: apply -f single.yaml
   - {name: up, wait: "ready(get('StatefulSet', 'default/etcd'))"}
   - kubectl: apply -f -
     manifest: |

@@ -1,70 +1,131 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"time"
+	"strconv"
+	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// lastKey is written after the load. A member that has it must have applied all earlier writes.
+var (
+	errNotRecovered = errors.New("etcd has not recovered")
+	errDiverged     = errors.New("the members have diverged")
+	errLost         = errors.New("a member has lost a write")
+	errTwice        = errors.New("a member has applied a write twice")
+)
+
+// lastKey is written after the load. A member that has it must have applied all confirmed writes.
 const lastKey = "last"
 
-// checkMembers compares all revisions of each member with the confirmed writes. So it also finds a lost write that nobody tried to read.
-func checkMembers(members []*clientv3.Client, confirmed []operation) error {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-	if err := writeLastKey(ctx, members[0]); err != nil {
-		return fmt.Errorf("etcd has not recovered: %w", err)
-	}
-	var problems []error
-	var first []string
-	for i, member := range members {
-		values, err := writtenValues(ctx, member)
-		if err != nil {
-			return fmt.Errorf("member %d has not recovered: %w", i, err)
-		}
-		for _, o := range confirmed {
-			if !slices.Contains(values, o.value) {
-				const lost = "member %d has lost the write %s=%s, confirmed at %s"
-				problems = append(problems, fmt.Errorf(lost, i, o.key, o.value, o.time.Format("15:04:05.000")))
-			}
-		}
-		if i == 0 {
-			first = values
-		} else if !slices.Equal(values, first) {
-			problems = append(problems, fmt.Errorf("members 0 and %d have diverged, with %d and %d revisions", i, len(first), len(values)))
-		}
-	}
-	return errors.Join(problems...)
+// A state is what a member had when lastKey was created. After that, failed writes can still arrive, and leases expire.
+type state struct {
+	revision int64
+	entries  map[string]entry
 }
 
-func writeLastKey(ctx context.Context, member *clientv3.Client) error {
-	for {
-		err := perform(member, &operation{key: lastKey, write: true})
-		if err == nil || ctx.Err() != nil {
+type entry struct {
+	value             string
+	version, revision int64
+}
+
+// finalStates returns the states of the members, up to the first one that does not recover.
+func finalStates(members []member, h *history) ([]state, error) {
+	var states []state
+	for _, m := range members {
+		w := worker{name: fmt.Sprint(lastKey, m.number), member: m, history: h}
+		var s state
+		var err error
+		if !waitUntil(patience, func() bool {
+			s, err = finalState(&w)
+			return err == nil
+		}) {
+			return states, fmt.Errorf("%w: member %d: %w", errNotRecovered, m.number, err)
+		}
+		states = append(states, s)
+	}
+	return states, nil
+}
+
+func finalState(w *worker) (state, error) {
+	if err := w.perform(put, lastKey); err != nil {
+		return state{}, err
+	}
+	for key := range keys {
+		if err := w.perform(get, fmt.Sprint("key-", key)); err != nil {
+			return state{}, err
+		}
+	}
+	s := state{entries: map[string]entry{}}
+	err := w.member.call(func(ctx context.Context) error {
+		last, err := w.member.Get(ctx, lastKey)
+		if err != nil {
 			return err
 		}
-		time.Sleep(time.Second)
-	}
+		if len(last.Kvs) == 0 {
+			return errors.New("it lacks the last key")
+		}
+		s.revision = last.Kvs[0].CreateRevision
+		all, err := w.member.Get(ctx, "", clientv3.WithPrefix(), clientv3.WithRev(s.revision))
+		if err != nil {
+			return err
+		}
+		for _, kv := range all.Kvs {
+			s.entries[string(kv.Key)] = entry{string(kv.Value), kv.Version, kv.ModRevision}
+		}
+		return nil
+	})
+	return s, err
 }
 
-// writtenValues returns the value of each revision before that of lastKey.
-func writtenValues(ctx context.Context, member *clientv3.Client) ([]string, error) {
-	var values []string
-	for answer := range member.Watch(ctx, "", clientv3.WithPrefix(), clientv3.WithRev(1)) {
-		if err := answer.Err(); err != nil {
-			return nil, err
-		}
-		for _, event := range answer.Events {
-			if string(event.Kv.Key) == lastKey {
-				return values, nil
-			}
-			values = append(values, string(event.Kv.Value))
+func checkEqual(states []state) error {
+	for i, s := range states {
+		if !maps.Equal(s.entries, states[0].entries) {
+			return fmt.Errorf("%w: members 0 and %d differ, with %d and %d revisions", errDiverged, i, states[0].revision, s.revision)
 		}
 	}
-	return nil, errors.New("its watch ended before the last write")
+	return nil
+}
+
+// checkCounters also finds a lost write that nobody tried to read. See worker.
+func checkCounters(states []state, operations []operation) error {
+	for i, s := range states {
+		if err := cmp.Or(s.checkVersions(), s.checkConfirmed(operations)); err != nil {
+			return fmt.Errorf("%w (member %d)", err, i)
+		}
+	}
+	return nil
+}
+
+func (s state) checkVersions() error {
+	for _, key := range slices.Sorted(maps.Keys(s.entries)) {
+		if !strings.HasPrefix(key, counterPrefix) {
+			continue
+		}
+		e := s.entries[key]
+		count, err := strconv.ParseInt(e.value, 10, 64)
+		switch {
+		case err != nil:
+			return fmt.Errorf("%s has a value that nobody wrote: %w", key, err)
+		case e.version < count:
+			return fmt.Errorf("%w: %s has version %d after %d writes", errLost, key, e.version, count)
+		case e.version > count:
+			return fmt.Errorf("%w: %s has version %d after %d writes", errTwice, key, e.version, count)
+		}
+	}
+	return nil
+}
+
+func (s state) checkConfirmed(operations []operation) error {
+	for _, o := range operations {
+		if !o.failed && o.key != lastKey && s.entries[o.counter].version < o.count {
+			return fmt.Errorf("%w: %v", errLost, o)
+		}
+	}
+	return nil
 }

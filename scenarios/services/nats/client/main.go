@@ -1,5 +1,5 @@
 // Command client publishes to a stream of NATS JetStream with three replicas. It exits with code 1 if the stream or a confirmed message
-// is missing in the end, or if too few messages were confirmed.
+// is missing in the end, or if NATS never recovers. Outages alone do not fail it.
 package main
 
 import (
@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"log"
-	"strconv"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -16,10 +15,24 @@ import (
 var (
 	servers = flag.String("servers", "", "the servers, separated by commas")
 	length  = flag.Duration("for", time.Minute, "how long to publish")
-	least   = flag.Int("least", 20, "the number of messages that must be confirmed")
+	least   = flag.Int("least", 20, "the number of messages that must be confirmed; the load is repeated until then")
 )
 
-const stream = "orders"
+const (
+	stream = "orders"
+	// patience is the time that NATS gets to recover. It is three times the kubelet's longest back-off.
+	patience = 15 * time.Minute
+	// denials is how often NATS must say that something does not exist. A server that is behind may say so for a while.
+	denials = 30
+)
+
+var (
+	errNoStream     = errors.New("confirmed data is lost: the stream does not exist")
+	errNoMessage    = errors.New("confirmed data is lost: a message does not exist")
+	errReplaced     = errors.New("confirmed data is lost: a message is replaced")
+	errNotRecovered = errors.New("NATS has not recovered")
+	errTooFew       = errors.New("too few messages were confirmed")
+)
 
 type message struct {
 	sequence uint64
@@ -52,18 +65,26 @@ func run() error {
 	if err != nil {
 		return fmt.Errorf("cannot create the stream: %w", err)
 	}
-	confirmed := publish(js)
-	log.Printf("%d messages were confirmed", len(confirmed))
-	if len(confirmed) < *least {
-		return fmt.Errorf("too few messages were confirmed: want %d", *least)
-	}
-	return check(js, confirmed)
+	return publishAndCheck(js)
 }
 
-func publish(js nats.JetStream) (confirmed []message) {
+func publishAndCheck(js nats.JetStreamContext) error {
+	var confirmed []message
+	end := time.Now().Add(*length + patience)
+	for round := 0; time.Now().Before(end); round++ {
+		confirmed = append(confirmed, publish(js, round)...)
+		log.Printf("%d messages were confirmed", len(confirmed))
+		if err := check(js, confirmed); err != nil || len(confirmed) >= *least {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: want %d", errTooFew, *least)
+}
+
+func publish(js nats.JetStream, round int) (confirmed []message) {
 	end := time.Now().Add(*length)
 	for n := 0; time.Now().Before(end); n++ {
-		text := strconv.Itoa(n)
+		text := fmt.Sprint(round, "-", n)
 		if answer, err := js.Publish(stream, []byte(text)); err == nil {
 			confirmed = append(confirmed, message{answer.Sequence, text})
 		}
@@ -79,26 +100,40 @@ func check(js nats.JetStreamManager, confirmed []message) error {
 			stored, err = js.GetMsg(stream, m.sequence)
 			return err
 		})
-		switch {
-		case errors.Is(err, nats.ErrStreamNotFound):
-			return errors.New("confirmed data is lost: the stream does not exist")
-		case errors.Is(err, nats.ErrMsgNotFound):
-			return fmt.Errorf("confirmed data is lost: message %d does not exist", m.sequence)
-		case err != nil:
-			return fmt.Errorf("NATS has not recovered: %w", err)
-		case string(stored.Data) != m.text:
-			return fmt.Errorf("confirmed data is lost: message %d was %q, and is now %q", m.sequence, m.text, stored.Data)
+		if err != nil {
+			return fmt.Errorf("%w (message %d)", err, m.sequence)
+		}
+		if string(stored.Data) != m.text {
+			return fmt.Errorf("%w: %d was %q, and is now %q", errReplaced, m.sequence, m.text, stored.Data)
 		}
 	}
-	return nil
+	return retry(func() error {
+		_, err := js.StreamInfo(stream)
+		return err
+	})
 }
 
-// retry gives the servers two minutes to recover, and returns the last error.
+// retry repeats a request until it succeeds, or until it is clear why it does not.
 func retry(try func() error) error {
-	end := time.Now().Add(2 * time.Minute)
+	end := time.Now().Add(patience)
+	var noStream, noMessage int
 	for {
-		if err := try(); err == nil || time.Now().After(end) {
-			return err
+		err := try()
+		switch {
+		case err == nil:
+			return nil
+		case errors.Is(err, nats.ErrStreamNotFound):
+			noStream++
+		case errors.Is(err, nats.ErrMsgNotFound):
+			noMessage++
+		}
+		switch {
+		case noStream == denials:
+			return errNoStream
+		case noMessage == denials:
+			return errNoMessage
+		case time.Now().After(end):
+			return fmt.Errorf("%w: %w", errNotRecovered, err)
 		}
 		time.Sleep(2 * time.Second)
 	}
