@@ -316,6 +316,9 @@ const goroutinesPerObject, spareGoroutines = 2, 50
 // BrokeDown implements gate.Observer.
 func (o observer) BrokeDown(b turns.Breakdown) {
 	c := o.start.cluster
+	if o.start.failpoints.noteBreakdown(b, c.simulation.Now()) {
+		return
+	}
 	if b.Failure == turns.GaveUp {
 		o.start.gaveUp(b.Stack)
 		return

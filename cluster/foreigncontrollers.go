@@ -187,7 +187,10 @@ func (c *Cluster) front(p *host.Process) *rest.Front {
 }
 
 func (k *realController) exited(e *turns.Exit) {
-	k.Exit = e
+	k.exitCode = e.Code
+	if e.Code == 0 || !k.failpoints.explains(e.Failure, k.cluster.simulation.Now()) {
+		k.Exit = e
+	}
 	k.server.End(e.Code)
 }
 

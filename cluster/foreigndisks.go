@@ -31,6 +31,7 @@ type programDisks struct {
 	program *realController
 	session *volumes.Session
 	mounts  []*programMount
+	history syncHistory
 }
 
 // programMount is a writable volume in a container.
@@ -62,9 +63,21 @@ func (d *programDisks) receive(o *turns.Output) {
 		k.gate.Deliver(turns.Input{Kind: turns.FromDisk, ID: id, Status: int(number)})
 	}
 	if m := d.mountAt(o.URL); m != nil && o.Method == turns.DiskSync {
+		p := d.reach(string(o.Body), false)
 		m.volume.disk.Flush(int64(o.Status), func(durable bool, err error) {
-			d.session.FinishSync(id, durable)
-			answer(err)
+			p.fire(p.during, struckSyncDelay, func() {
+				d.session.FinishSync(id, durable)
+				p.fire(p.after, 0, func() { answer(err) })
+			})
+		})
+		return
+	}
+	if o.Method == turns.DiskRenamed {
+		p := d.reach(o.URL, true)
+		p.fire(p.after, 0, func() {
+			if id != 0 {
+				answer(nil)
+			}
 		})
 		return
 	}

@@ -80,14 +80,16 @@ func (p *pageCache) MachineDown(m *host.Machine) {
 		if !slices.ContainsFunc(v.users, isHere) {
 			continue
 		}
+		last := v.users[len(v.users)-1]
 		v.users = slices.DeleteFunc(v.users, isHere)
 		switch {
 		case v.inMemory:
 			v.files = volumes.New(v.name)
+			last.notePowerLoss(v, nil)
 		case len(v.users) > 0: // What other machines have written must not be lost.
 			v.files.Sync()
 		default:
-			v.files.LosePower(v.disk, p.cluster.simulation.Now())
+			last.notePowerLoss(v, v.files.LosePower(v.disk, p.cluster.simulation.Now()))
 		}
 	}
 	p.volumes = nil

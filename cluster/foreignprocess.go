@@ -15,6 +15,10 @@ type processes struct {
 	// delays are all that were ever injected. The index of one is its ID.
 	delays  []*LockDelay
 	printed printedLines
+	// triggers and failpoints are those that are armed.
+	triggers    []*SyncTrigger
+	failpoints  []*FailpointFault
+	powerLosses []PowerLoss
 }
 
 // processState is what is known about the process of one start.
@@ -22,6 +26,10 @@ type processState struct {
 	activity *ControllerActivity
 	// lastLines are those before an exit with a code other than 0.
 	lastLines []string
+	exitCode  int32
+	// pauses counts the faults that keep it paused.
+	pauses     int
+	failpoints programFailpoints
 }
 
 // hasOwnProcess reports whether the guest is a built program that knows turns.ToProcess. That of an old recording does not.
@@ -33,6 +41,16 @@ func (k *realController) followProcess() {
 	for _, d := range k.cluster.controllers.processes.delays {
 		if d.setting.Percent > 0 && d.aimsAt(k) {
 			k.gate.Deliver(d.setting.Input())
+		}
+	}
+	for _, t := range k.cluster.controllers.processes.triggers {
+		if t.Renames && t.Programs.has(k) {
+			k.gate.Deliver(turns.Input{Kind: turns.FromDisk, Status: turns.DiskHoldBegins})
+		}
+	}
+	for _, f := range k.cluster.controllers.processes.failpoints {
+		if f.Programs.has(k) {
+			k.gate.Deliver(turns.FailpointOrder{Verb: turns.FailpointArm, Text: f.Name}.Input())
 		}
 	}
 }
@@ -53,9 +71,15 @@ func (k *realController) takeProcessEvent(o *turns.Output) {
 		if a := k.activity; len(a.Commands) < mostCommands && !slices.Contains(a.Commands, e.Text) {
 			a.Commands = append(a.Commands, e.Text)
 		}
+	case turns.HasFailpoints:
+		k.failpoints.declare(e.Text)
+	case turns.Evaluated:
+		k.failpoints.count(e, k.cluster.simulation.Now())
+	case turns.AtFailpoint:
+		k.process.For(failpointWait).After(failpointDelay, func() { k.answerFailpoint(e) })
 	case turns.WasDelayed:
-		if e.Fault < uint64(len(all.delays)) {
-			all.delays[e.Fault].hit = true
+		if e.Number < uint64(len(all.delays)) {
+			all.delays[e.Number].hit = true
 		}
 	}
 }

@@ -107,6 +107,11 @@ var actions = []Action{
 	{Kind: "ControllerChaos", Name: "stale-restart", OnController: true},
 	{Kind: "ControllerChaos", Name: delayLocks, OnController: true},
 
+	{Kind: "ProgramChaos", Name: ProgramPause, OnController: true},
+	{Kind: "ProgramChaos", Name: ProgramKill, OnController: true},
+	{Kind: "ProgramChaos", Name: ProgramPowerLoss, OnController: true},
+	{Kind: "ProgramChaos", Name: ProgramFailpoint, OnController: true},
+
 	{Kind: "FailpointChaos", OnStore: true},
 }
 

@@ -78,7 +78,7 @@ type Injected struct {
 	// parts are the faults that a Workflow has injected. firings and repetitions are set for a Schedule.
 	parts, firings []*Injected
 	repetitions    *Repetitions
-	// onEnd, if set, is called when a Workflow has come to its end.
+	// onEnd, if set, is called when a Workflow or a fault with a Trigger has come to its end.
 	onEnd func()
 	notes notes
 	// armed is set for a FailpointChaos.

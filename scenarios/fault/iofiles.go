@@ -91,11 +91,16 @@ func (c *IOChaos) hasMethod(method string) bool {
 
 // matcher returns a function that reports whether the fault affects an operation on a file.
 func (c *IOChaos) matcher() func(method, file string) bool {
-	wildcards := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`)
-	pattern := regexp.MustCompile("^" + wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(cmp.Or(c.Path, "**"), "?"))) + "$")
+	pattern := compileGlob(cmp.Or(c.Path, "**"))
 	volume := strings.TrimSuffix(c.VolumePath, "/") + "/"
 	return func(method, file string) bool {
 		hasData := method == "read" || method == "write"
 		return c.hasMethod(method) && (hasData || c.Action != "mistake") && strings.HasPrefix(file+"/", volume) && pattern.MatchString(file)
 	}
+}
+
+// compileGlob reads a pattern of paths with *, ** and ?.
+func compileGlob(glob string) *regexp.Regexp {
+	wildcards := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`)
+	return regexp.MustCompile("^" + wildcards.Replace(regexp.QuoteMeta(strings.ToValidUTF8(glob, "?"))) + "$")
 }

@@ -50,6 +50,7 @@ func Kinds() []Kind {
 		kind("RuntimeChaos", ours, runtimeChaosExample, parseRuntimeChaos),
 		kind("VolumeChaos", ours, volumeChaosExample, parseVolumeChaos),
 		kind("ControllerChaos", ours, controllerChaosExample, parseControllerChaos),
+		kind("ProgramChaos", ours, programChaosExample, parseProgramChaos),
 		kind("FailpointChaos", ours, failpointChaosExample, parseFailpointChaos),
 	}
 }
@@ -74,7 +75,7 @@ const notInThisVersion = "this version does not simulate it"
 // Fault is a validated chaos document.
 type Fault struct {
 	Kind, Action string
-	// Duration is the time after which the fault is lifted; 0 means never.
+	// Duration is the time after which the fault is lifted; 0 means never, or that it has a Trigger and ends by itself.
 	Duration time.Duration
 
 	spec Spec
@@ -105,8 +106,13 @@ func (f *Fault) String() string {
 	if s, ok := f.spec.(*Schedule); ok {
 		text += " of " + s.repeated.String()
 	}
-	if f.Duration > 0 {
-		text += fmt.Sprintf(" for %v", f.Duration)
+	duration := f.Duration
+	if p, ok := f.spec.(*ProgramChaos); ok && p.At != nil {
+		text += " " + p.At.String()
+		duration = p.Duration.Duration()
+	}
+	if duration > 0 {
+		text += fmt.Sprintf(" for %v", duration)
 	}
 	return text
 }
@@ -157,6 +163,9 @@ func (d *document) parse() (*Fault, error) {
 	spec, err := d.kind.parse(d)
 	if err != nil {
 		return nil, err
+	}
+	if p, ok := spec.(*ProgramChaos); ok && p.At != nil {
+		common.Duration = 0
 	}
 	return &Fault{Kind: c.Kind, Action: common.Action, Duration: time.Duration(common.Duration), spec: spec, inert: d.inert, notes: d.notes}, nil
 }

@@ -15,5 +15,5 @@
 //	keypair    the certificates of webhooks
 //	traceback  reads the stacks of a controller's goroutines
 //
-// Package antithesis reads the assertions of built programs.
+// Package antithesis reads the assertions of built programs, and package terms evaluates their failpoints.
 package hosting

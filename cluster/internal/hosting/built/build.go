@@ -4,7 +4,7 @@
 // program's module needs nothing of Fauxkube, and may use any version of client-go.
 //
 // Files: toolchain.go (the go command), flags.go (its flags), overlay.go, marker.go (how a built program is recognised),
-// cgo.go and version.go.
+// failpoints.go and rewriter.go (sites of pingcap/failpoint), cgo.go and version.go.
 package built
 
 import (
@@ -72,6 +72,9 @@ func (r Request) build(ctx context.Context, temporary string) error {
 	}
 	files, err := overlayFiles(g.GOROOT, main)
 	if err != nil {
+		return err
+	}
+	if err := g.addFailpoints(ctx, files, flags, r.Package); err != nil {
 		return err
 	}
 	overlay, err := strict.WriteOverlay(temporary, files)

@@ -51,7 +51,9 @@ func brokeDown(code int32, b turns.Breakdown) *turns.Reply {
 func crash(opening, text string, g *traceback.Goroutine) turns.Breakdown {
 	message, _, _ := strings.Cut(strings.TrimPrefix(text, opening), "\n\n")
 	message, _, _ = strings.Cut(message, "\n[signal ")
-	b := turns.Breakdown{Failure: turns.Panicked, Reason: g.Site().Name(), Stack: g.Lines(), Message: "panicked: " + traceback.Message(message)}
+	b := turns.Breakdown{
+		Failure: turns.Panicked, Reason: g.PanicSite(), Stack: g.Lines(), Message: "panicked: " + traceback.Message(message),
+	}
 	if opening == fatalOpening {
 		b.Failure, b.Message = turns.Crashed, "had a fatal error: "+traceback.Message(message)
 	}

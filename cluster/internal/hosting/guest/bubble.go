@@ -23,6 +23,8 @@ type Bubble struct {
 	Receivers map[turns.InputKind]func(*turns.Input)
 	// Wake, if not nil, is called when all goroutines are blocked. It reports whether it has woken one.
 	Wake func() bool
+	// BeforeTurn has functions that see each turn of a built program before any of its goroutines runs in it.
+	BeforeTurn []func(*turns.Turn)
 	// BeforeEnd has functions that send what they have held back, when a built program ends in a turn. They must not block.
 	BeforeEnd []func()
 	// Panicked reports a panic, from the deferred function that recovers from it. Only a child process has it.

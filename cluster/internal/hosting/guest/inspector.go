@@ -86,7 +86,8 @@ func (i *inspector) takePanics() []turns.Breakdown {
 func (i *inspector) panicked(value any) {
 	g := traceback.Parse(string(debug.Stack()))[0]
 	found := turns.Breakdown{
-		Failure: turns.Panicked, Reason: g.Site().Name(), Stack: g.Lines(), Message: "panicked and recovered: " + traceback.Message(fmt.Sprint(value)),
+		Failure: turns.Panicked, Reason: g.PanicSite(), Stack: g.Lines(),
+		Message: "panicked and recovered: " + traceback.Message(fmt.Sprint(value)),
 	}
 	i.mutex.Lock()
 	defer i.mutex.Unlock()

@@ -19,8 +19,8 @@ import (
 type Process struct {
 	// Main runs the program, and sees to it that End is called. Its context ends at SIGTERM.
 	Main func(context.Context)
-	// BeforeTurn sees each turn before any goroutine of the program runs in it.
-	BeforeTurn func(*turns.Turn)
+	// Receive takes the inputs of the kind turns.ToProcess. It must not block.
+	Receive func(*turns.Input)
 	// Release makes paths those of the host again.
 	Release func()
 
@@ -54,12 +54,15 @@ func (p *Process) attach(pipe *turns.Pipe, i *inspector) {
 		if turns.IsPunctual(in) {
 			i.bubble.timers.pausedAfter = punctualWithin
 		}
+		p.Receive(in)
 	}
 }
 
 // step takes a turn. If End has replied to it, step returns the reply to the turn that followed.
 func (p *Process) step(t *turns.Turn) (*turns.Reply, error) {
-	p.BeforeTurn(t)
+	for _, see := range p.inspector.bubble.BeforeTurn {
+		see(t)
+	}
 	r, err := p.inspector.step(t)
 	if next := p.afterEnd; next != nil && err == nil {
 		p.afterEnd = nil

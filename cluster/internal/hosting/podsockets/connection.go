@@ -14,6 +14,8 @@ type connection struct {
 	program *Program
 	id      uint64
 	remote  netip.AddrPort
+	// peer is nil unless the other end is a built program.
+	peer *Program
 	// abandon is set while it connects. Then it has a stream, unless it leads to a name server.
 	abandon func()
 	stream  *podnetwork.Stream
@@ -83,24 +85,25 @@ func (c *connection) dial(m turns.SocketMessage) {
 }
 
 func (c *connection) open(s *podnetwork.Stream, server *Program, seen podnetwork.Flow) {
-	c.use(s)
+	c.use(s, server)
 	c.tell(turns.SocketConnected, nil)
-	s.Open(func(other *podnetwork.Stream) { server.accept(other, seen) })
+	s.Open(func(other *podnetwork.Stream) { server.accept(c.program, other, seen) })
 }
 
-func (c *connection) use(s *podnetwork.Stream) {
+func (c *connection) use(s *podnetwork.Stream, peer *Program) {
+	c.peer = peer
 	c.stream = s
 	s.User = c
 }
 
-func (p *Program) accept(s *podnetwork.Stream, seen podnetwork.Flow) {
+func (p *Program) accept(client *Program, s *podnetwork.Stream, seen podnetwork.Flow) {
 	if p.ended {
 		s.Reset()
 		return
 	}
 	p.accepted++
 	c := p.newConnection(2*p.accepted, seen.From)
-	c.use(s)
+	c.use(s, client)
 	c.missed = p.Process.Paused()
 	p.tell(turns.SocketMessage{Event: turns.SocketAccepted, ID: c.id, Local: seen.To, Remote: seen.From})
 }
@@ -121,6 +124,7 @@ func (c *connection) handle(m turns.SocketMessage) {
 		c.readQueries(m.Data)
 	case c.stream == nil:
 	case m.Event == turns.SocketData:
+		c.program.countSent(c.peer, len(m.Data))
 		c.stream.Write(m.Data)
 	case m.Event == turns.SocketRead:
 		c.stream.Grant(turns.ReadBytes)

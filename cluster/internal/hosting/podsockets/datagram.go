@@ -18,7 +18,7 @@ func (p *Program) sendDatagram(m turns.SocketMessage) {
 		})
 	case m.Remote.Addr().IsLoopback():
 		p.Host.Process().After(localDelay, func() {
-			if !p.network.deliver(p.IP, flow, m.Data) {
+			if !p.deliver(p.IP, flow, m.Data) {
 				refused()
 			}
 		})
@@ -31,7 +31,7 @@ func (p *Program) sendDatagram(m turns.SocketMessage) {
 
 // arrive reports whether a datagram of the program was taken. A pod without a built program takes all, and answers none.
 func (p *Program) arrive(to *podnetwork.Host, seen podnetwork.Flow, m turns.SocketMessage) bool {
-	if p.network.deliver(seen.To.Addr(), seen, m.Data) {
+	if p.deliver(seen.To.Addr(), seen, m.Data) {
 		return true
 	}
 	if to.Runtime == nil || !p.Cluster.IsDescribed(to.Runtime.PodNameAt(seen.To.Addr().String())) {
@@ -41,9 +41,10 @@ func (p *Program) arrive(to *podnetwork.Host, seen podnetwork.Flow, m turns.Sock
 	return true
 }
 
-func (n *Network) deliver(pod netip.Addr, seen podnetwork.Flow, data []byte) bool {
-	receiver, id := n.find(pod, turns.SocketReceives, seen.To)
+func (p *Program) deliver(pod netip.Addr, seen podnetwork.Flow, data []byte) bool {
+	receiver, id := p.network.find(pod, turns.SocketReceives, seen.To)
 	if receiver != nil {
+		p.countSent(receiver, len(data))
 		receiver.tell(turns.SocketMessage{Event: turns.SocketDatagram, ID: id, Local: seen.To, Remote: seen.From, Data: data})
 	}
 	return receiver != nil

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/internal/hosting/turns"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -64,6 +65,10 @@ type Program struct {
 	ended       bool
 	// LoopbackPorts are the TCP ports at which it has listened on a loopback address.
 	LoopbackPorts []int32
+	// Listened says that it has listened on another address.
+	Listened bool
+	Sent     []Traffic
+	began    sim.Monotonic
 }
 
 // Join connects a program until its process ends.
@@ -72,7 +77,7 @@ func (n *Network) Join(c Config) *Program {
 		n.served = map[*runtime.Server]*Program{}
 		n.observed = map[*host.Machine]bool{}
 	}
-	p := &Program{Config: c, network: n, connections: map[uint64]*connection{}}
+	p := &Program{Config: c, network: n, connections: map[uint64]*connection{}, began: c.Process.Monotonic()}
 	n.running = append(n.running, p)
 	n.served[c.Server] = p
 	if m := c.Process.Machine(); !n.observed[m] {
@@ -115,6 +120,7 @@ func (p *Program) Handle(o *turns.Output) {
 		c.handle(m)
 	case m.Event == turns.SocketListens, m.Event == turns.SocketReceives:
 		p.bound = append(p.bound, m)
+		p.Listened = p.Listened || m.Event == turns.SocketListens && !m.Local.Addr().IsLoopback()
 		port := int32(m.Local.Port())
 		if m.Event == turns.SocketListens && m.Local.Addr().IsLoopback() && !slices.Contains(p.LoopbackPorts, port) {
 			p.LoopbackPorts = append(p.LoopbackPorts, port)

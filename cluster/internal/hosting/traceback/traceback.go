@@ -202,6 +202,17 @@ func (g *Goroutine) Site() (site Frame) {
 	return site
 }
 
+// InjectedPanic is the function that raises the panics of failpoints.
+const InjectedPanic = GuestFolder + "guest/pod.(*failpoints).Evaluate"
+
+// PanicSite returns the name of the Site of a goroutine that has panicked, or InjectedPanic.
+func (g *Goroutine) PanicSite() string {
+	if len(g.Frames) > 0 && g.Frames[0].Function == InjectedPanic {
+		return InjectedPanic
+	}
+	return g.Site().Name()
+}
+
 // shownFrames limits the calls that Lines shows above the site, and from the site on.
 const shownFrames = 8
 

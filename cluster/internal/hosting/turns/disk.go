@@ -131,8 +131,11 @@ func (s *VolumeSpace) code(c *coder) {
 // A ToDisk output is a request with an ID from 1 on. The FromDisk input with that ID answers it, with an error number or 0 in Status.
 //
 // If its Method is DiskSync, it syncs Status bytes of the volume that is mounted at URL. Any other Method is one of FileMethods, and asks
-// what faults do to that operation on the file at URL.
+// what faults do to that operation on the file at URL. The Body of a sync is the path of its file.
 const DiskSync = "sync"
+
+// DiskRenamed is the Method of an output that says that a file has got the path URL. Without an ID, the guest expects no answer.
+const DiskRenamed = "renamed"
 
 // The Status of a FromDisk input without an ID.
 const (
@@ -141,6 +144,9 @@ const (
 	// Between DiskFaultBegins and its DiskFaultEnds, the guest asks before each operation on a volume.
 	DiskFaultBegins
 	DiskFaultEnds
+	// Between DiskHoldBegins and its DiskHoldEnds, the guest waits for an answer after each rename on a volume.
+	DiskHoldBegins
+	DiskHoldEnds
 )
 
 // FileMethods are the operations that faults can affect, as FUSE and Chaos Mesh name them.

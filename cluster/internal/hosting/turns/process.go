@@ -10,7 +10,7 @@ type ProcessEvent struct {
 	Kind   ProcessEventKind
 	Text   string
 	Module string
-	Fault  uint64
+	Number uint64
 }
 
 // ProcessEventKind says what a built program tells about itself.
@@ -22,18 +22,24 @@ const (
 	Asserted ProcessEventKind = "assertion"
 	// TriedToStart has the path of another program in Text.
 	TriedToStart ProcessEventKind = "exec"
-	// WasDelayed says that the LockDelay with the ID Fault has hit for the first time.
+	// WasDelayed says that the LockDelay with the ID Number has hit for the first time.
 	WasDelayed ProcessEventKind = "delay"
+	// HasFailpoints has a list of FailpointSite as JSON in Text.
+	HasFailpoints ProcessEventKind = "failpoints"
+	// Evaluated says that the failpoint Text has been reached Number times.
+	Evaluated ProcessEventKind = "evaluated"
+	// AtFailpoint asks for a FailpointOrder with the ID Number, for the armed failpoint Text.
+	AtFailpoint ProcessEventKind = "failpoint"
 )
 
 // Output encodes the event.
 func (e ProcessEvent) Output() Output {
-	return Output{Kind: FromProcess, Method: string(e.Kind), URL: e.Module, ID: e.Fault, Body: []byte(e.Text)}
+	return Output{Kind: FromProcess, Method: string(e.Kind), URL: e.Module, ID: e.Number, Body: []byte(e.Text)}
 }
 
 // ProcessEventOf decodes an output of the kind FromProcess.
 func ProcessEventOf(o *Output) ProcessEvent {
-	return ProcessEvent{Kind: ProcessEventKind(o.Method), Text: string(o.Body), Module: o.URL, Fault: o.ID}
+	return ProcessEvent{Kind: ProcessEventKind(o.Method), Text: string(o.Body), Module: o.URL, Number: o.ID}
 }
 
 // The URL of an input of the kind ToProcess says what it is.

@@ -14,7 +14,7 @@ import (
 )
 
 // shapes has a hash of the kinds and fields of each version of the protocol. The row of a released version never changes.
-var shapes = map[string]uint32{"3": 0x9f386003, "4": 0xb0953dc2}
+var shapes = map[string]uint32{"3": 0x9f386003, "4": 0x03e6fa04}
 
 func TestTheVersionChangesWithTheProtocol(t *testing.T) {
 	shape := fmt.Sprint(kindNames(t), fieldsOf(reflect.TypeFor[Start]()), fieldsOf(reflect.TypeFor[Turn]()), fieldsOf(reflect.TypeFor[Reply]()))

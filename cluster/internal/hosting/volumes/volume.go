@@ -215,12 +215,13 @@ func (v *Volume) Sync() {
 	v.persist(always)
 }
 
-// LosePower ends the volume's sessions, and keeps those unsynced changes that a disk chooses.
-func (v *Volume) LosePower(d *disk.Disk, now sim.Time) {
+// LosePower ends the volume's sessions, and keeps those unsynced changes that a disk chooses. It returns what has changed.
+func (v *Volume) LosePower(d *disk.Disk, now sim.Time) []Loss {
 	for _, s := range slices.Clone(v.sessions) {
 		s.End()
 	}
 	v.writeBack(now)
+	before := v.snapshot()
 	for n := range v.dirty { //sim:unordered each has its own random numbers
 		n.losePower(d, fmt.Sprint(v.name, "/", n.number))
 	}
@@ -231,4 +232,5 @@ func (v *Volume) LosePower(d *disk.Disk, now sim.Time) {
 		}
 	}
 	v.names = nil
+	return before.lossesIn(v)
 }

@@ -109,6 +109,7 @@ func useDisks(h *Hooks, b *guest.Bubble, access *mounts) error {
 	s.interceptForFaults(h)
 	s.interceptPaths(h)
 	s.disk.bubble = b
+	b.BeforeTurn = append(b.BeforeTurn, s.disk.follow)
 	b.Receivers[turns.FromDisk] = s.receive
 	whenIdle(b, s.disk.releaseInLastTurn)
 	return s.readInventory(path.Dir(guest.Root()))

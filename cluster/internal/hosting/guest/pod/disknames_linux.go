@@ -161,5 +161,8 @@ func (s *fileSystem) rename(c Call, next handler) (uintptr, syscall.Errno) {
 		s.unlinked(to.node)
 	}
 	s.report(from.node, e)
+	if from.node.onVolume() && !s.access.updating.Load() {
+		s.disk.renamed(s.inContainer(refAt(c, 2, atNoFollow).hostPath()))
+	}
 	return 0, 0
 }

@@ -19,6 +19,8 @@ type diskRequests struct {
 	waiting []diskRequest
 	// faults counts those that may affect operations now.
 	faults int
+	// holds counts the faults that wait for a rename.
+	holds int
 }
 
 type diskRequest struct {
@@ -61,6 +63,32 @@ func (d *diskRequests) releaseInLastTurn() bool {
 	}
 	d.answer(d.waiting[0].id, 0)
 	return true
+}
+
+// renamed tells the simulation the new path of a file on a volume.
+func (d *diskRequests) renamed(path string) {
+	o := turns.Output{Kind: turns.ToDisk, Method: turns.DiskRenamed, URL: path}
+	switch {
+	case guest.InLastTurn():
+	case d.holds == 0:
+		d.bubble.Send(o)
+	default:
+		o.ID = d.newID()
+		_ = d.ask(o) // The rename has succeeded.
+	}
+}
+
+// follow is called before a turn, so that renames are held from the program's first instant on.
+func (d *diskRequests) follow(t *turns.Turn) {
+	for i := range t.Inputs {
+		switch in := &t.Inputs[i]; {
+		case in.Kind != turns.FromDisk || in.ID != 0:
+		case in.Status == turns.DiskHoldBegins:
+			d.holds++
+		case in.Status == turns.DiskHoldEnds:
+			d.holds--
+		}
+	}
 }
 
 func (s *fileSystem) receive(in *turns.Input) {

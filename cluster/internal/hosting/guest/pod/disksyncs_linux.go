@@ -54,7 +54,7 @@ func (s *fileSystem) syncDescriptor(c Call, next handler) (uintptr, syscall.Errn
 }
 
 func (s *fileSystem) syncMount(m *fileMount) syscall.Errno {
-	return s.sync(&fileNode{id: turns.FileID{Mount: m.last.Mount}, mount: m})
+	return s.sync(&fileNode{id: turns.FileID{Mount: m.last.Mount}, mount: m}, m.path)
 }
 
 // syncFile applies faults first. Chaos Mesh injects none into the sync of a folder.
@@ -64,10 +64,10 @@ func (s *fileSystem) syncFile(n *fileNode, r fileRef) syscall.Errno {
 			return failure
 		}
 	}
-	return s.sync(n)
+	return s.sync(n, s.inContainer(r.hostPath()))
 }
 
-func (s *fileSystem) sync(n *fileNode) syscall.Errno {
+func (s *fileSystem) sync(n *fileNode, path string) syscall.Errno {
 	if !n.onVolume() || n.mount.space.InMemory {
 		return 0
 	}
@@ -76,7 +76,7 @@ func (s *fileSystem) sync(n *fileNode) syscall.Errno {
 	n.dirtyBytes = 0
 	id := s.disk.newID()
 	s.report(n, turns.FileEvent{Kind: turns.FileSyncing, Request: id})
-	return s.disk.ask(turns.Output{ID: id, Method: turns.DiskSync, URL: n.mount.path, Status: int(bytes)})
+	return s.disk.ask(turns.Output{ID: id, Method: turns.DiskSync, URL: n.mount.path, Status: int(bytes), Body: []byte(path)})
 }
 
 // addDirty counts bytes for the next sync, and forgets those that have been written back.

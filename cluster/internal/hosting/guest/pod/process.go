@@ -25,10 +25,9 @@ func (l Library) useProcess(h *Hooks, p *guest.Process, b *guest.Bubble, s *turn
 	locks := newDelays(b, s.Seed, l.Delay)
 	waits := &spins{isCalledByGuest: locks.isCalledByGuest}
 	h.Clock = waits.beforeReading
-	p.BeforeTurn = func(t *turns.Turn) {
-		locks.follow(t)
-		waits.readings = 0
-	}
+	b.BeforeTurn = append(b.BeforeTurn, locks.follow, Failpoints.follow, func(*turns.Turn) { waits.readings = 0 })
+	p.Receive = Failpoints.receive
+	Failpoints.begin(b)
 	l.useSignals(h)
 	useAssertions(h, b)
 }

@@ -90,7 +90,7 @@ func (d *delays) draw(skipped int) (length time.Duration) {
 		length += max(fault.Longest>>d.random.IntN(halvings+1), time.Nanosecond)
 		if !d.reported[fault.ID] {
 			d.reported[fault.ID] = true
-			d.bubble.Send(turns.ProcessEvent{Kind: turns.WasDelayed, Fault: fault.ID}.Output())
+			d.bubble.Send(turns.ProcessEvent{Kind: turns.WasDelayed, Number: fault.ID}.Output())
 		}
 	}
 	return length

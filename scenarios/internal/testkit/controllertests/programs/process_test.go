@@ -109,6 +109,13 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 			t.Errorf("got %v", lines)
 		}
 	})
+	t.Run("traffic is counted", func(t *testing.T) {
+		var sent []string
+		for _, s := range startsIn(t, fmt.Appendf(nil, processScenario, image, "sleep, tell", "Never", "wait: 'true'", "")) {
+			sent = append(sent, fmt.Sprint(s.Pod, s.Sent))
+		}
+		requireTexts(t, fmt.Sprint(sent), []string{"default/client[{default/server 1 6 [0 0 0 0 0 1]}]", "default/server[]"}, nil)
+	})
 	t.Run("a long busy wait is a hang", func(t *testing.T) {
 		t.Setenv("FAUXKUBE_CONTROLLER_PATIENCE", "1s")
 		c := processCase{actions: "hang"}
