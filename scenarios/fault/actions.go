@@ -126,8 +126,6 @@ func (a Action) NotHunted() string {
 	switch {
 	case a.LosesData:
 		return "they destroy data, so nothing has to recover when they end"
-	case a.Name == delayLocks:
-		return "the delay that a program can bear depends on its load"
 	case a.Composed:
 		return "they only repeat and combine other faults"
 	}

@@ -19,6 +19,9 @@ func (h *Hunt) repeatFailedOperations(t *Trial, r *Result) {
 		}
 		return
 	}
+	if t.Origin.ID.WithoutRare { // The run with them has had the same operations.
+		return
+	}
 	for n, i := range t.Origin.Items {
 		if _, failed := r.Failed[i.Step]; failed && plans.IsOperation(i.Kind) && !h.ground.Ignores(i.Kind) {
 			again := trials.ID{Seed: t.Origin.ID.Seed, Variation: t.Origin.ID.Variation, Part: t.Origin.ID.Part, Alone: n + 1}

@@ -70,7 +70,10 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
-	if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.HitsControlPlane) {
+	if len(trials.RareEvents(small.Trial)) > 0 && (f.Whose == reports.OfControlPlane ||
+		f.Whose == reports.OfApplication && small.Faults() == 0) {
+		f.Whose = reports.OfControlPlane
+	} else if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.HitsControlPlane) {
 		f.Whose = reports.OfApplication
 	}
 	if explained, others := g.Split(small); others != nil {
@@ -81,6 +84,9 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
 		f.Remarks = append(f.Remarks,
 			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
+	}
+	if f.Beyond == "" && f.Code == reports.CodeProgramFailed && small.Faults() > 0 && len(g.Best.Origin.Programs.Down) > 0 {
+		f.Remarks = append(f.Remarks, "a server was down when the client failed; if the client has only given up, let it retry")
 	}
 	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.CountsRequests(small.Finding) {
 		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")

@@ -67,9 +67,11 @@ type Hunt struct {
 	// ignored counts the trials that ended with each bug of Kubernetes that the scenario ignores.
 	ignored map[string]int
 	// vanished has the notes of Result.Vanished, by code and subject.
-	vanished    map[string]vanishing
-	excused     excusedOutages
-	exploration exploration
+	vanished        map[string]vanishing
+	excused         excusedOutages
+	exploration     exploration
+	programs        programTally
+	outages, losses worstHarms
 	// failsAlone says for each kind of operation that was repeated alone whether it ever failed again.
 	failsAlone map[string]bool
 	// compared counts the trials whose end state was compared, and uncompared the others by reason.
@@ -152,6 +154,9 @@ func (h *Hunt) planOf(which trials.ID) (*plans.Plan, *plans.Ground) {
 	if which.Part > 0 {
 		p.Keep(g.Retries(p, h.budget)[which.Part-1])
 	}
+	if which.WithoutRare {
+		p.Rare = nil
+	}
 	if which.Alone > 0 {
 		return g.Alone(p, which.Alone-1, h.budget, h.search.Record(which.Seed)), g.WithoutExpectations()
 	}
@@ -225,11 +230,19 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	}
 	h.repeatFailedOperations(t, r)
 	h.exploration.add(t, r)
+	h.programs.add(&r.Programs)
+	h.outages.add(t, r.Outage)
+	h.losses.add(t, r.Loss)
 	h.countVanished(t, r)
 	h.countExcused(t, r)
 	h.countOmissions(r)
 	h.countJudged(t, r)
 	h.countEndState(t, r)
+	h.countFindings(t, r)
+}
+
+func (h *Hunt) countFindings(t *Trial, r *Result) {
+	t.Origin.Programs = r.Programs
 	if r.Invalid != "" {
 		h.found(t, findings.InvalidTrial(r.InvalidField, r.Invalid))
 		return
@@ -245,6 +258,9 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	if r.Finding != f {
 		addTo(h.filtered, t, r.Finding)
 	}
+	if i := slices.IndexFunc(r.Later, h.isWrongResult); i >= 0 && !h.options.filters(Controller) && !findings.IsBug(f.Class) {
+		f = r.Later[i] // The fault limit may excuse the first finding, but not this one.
+	}
 	switch {
 	case f == nil && r.Finding != nil:
 		h.LeftOut++
@@ -257,38 +273,6 @@ func (h *Hunt) count(t *Trial, r *Result) {
 			t.Only = []Class{f.Class} // What repeats the trial is to look for this finding and not for the first one.
 		}
 		h.found(t, f)
-	}
-}
-
-// found adds a finding to its group.
-func (h *Hunt) found(t *Trial, f *Finding) {
-	if findings.IsBug(f.Class) {
-		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
-	}
-	g := h.ground.ForSeed(t.Origin.ID.Seed)
-	if t.Origin.Plan != nil && t.Origin.Plan.IsEncounter && f.Class == Unsettled {
-		t.Origin.BlamesControlPlane = true // Shrinking shows whether the program's fault is needed.
-	}
-	if t.Origin.Plan != nil && g.JudgesDuringFaults(f) {
-		failure := g.ControlPlaneFailure(t.Origin.Plan, t.Origin.Items, t.Origin.LostNodes)
-		t.Beyond, t.Origin.BlamesControlPlane = cmp.Or(t.Beyond, failure, g.ExceedsInEffect(t.Origin.Plan, t.Origin.Items, h.budget)),
-			failure != ""
-	}
-	if t.Beyond != "" && t.Origin.Plan != nil && t.Origin.ID.Alone == 0 && t.Origin.ID.Part == 0 {
-		// The faults within the budget may be enough, or may break something else that this finding hides.
-		parts := g.Parts(t.Origin.Plan, h.budget)
-		if t.Origin.BlamesControlPlane {
-			parts = g.Retries(t.Origin.Plan, h.budget)
-		}
-		for i, items := range parts {
-			part := trials.ID{Seed: t.Origin.ID.Seed, Variation: t.Origin.ID.Variation, Part: i + 1}
-			if len(items) < len(t.Origin.Items) && !slices.Contains(h.again, part) {
-				h.again = append(h.again, part)
-			}
-		}
-	}
-	if !h.setAside(t, f) {
-		addTo(h.groups, t, f)
 	}
 }
 

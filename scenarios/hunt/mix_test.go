@@ -51,10 +51,9 @@ func drawnChaos(t *testing.T, h *Hunt, seeds uint64, visit func(seed uint64, ste
 
 func TestEachActionIsHuntedOrSaysWhyNot(t *testing.T) {
 	drawn := map[[2]string]bool{}
-	drawnChaos(t, newHunt(richField(t), Options{Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 1500,
-		func(_ uint64, _ format.Step, f *fault.Fault) {
-			drawn[[2]string{f.Kind, f.Action}] = true
-		})
+	note := func(_ uint64, _ format.Step, f *fault.Fault) { drawn[[2]string{f.Kind, f.Action}] = true }
+	drawnChaos(t, newHunt(richField(t), Options{Budget: &Budget{Nodes: 4, Hosts: 1, Zones: 1}}), 1500, note)
+	drawnChaos(t, newHunt(serviceField(t), Options{}), 200, note)
 	for _, a := range fault.Actions() {
 		if is := drawn[[2]string{a.Kind, a.Name}]; is == (a.NotHunted() != "") {
 			t.Errorf("%v: drawn is %t, and the reason against it is %q; see extraFaultKinds", a, is, a.NotHunted())

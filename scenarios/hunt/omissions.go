@@ -60,7 +60,8 @@ func (h *Hunt) notes() (notes []reports.Note) {
 			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out",
 			layout.Count(h.LeftOut, "run")))
 	}
-	return slices.Concat(h.excused.notes(), h.notesOfVanished(), notes, h.controllerNotes(), h.programNotes(), h.judgedNotes(),
+	return slices.Concat(h.excused.notes(), h.notesOfVanished(), notes, h.controllerNotes(), h.serviceNotes(), h.programNotes(),
+		h.judgedNotes(),
 		g.NamedNotes(h.budget), h.budgetNotes(), h.trialNotes(), h.pauseNotes(), neverDrawn())
 }
 
@@ -175,6 +176,11 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 // untried lists the kinds of faults that the scenario and the budget allow, and that have never taken place.
 func (h *Hunt) untried() (names []string) {
 	g := h.ground
+	for _, k := range g.ServiceKinds() {
+		if h.kinds[k.Name] == nil || h.kinds[k.Name].Count == 0 {
+			names = append(names, k.Name)
+		}
+	}
 	for _, k := range slices.Concat(g.FaultKinds(), plans.ExtraFaultKinds, plans.ControllerFaultKinds) {
 		tookPlace := h.kinds[k.Name] != nil && h.kinds[k.Name].Count > 0
 		if !tookPlace && g.Has(&k) && plans.NewLedger(g, h.budget).Take(k.Takes, "",

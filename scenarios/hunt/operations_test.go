@@ -16,7 +16,8 @@ func TestPodsGetNewAddressesAfterANodeDeletion(t *testing.T) {
 	deletion := plans.Operations[slices.IndexFunc(plans.Operations, func(o plans.Operation) bool { return o.Name == "node deletion" })]
 	g := &plans.Ground{Facts: surveys.Facts{Scenario: trials.MustDecode(withSteps(`
   {kubectl: [create deployment web --image=web, rollout status deployment web]},
-  {at: 20s, chaos: {kind: WatchChaos, spec: {action: delay, component: controller-manager, mode: all, resources: [nodes], delay: 15s, duration: 1m}}}`))}}
+  {at: 20s, chaos: {kind: WatchChaos, spec: {action: delay, component: controller-manager, mode: all, resources: [nodes],
+    delay: 15s, duration: 1m}}}`))}}
 	g.Finally = []format.Expectation{{
 		Name: "in range", Finally: "list('Pod', 'default').all(p, get('Node', 'node-0').spec.podCIDR.startsWith(p.status.podIP.substring(0, 9)))",
 	}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -55,6 +56,7 @@ func (o *Outcome) takeParts(ctx context.Context) error {
 // parseKey is the reverse of id.key.
 func parseKey(key string) (i trials.ID, ok bool) {
 	_, _ = fmt.Sscanf(key, "%d/%d/%d/%d", &i.Seed, &i.Variation, &i.Part, &i.Alone) // That of a seed's own plan ends early.
+	i.WithoutRare = strings.HasSuffix(key, trials.WithoutRareSuffix)
 	return i, i.Key() == key
 }
 

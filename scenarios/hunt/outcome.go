@@ -171,7 +171,7 @@ func (o *Outcome) collect() {
 		o.Findings = append(o.Findings, f)
 	}
 	o.sortFindings()
-	o.Notes = slices.Concat(o.Hunt.exploration.correct(o.Notes), o.Hunt.notes(), o.timeNotes())
+	o.Notes = slices.Concat(o.Hunt.exploration.correct(o.Notes), o.Hunt.notes(), o.Hunt.worstNotes(), o.timeNotes())
 	if o.options.Split.OfOtherBuild() {
 		o.noteOtherBuild()
 	}

@@ -3,7 +3,9 @@ package hunt
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -69,7 +71,7 @@ func (o *Outcome) addFigures(p *page.Hunt) {
 	if len(h.ground.Replaced) > 0 { // Only models mark their rare states.
 		return
 	}
-	for _, name := range marks.Names() {
+	for _, name := range slices.Concat(marks.Names(), slices.Sorted(maps.Keys(h.programs.satisfied))) {
 		p.Marks = append(p.Marks, page.HuntMark{Name: name, Count: h.marks[name]})
 	}
 }

@@ -67,6 +67,11 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if s.Findings = slices.Concat(o.drillCauses, s.Findings); len(o.drillCauses) > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "the drill's details and fixes", Text: o.options.Commands.Drill, Command: true})
 	}
+	if o.Hunt != nil {
+		for _, n := range o.Hunt.worstNotes() {
+			s.Next = append(s.Next, sheet.Fact{Label: n.Subject, Text: n.Message})
+		}
+	}
 	tally := o.Tally()
 	s.Status, s.Reason, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), o.String(), nil
 	s.Harms = o.harms(s.Status)
@@ -101,6 +106,13 @@ func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 	}
 	if status != sheet.Held {
 		return all
+	}
+	if h := o.Hunt; h != nil {
+		for _, worst := range []worstHarm{h.outages.within, h.losses.within} {
+			if worst.Size > 0 { // It has a line of its own, and must not hide another harm in the first line.
+				all = append(all, sheet.Harm{Severity: worst.Severity, Text: worst.Text, InReason: true})
+			}
+		}
 	}
 	for _, f := range o.Findings {
 		text := "something broke without failing the hunt (" + f.Title + ")"
@@ -191,7 +203,7 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			all.Findings = append(all.Findings, f)
 		}
 		for _, next := range s.Next {
-			if s.Status != sheet.Held && next.Text != o.PagePath { // The table has the page.
+			if (s.Status != sheet.Held || isAboutWorst(o, next)) && next.Text != o.PagePath { // The table has the page.
 				next.Label = strings.TrimSuffix(o.Scenario+": "+next.Label, ": ")
 				all.Next = append(all.Next, next)
 			}

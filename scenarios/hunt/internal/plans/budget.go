@@ -58,6 +58,8 @@ const (
 	OneZone
 	// AllNodes is within the budget only if that has as many nodes.
 	AllNodes
+	// AllServers stands for the nodes of all built servers.
+	AllServers
 )
 
 // Recovery is the time after a disturbance that still counts as one: a node's loss shows after 50 s, and its pods start elsewhere.
@@ -90,8 +92,8 @@ func (l *ledger) Take(c Class, who string, when timeline.Span) bool {
 	if c == Nothing {
 		return true
 	}
-	if c == AllNodes {
-		return l.takeAllNodes(when)
+	if c == AllNodes || c == AllServers {
+		return l.takeAll(l.nodesOf(c), when)
 	}
 	when.To += Recovery
 	away := []string{who}
@@ -124,10 +126,18 @@ func (l *ledger) Take(c Class, who string, when timeline.Span) bool {
 	return true
 }
 
-// takeAllNodes enters a disturbance of every node, if there is room for all of them.
-func (l *ledger) takeAllNodes(when timeline.Span) bool {
+// nodesOf returns the nodes for which AllNodes or AllServers stands.
+func (l *ledger) nodesOf(c Class) []string {
+	if c == AllServers {
+		return l.ground.Services.Nodes()
+	}
+	return l.ground.Nodes
+}
+
+// takeAll enters a disturbance of some nodes, if there is room for all of them.
+func (l *ledger) takeAll(nodes []string, when timeline.Span) bool {
 	entries, peaks := slices.Clone(l.entries), l.peaks
-	for _, node := range l.ground.Nodes {
+	for _, node := range nodes {
 		if !l.Take(OneNode, node, when) {
 			l.entries, l.peaks = entries, peaks
 			return false

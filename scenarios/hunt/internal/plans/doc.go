@@ -9,6 +9,11 @@
 // [Ground.RandomPlan] depends only on the ground, the budget and the seed. Each plan leaves out whole kinds of faults (mix.go).
 // All faults end before the run does. Deadlines of expectations are extended by that time, and bounds on metrics are left out.
 //
+// # Built services
+//
+// Most seeds hit servers while their clients work (services.go, servicefaults.go). These plans repeat the run without faults until their
+// first fault, and end with the work.
+//
 // # Real controllers
 //
 // Odd seeds get one fault each that aims at a write or a watch (controllerfaults.go). Seeds 2, 6, 10 and so on get random faults of the

@@ -44,3 +44,12 @@ func (d Draws) Lasting(name string, low, high time.Duration) time.Duration {
 }
 
 func Pick[T any](d Draws, name string, from ...T) T { return from[d.Below(name, len(from))] }
+
+// doubling returns low, doubled any number of times up to high. Each result is equally likely.
+func (d Draws) doubling(name string, low, high time.Duration) time.Duration {
+	choices := 1
+	for low > 0 && low<<choices <= high {
+		choices++
+	}
+	return low << d.Below(name, choices)
+}

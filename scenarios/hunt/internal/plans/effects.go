@@ -48,6 +48,9 @@ func (p *Plan) impactOf(i Item) impact {
 		e.Class, e.Who = OneNode, cmp.Or(e.Who, i.Step)
 		return e
 	}
+	if i.Kind == lockDelays.Name { // They slow down all replicas at once.
+		e.Class, e.pods = AllNodes, true
+	}
 	e.stalls = !onNodes
 	e.addFault(p.Faults[i.Step])
 	return e
@@ -64,7 +67,7 @@ func (e *impact) addFault(spec fault.Spec) {
 		}
 	case *fault.RuntimeChaos, *fault.VolumeChaos:
 		e.When.To += backOff
-	case *fault.PodChaos, *fault.DNSChaos, *fault.IOChaos, *fault.StressChaos:
+	case *fault.PodChaos, *fault.DNSChaos, *fault.IOChaos, *fault.StressChaos, *fault.ProgramChaos:
 		e.room, e.When.To = false, e.When.To+backOff
 	case *fault.NetworkChaos:
 		e.room = e.room && len(f.Selector.Namespaces) == 0

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 )
 
 // FaultKind is one kind of fault that a plan can have. Most hit one machine, which the plan names, so that a reader of the scenario
@@ -32,6 +33,7 @@ const (
 	onControlPlane               // its hosts, its components and their watches
 	onStore                      // the control plane too, but the fault also works if the store runs alone
 	onController                 // a registered controller
+	onService                    // a built server or client
 )
 
 // Often is how many times a kind counts when faults are drawn; 1 for those that are not here. Most known bugs of controllers and of the
@@ -45,7 +47,9 @@ type DrawnFault struct {
 	Who    string // the machine or zone
 	at     time.Duration
 	Lasts  format.Duration
-	// IsPinned says that a fault of pods hits only those on the node who. isAimed says that the fault is meant for a workload.
+	// program is the victim of one of ServiceFaultKinds.
+	program *surveys.Program
+	// isPinned says that a fault of pods hits only those on the node who. isAimed says that the fault is meant for a workload.
 	isPinned, isAimed bool
 }
 

@@ -23,12 +23,14 @@ type Ground struct {
 	Aimed []Aimed
 	// Encounters has a list for each real program of the control plane.
 	Encounters [][]Encounter
+	// serviceKinds are the faults of built servers and clients that have something to hit.
+	serviceKinds []*FaultKind
 }
 
 // IsAimedAt reports whether the plan of a seed is one of a list, and not drawn.
 func (g *Ground) IsAimedAt(seed uint64) bool {
 	e, _ := g.EncounterAt(seed)
-	return e != nil || g.aimedAt(seed) != nil
+	return e != nil || g.aimedAt(seed) != nil || g.AimsAtServices(seed)
 }
 
 // SparesHosts reports whether no fault may hit the control plane, because it is not the user's.
@@ -70,6 +72,11 @@ func SurveyWith(
 	g.Paused = surveyPaused(ctx, s, o.Seed)
 	if g.Controllers == nil {
 		return g, report, g.surveyManager(ctx, run, report, watch)
+	}
+	g.FindServiceKinds()
+	if g.IsAboutServices() { // They write no objects, so there is no end state to compare.
+		g.Nodes = slices.DeleteFunc(g.Nodes, g.hasOnlyClients)
+		return g, report, nil
 	}
 	g.Aimed = g.Aim()
 	state, _ := run.EndState()

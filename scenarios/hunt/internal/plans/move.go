@@ -25,6 +25,8 @@ type Move struct {
 	IsPinned bool
 	// Workload is the one that the move aims at. It is nil if the details decide that, or if it aims at none.
 	Workload *surveys.Workload
+	// program is the victim of one of ServiceFaultKinds.
+	program *surveys.Program
 	// Others are the nodes that a drain takes after who, one after the other.
 	Others    []string
 	At, Lasts time.Duration
@@ -67,6 +69,7 @@ func (k Kind) HitsNode() bool {
 // place adds a move to a plan, unless it does not apply or the budget has no room. It reports whether it has.
 func (p *Plan) place(l *ledger, m Move) (placed bool) {
 	switch {
+	case m.Takes() == OneHost && l.ground.hasOnlyClients(m.Who):
 	case m.Site != nil:
 		placed = p.placeFailpoint(l, m)
 	case m.Fault != nil:
@@ -94,6 +97,7 @@ func (m *Move) drawnIn(g *Ground) *DrawnFault {
 	}
 	return &DrawnFault{
 		Draws: m.Draws, Ground: g, Who: m.Who, at: m.At, Lasts: format.Duration(m.Lasts), isPinned: m.IsPinned, isAimed: m.Workload != nil,
+		program: m.program,
 	}
 }
 

@@ -14,10 +14,10 @@ import (
 // codeNamedKindUnused is the code of the note about a kind in spec.hunt.faults that no plan within the budget can have.
 const codeNamedKindUnused reports.Code = "named-kind-unused"
 
-// NamedKinds returns the kinds that spec.hunt.faults asks for, other than those of registered controllers.
+// NamedKinds returns the kinds that spec.hunt.faults asks for, other than those of real controllers and built services.
 func (g *Ground) NamedKinds() []string {
 	return slices.DeleteFunc(slices.Clone(g.Scenario.Spec.Hunt.Faults), func(name string) bool {
-		return name == AllOfControllers || IsOfController(name)
+		return name == AllOfControllers || IsOfController(name) || IsOfService(name)
 	})
 }
 
@@ -67,13 +67,13 @@ func (p *Plan) AddNamed(g *Ground, b Budget, d Draws) {
 // enter records a disturbance whether or not the budget has room for it.
 func (l *ledger) enter(e Entry) {
 	e.When.To += Recovery
-	if e.Class != AllNodes {
+	if e.Class != AllNodes && e.Class != AllServers {
 		if e.Class != Nothing {
 			l.entries = append(l.entries, e)
 		}
 		return
 	}
-	for _, node := range l.ground.Nodes {
+	for _, node := range l.nodesOf(e.Class) {
 		l.entries = append(l.entries, Entry{OneNode, node, e.When})
 	}
 }
@@ -106,8 +106,10 @@ func (g *Ground) NamedNotes(b Budget) (notes []reports.Note) {
 	within, beyond := &Plan{Window: g.Window()}, &Plan{Window: g.Window()}
 	within.AddNamed(g, b, NewDraws(1, "named"))
 	beyond.AddNamed(g, Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}, NewDraws(1, "named"))
-	for _, name := range g.NamedKinds() {
+	for _, name := range g.Scenario.Spec.Hunt.Faults {
 		switch {
+		case name == AllOfControllers, IsOfController(name):
+		case slices.ContainsFunc(g.serviceKinds, func(k *FaultKind) bool { return k.Name == name }):
 		case within.HasKind(name):
 		case g.Excludes(name):
 			notes = append(notes, findings.Skipped(codeNamedKindUnused, name, "not tried: %q, because spec.hunt.without names it too",

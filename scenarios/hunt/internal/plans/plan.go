@@ -88,6 +88,9 @@ func (p *Plan) Keep(items []Item) {
 
 // Window is the time in which there are faults.
 func (g *Ground) Window() time.Duration {
+	if g.IsAboutServices() { // Idle servers cost processor time too.
+		return max(g.Steps, g.Services.End()).Truncate(second) + afterWork
+	}
 	return max((g.Steps + timeline.AfterSteps).Round(second), shortestWindow)
 }
 
@@ -106,11 +109,14 @@ func (g *Ground) RandomPlan(seed uint64, budget Budget) *Plan {
 // were always mixed.
 func (g *Ground) DrawPlan(seed uint64, budget Budget) *Plan {
 	d := NewDraws(seed, "plan")
+	if g.AimsAtServices(seed) {
+		return g.servicePlan(seed, budget, d)
+	}
 	if p := g.EncounterPlan(seed, budget, d); p != nil {
 		return p
 	}
 	p := &Plan{Luck: Luck{Seed: seed}, Window: g.Window(), busy: slices.Clone(g.Began)}
-	if d.Chance("long", longPercent) {
+	if d.Chance("long", longPercent) && !g.IsAboutServices() {
 		p.Window = max(p.Window, LongestWindow)
 	}
 	if g.FaultsInPause {
@@ -138,7 +144,7 @@ func (g *Ground) DrawPlan(seed uint64, budget Budget) *Plan {
 	switch {
 	case len(g.Scenario.Spec.Hunt.Faults) > 0:
 		p.addChosenFaults(g, l, d)
-	case g.Application:
+	case g.Application, g.IsAboutServices():
 		p.addApplicationFaults(g, l, d)
 	default:
 		p.addClusterFaults(g, l, d)
@@ -156,6 +162,8 @@ func (g *Ground) DrawPlan(seed uint64, budget Budget) *Plan {
 // Has reports whether a kind of fault can occur.
 func (g *Ground) Has(k *FaultKind) bool {
 	switch {
+	case k.hits == onService:
+		return g.Services != nil && !g.Excludes(k.Name)
 	case k.hits == onController:
 		return g.Controllers != nil && !g.Excludes(k.Name)
 	case g.StoreAlone && k.hits != onStore, g.SparesHosts() && k.hits != onApplication, g.Excludes(k.Name):

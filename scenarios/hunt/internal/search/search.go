@@ -52,6 +52,8 @@ type block struct {
 type lesson struct {
 	*feedback.Record
 	states []trials.State
+	// satisfied names the Sometimes assertions that were true.
+	satisfied []string
 	// failed says that the run had a finding, and expectation is the ID of the one that it violated.
 	failed      bool
 	expectation string
@@ -87,7 +89,9 @@ func (s *Search) BlockOf(seed uint64) *block {
 // learns reports whether the plan of a seed depends on earlier results.
 func (s *Search) learns(seed uint64) bool {
 	switch g := s.ground; {
-	case s.isOff, seed == 0, g.IsAimedAt(seed), g.ForSeed(seed).FaultsInPause:
+	case !s.isOff && g.AimsAtServices(seed):
+		return s.continuesRarest(seed)
+	case s.isOff, seed == 0, g.IsAboutServices(), g.IsAimedAt(seed), g.ForSeed(seed).FaultsInPause:
 		return false
 	case g.IsAboutWorkloads():
 		return seed%randomEvery != lag
@@ -125,7 +129,7 @@ func (s *Search) Learn(which trials.ID, r *trials.Result) {
 	if *slot != nil {
 		return
 	}
-	l := &lesson{Record: r.Feedback, states: r.States, failed: r.Finding != nil || r.Invalid != ""}
+	l := &lesson{Record: r.Feedback, states: r.States, satisfied: r.Programs.Satisfied, failed: r.Finding != nil || r.Invalid != ""}
 	if l.Record == nil {
 		l.Record = new(feedback.Record)
 	}
@@ -156,6 +160,9 @@ func (s *Search) Plan(seed uint64) *plans.Plan {
 	if !s.learns(seed) {
 		return s.random(seed)
 	}
+	if s.ground.AimsAtServices(seed) {
+		return s.continueRarest(seed)
+	}
 	b := s.BlockOf(seed)
 	for len(b.outlines) <= placeInBlock(seed) {
 		b.outlines = append(b.outlines, s.nextOutline(b))
@@ -169,6 +176,9 @@ func (s *Search) Plan(seed uint64) *plans.Plan {
 // nextOutline returns the outline of a block's next seed. It returns nil if the plan is random, and cannot be built on.
 func (s *Search) nextOutline(b *block) *plans.Outline {
 	seed := b.first + uint64(len(b.outlines))
+	if s.ground.AimsAtServices(seed) {
+		return nil
+	}
 	if s.learns(seed) {
 		return newPlanner(s, b).choose(plans.NewDraws(seed, "search"))
 	}

@@ -115,6 +115,8 @@ type Shrinker struct {
 	waiting  []string // steps of the best trial that had not begun when it failed
 	// passed are the candidates that did not fail. Different changes often lead to the same one.
 	passed map[string]bool
+	// controls has the results of failsAnyway. Most candidates are equal without their faults.
+	controls map[string]bool
 	// uncontrolled says that the trial also fails in other ways, so that failsAnyway says nothing.
 	uncontrolled bool
 	// whole says that candidates are not cut off.
@@ -147,7 +149,10 @@ func shrink(ctx context.Context, r trials.Runner, trial trials.Trial, want *find
 	if err != nil {
 		return nil, err
 	}
-	s := &Shrinker{ctx: ctx, runner: r, Want: want, best: t, Scenario: scenario, most: mostRuns, passed: map[string]bool{}, whole: whole}
+	s := &Shrinker{
+		ctx: ctx, runner: r, Want: want, best: t, Scenario: scenario, most: mostRuns, passed: map[string]bool{},
+		controls: map[string]bool{}, whole: whole,
+	}
 	if scenario.Spec.Bugs != nil { // Perhaps the planted bugs have nothing to do with it.
 		without := *scenario
 		without.Spec.Bugs, without.Spec.AllHeartbeats, without.Source = nil, true, nil
@@ -271,8 +276,16 @@ func (s *Shrinker) failsAnyway(t *trials.Trial) (bool, error) {
 	control.Scenario = string(format.Encode(scenario))
 	control.Until, control.Only = 0, nil // Cut off, a step could still be waiting. Whatever fails counts.
 	s.runs++
+	if fails, known := s.controls[control.Scenario]; known {
+		return fails, nil
+	}
 	r, err := trials.RunOne(s.ctx, s.runner, &control)
-	return err == nil && (r.Invalid != "" || r.Pending || r.Finding != nil && r.Finding.Class != findings.Undecided), err
+	if err != nil {
+		return false, err
+	}
+	fails := r.Invalid != "" || r.Pending || r.Finding != nil && r.Finding.Class != findings.Undecided
+	s.controls[control.Scenario] = fails
+	return fails, nil
 }
 
 // aboutApplication reports whether the finding is about the user's objects and cluster, and not a bug of Kubernetes. These must then stay

@@ -76,6 +76,8 @@ type Facts struct {
 	ManagerWrites ManagerWrites
 	// OfPrograms is nil unless there are encounters of the controller manager.
 	OfPrograms *EndStates
+	// Services is nil unless built servers or clients run.
+	Services *Services
 	// Controllers is nil unless a registered controller runs. Commands is then EndStateCheck.Commands.
 	Controllers *Controllers
 	Commands    []Command

@@ -19,6 +19,8 @@ type diagnosis struct {
 	finding reports.Finding
 	// needed are the faults and operations without which the failure is gone, and unproven the others.
 	needed, unproven []story.Event
+	// rare are the rare events that the hunt has turned on, and that shrinking could not leave out.
+	rare []string
 }
 
 // NewDiagnosis looks a finding up in a report. triggers are the faults and operations, and needed the IDs of those that it needs.
@@ -138,9 +140,14 @@ func (d *diagnosis) Sentence() string {
 	return strings.Join(parts, "; ")
 }
 
-// circumstances names the faults and operations that no run has confirmed, or says that the trial has none at all.
+// circumstances names the rare events, faults and operations that no run has confirmed, or says that the trial has none at all.
 func (d *diagnosis) circumstances() string {
+	rare := "the hunt had turned on rare events of Kubernetes: " + strings.Join(d.rare, ", ")
 	switch {
+	case len(d.rare) > 0 && len(d.unproven) > 0:
+		return "it broke after " + listEvents(d.unproven) + "; " + rare
+	case len(d.rare) > 0:
+		return rare
 	case len(d.unproven) > 0:
 		return "it broke after " + listEvents(d.unproven)
 	case len(d.needed) > 0:

@@ -15,3 +15,9 @@ const AfterSteps = time.Minute
 func (s Span) Overlaps(other Span) bool { return s.From < other.To && other.From < s.To }
 
 func Seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+
+// Never is the end of a span that has none.
+const Never time.Duration = 1 << 62
+
+// Contains reports whether a time is within the span.
+func (s Span) Contains(at time.Duration) bool { return s.From <= at && at < s.To }

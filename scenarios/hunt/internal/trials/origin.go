@@ -24,10 +24,15 @@ type ID struct {
 	Part int `json:"part,omitempty"`
 	// Alone, if not 0, selects an operation of the plan, counted from 1; see Ground.alone.
 	Alone int `json:"alone,omitempty"`
+	// WithoutRare leaves out the rare events of the plan.
+	WithoutRare bool `json:"withoutRare,omitempty"`
 }
 
 // CalmSuffix ends the key of a run without faults.
 const CalmSuffix = "/calm"
+
+// WithoutRareSuffix ends the key of a trial with ID.WithoutRare.
+const WithoutRareSuffix = "/without-rare"
 
 // Origin is what only the process that has made a trial knows about it.
 type Origin struct {
@@ -46,6 +51,8 @@ type Origin struct {
 	// LostNodes were lost before it failed. BlamesControlPlane says that its finding is the control plane's doing.
 	LostNodes          []string
 	BlamesControlPlane bool
+	// Programs is that of its result.
+	Programs Programs
 	// Uncompared may say why the end state is not compared.
 	Uncompared string
 	// Recording is that of a failed run of this trial, and Replay the one from which Tell takes the controllers.
@@ -70,7 +77,7 @@ func (i ID) Original() bool { return i == ID{Seed: i.Seed} }
 
 func (i ID) Compare(other ID) int {
 	return cmp.Or(cmp.Compare(i.Variation, other.Variation), cmp.Compare(i.Part, other.Part), cmp.Compare(i.Seed, other.Seed),
-		cmp.Compare(i.Alone, other.Alone))
+		cmp.Compare(i.Alone, other.Alone), cmp.Compare(i.Key(), other.Key()))
 }
 
 // IsTrigger reports whether a step is a fault, or begins an operation that the hunt has added.
@@ -89,6 +96,10 @@ func (i ID) Key() string {
 	if i.Calm {
 		return fmt.Sprint(i.Seed, CalmSuffix)
 	}
+	if i.WithoutRare {
+		i.WithoutRare = false
+		return i.Key() + WithoutRareSuffix
+	}
 	if i.Original() {
 		return strconv.FormatUint(i.Seed, 10)
 	}
@@ -102,4 +113,12 @@ func (s Sample) Tries() int {
 		return 1
 	}
 	return min(2*s.Of/max(s.Failed, 1), mostTries)
+}
+
+// RareEvents returns the rare events that the hunt has turned on, and that the trial still has.
+func RareEvents(t *Trial) []string {
+	if t.Origin.Plan == nil {
+		return nil
+	}
+	return slices.DeleteFunc(MustDecode(t).Spec.Rare, func(name string) bool { return !slices.Contains(t.Origin.Plan.Rare, name) })
 }

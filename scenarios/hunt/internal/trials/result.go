@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
@@ -54,6 +56,11 @@ type Result struct {
 	Vanished []reports.Note `json:"vanished,omitempty"`
 	// Excused are the workloads with an outage that spec.keepServing does not hold against them.
 	Excused []string `json:"excused,omitempty"`
+	// Outage is the longest outage of a workload, and Loss the loss of requests. The size is 0 if there was none.
+	Outage sheet.Harm `json:"outage,omitzero"`
+	Loss   sheet.Harm `json:"loss,omitzero"`
+	// Programs is what has happened to built servers and clients.
+	Programs Programs `json:"programs,omitzero"`
 	// Marks are the rare states that were reached.
 	Marks []string `json:"marks,omitempty"`
 	// States are those of the cluster that were reached.
@@ -149,6 +156,7 @@ func FirstFinding(r *Result, only []findings.Class) *findings.Finding {
 func Read(r *Result, report *reports.Report, only []findings.Class) {
 	r.Digest, r.Paused, r.Vanished = report.Digest, pausedChecks(report), vanishedNotes(report)
 	r.Excused = excusedWorkloads(report)
+	r.readHarms(report)
 	r.Uncalled = uncalledIn(report)
 	if len(only) > 0 {
 		r.Finding, r.Later = FirstFinding(r, only), nil
@@ -241,3 +249,22 @@ func vanishedNotes(report *reports.Report) []reports.Note {
 
 // MetBugs returns the known bugs whose circumstances a run in this process has had.
 func MetBugs(r *Result) []string { return r.metBugs }
+
+// readHarms sets Outage and Loss.
+func (r *Result) readHarms(report *reports.Report) {
+	if len(report.Outages) > 0 {
+		longest := report.Outages[0]
+		r.Outage = sheet.Harm{Severity: sheet.Outage, Size: longest.Seconds, Text: longest.String()}
+	}
+	var lost, decided int64
+	for i := range report.Traffic {
+		if t := &report.Traffic[i]; !report.IsMeantToBeBlocked(t) {
+			lost += t.Lost()
+			decided += t.Decided()
+		}
+	}
+	if lost > 0 {
+		text := "a run lost " + layout.Grouped(lost) + " of " + layout.GroupedCount(decided, "request")
+		r.Loss = sheet.Harm{Severity: sheet.Loss, Size: float64(lost), Text: text}
+	}
+}

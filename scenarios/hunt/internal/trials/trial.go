@@ -159,6 +159,8 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 		ReadFindings(result, compared.Findings, findings.ChecksIn(s, t.Rechecks))
 	}
 	Read(result, report, t.Only)
+	result.Programs = programsOf(run, report)
+	result.Marks = append(result.Marks, result.Programs.Satisfied...)
 	result.States = statesOf(run, report, result.Marks)
 	result.Uncompared, result.Vanished = compared.Uncompared, append(result.Vanished, compared.Warnings...)
 	t.record(run, result)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -67,6 +68,9 @@ func TestFaultsHitAProgram(t *testing.T) {
 				t.Errorf("%s: got the digest %v, want %v", fields, again.Digest, first.Digest)
 			}
 		}
+	})
+	t.Run("a hunt finds the lost write", func(t *testing.T) {
+		wantFound(t, programFault("pause, duration: 1s"), "power loss at a sync", reports.CodeControllerPanic)
 	})
 	t.Run("the starts tell what they did", func(t *testing.T) {
 		s := startsIn(t, programFault("kill"))[0]

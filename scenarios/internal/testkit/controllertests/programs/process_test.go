@@ -132,6 +132,10 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 			t.Errorf("got %+v, and then %+v", first.Findings(), again.Findings())
 		}
 	})
+	t.Run("a hunt finds the race", func(t *testing.T) {
+		text := fmt.Appendf(nil, processScenario, image, "race", "Never", "wait: 'true'", "")
+		wantFound(t, text, "delays at locks", reports.CodeProgramFailed)
+	})
 }
 
 func (c processCase) run(t *testing.T, image string, o scenarios.Options) *reports.Report {

@@ -1,0 +1,165 @@
+package plans
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+)
+
+const (
+	// mostServiceFaults is how many faults a new plan for built services has at most, without the delays that accompany them.
+	mostServiceFaults = 4
+	// overtakingPercent is the share of such plans in which locks are delayed around each fault, from overtakingLead before it.
+	overtakingPercent, overtakingLead = 40, 2 * second
+	// afterWork is for how long faults can begin after a client's end. The next client may check what they have done.
+	afterWork = second
+)
+
+// AimsAtServices reports whether the plan of a seed has only faults of built servers and clients.
+func (g *Ground) AimsAtServices(seed uint64) bool {
+	switch only := g.Scenario.Spec.Hunt.Faults; {
+	case len(g.serviceKinds) == 0, g.FaultsInPause, seed == 0:
+		return false
+	case len(only) > 0:
+		return true
+	case !g.IsAboutServices():
+		return seed%8 == 4
+	case len(g.Services.Clients) == 0 && !g.Services.HasAssertions: // Only availability is judged, which operations matter for.
+		return seed%2 == 0
+	}
+	return seed%8 != 0
+}
+
+// FindServiceKinds keeps those of ServiceFaultKinds that have something to hit.
+func (g *Ground) FindServiceKinds() {
+	for i := range ServiceFaultKinds {
+		if k := &ServiceFaultKinds[i]; g.Has(k) && len(g.serviceMoves(k, NewDraws(1, k.Name), NewDraws(1, "victim"), 0)) > 0 {
+			g.serviceKinds = append(g.serviceKinds, k)
+		}
+	}
+}
+
+// ServiceKinds returns the faults of built servers and clients that plans can have.
+func (g *Ground) ServiceKinds() []*FaultKind { return g.serviceKinds }
+
+// servicePlan hits built programs while their clients work. It may exceed the budget, which excuses only a loss of availability.
+// The first round of seeds has each kind by itself. Later plans repeat their kind, or add others.
+func (g *Ground) servicePlan(seed uint64, b Budget, d Draws) *Plan {
+	turn, kinds := g.turnOf(seed), uint64(len(g.serviceKinds))
+	first := g.serviceKinds[turn%kinds]
+	count := 1
+	if turn >= kinds {
+		count += d.Below("faults", mostServiceFaults)
+	}
+	overtakes := turn >= kinds && g.Has(&lockDelays) && d.Chance("overtaking", overtakingPercent)
+	var moves []Move
+	for n := range count {
+		own := d.Of(fmt.Sprint("fault ", n))
+		k := first
+		if n > 0 && d.Chance("mixed", 50) {
+			k = Pick(own, "kind", g.serviceKinds...)
+		}
+		for _, m := range g.serviceMoves(k, own, Pick(d, "same victim", d, own), 0) {
+			moves = append(moves, m)
+			if overtakes && k.Name != lockDelays.Name {
+				moves = append(moves, delaysAround(m))
+			}
+		}
+	}
+	return g.planOfMoves(moves, b)
+}
+
+// turnOf counts the earlier seeds that aim at services. Their pattern repeats after eight seeds.
+func (g *Ground) turnOf(seed uint64) (turn uint64) {
+	const period = 8
+	for n := uint64(1); n <= period; n++ {
+		if g.AimsAtServices(n) && n < seed {
+			turn += (seed-n-1)/period + 1
+		}
+	}
+	return turn
+}
+
+// Continue returns an earlier plan for services with one more fault, which does not precede its first one.
+func (g *Ground) Continue(earlier *Plan, b Budget, d Draws) *Plan {
+	var from time.Duration
+	if len(earlier.Moves) > 0 {
+		from = earlier.Moves[0].At
+	}
+	return g.planOfMoves(slices.Concat(earlier.Moves, g.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, from)), b)
+}
+
+// planOfMoves repeats the run without faults until the first move, so that leaders and syncs are where the survey saw them.
+func (g *Ground) planOfMoves(moves []Move, b Budget) *Plan {
+	unlimited := Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}
+	p := (&Outline{Luck: g.SurveyLuck(), Moves: moves}).Build(g, unlimited)
+	l := NewLedger(g, unlimited)
+	for _, i := range p.Items {
+		l.Take(i.Class, i.Who, i.When)
+	}
+	p.Beyond = l.Exceeds(b)
+	return p
+}
+
+// serviceMoves returns one move of a kind that begins no earlier than from, or none if the kind finds nothing to hit.
+func (g *Ground) serviceMoves(k *FaultKind, d, victim Draws, from time.Duration) []Move {
+	for range maxAttempts {
+		work := g.drawWork(d)
+		m := Move{Kind: Kind{Fault: k}, Draws: d, Lasts: d.doubling("lasts", k.shortest, k.Longest)}
+		m.At = (work.From + time.Duration(d.Of("at").Key%uint64(work.To-work.From+afterWork))).Truncate(time.Millisecond)
+		if m.program = g.drawProgram(victim, m.At); m.program != nil {
+			m.Who = m.program.Node
+			if ran := m.program.Ran; m.program.IsClient && ran.To-ran.From < m.Lasts { // It may do all its work in its first instant.
+				m.At = max(ran.From-10*time.Millisecond, 0).Truncate(time.Millisecond)
+			}
+		}
+		if m.At >= from && k.Draw(m.drawnIn(g)) != nil {
+			return []Move{m}
+		}
+		d = d.Of("again")
+		victim = victim.Of("again")
+	}
+	return nil
+}
+
+// drawWork returns the longer of two times of work.
+func (g *Ground) drawWork(d Draws) timeline.Span {
+	a, b := Pick(d, "work", g.Services.Work...), Pick(d, "other work", g.Services.Work...)
+	if b.To-b.From > a.To-a.From {
+		return b
+	}
+	return a
+}
+
+// drawProgram prefers servers to clients, and a leader to its followers. It may return nil.
+func (g *Ground) drawProgram(d Draws, at time.Duration) *surveys.Program {
+	servers, clients := g.Services.ServersAt(at), g.Services.Clients
+	switch {
+	case len(clients) > 0 && (len(servers) == 0 || d.Chance("client", 20)):
+		return &clients[d.Below("program", len(clients))]
+	case len(servers) == 0:
+		return nil
+	case d.Chance("leader", 35):
+		return &servers[0]
+	}
+	return &servers[d.Below("program", len(servers))]
+}
+
+// delaysAround returns delays at locks that let a fault meet goroutines in the middle of their work.
+func delaysAround(m Move) Move {
+	m.Kind = Kind{Fault: &lockDelays}
+	m.At = max(m.At-overtakingLead, 0)
+	m.Lasts += 2 * overtakingLead
+	return m
+}
+
+// hasOnlyClients reports whether a machine has a client of servers on other machines. A fault there would only cost the client's verdict.
+func (g *Ground) hasOnlyClients(machine string) bool {
+	s := g.Services
+	return g.IsAboutServices() && len(s.Servers) > 0 && !slices.Contains(s.Nodes(), machine) &&
+		s.HasClientOn(machine, timeline.Span{To: timeline.Never})
+}

@@ -1,0 +1,134 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
+)
+
+// This file decides whether a finding is beyond the fault limit, and which milder plans are then tried.
+
+// found adds a finding to its group.
+func (h *Hunt) found(t *Trial, f *Finding) {
+	if findings.IsBug(f.Class) {
+		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
+	}
+	if t.Origin.Plan != nil {
+		g := h.ground.ForSeed(t.Origin.ID.Seed)
+		h.judgeEffects(g, t, f)
+		h.judgePrograms(t, f)
+		if t.Beyond != "" {
+			h.retryInParts(g, t)
+		} else if rareEventsMayExplain(g, t, f) {
+			h.retryWithoutRareEvents(t)
+		}
+	}
+	if !h.setAside(t, f) {
+		addTo(h.groups, t, f)
+	}
+}
+
+// judgeEffects also counts the effects of faults against the limit, if the finding gave the application no time to recover.
+func (h *Hunt) judgeEffects(g *plans.Ground, t *Trial, f *Finding) {
+	o := &t.Origin
+	if o.Plan.IsEncounter && f.Class == Unsettled {
+		o.BlamesControlPlane = true // Shrinking shows whether the program's fault is needed.
+	}
+	if g.JudgesDuringFaults(f) {
+		failure := g.ControlPlaneFailure(o.Plan, o.Items, o.LostNodes)
+		t.Beyond = cmp.Or(t.Beyond, failure, g.ExceedsInEffect(o.Plan, o.Items, h.budget))
+		o.BlamesControlPlane = failure != ""
+	}
+}
+
+// judgePrograms lets the limit excuse only the unavailability of built servers, and not their wrong results.
+func (h *Hunt) judgePrograms(t *Trial, f *Finding) {
+	seen := &t.Origin.Programs
+	switch {
+	case !h.isWrongResult(f):
+		if seen.LostClient && !findings.IsBug(f.Class) {
+			t.Beyond = cmp.Or(t.Beyond, "the loss of a client")
+		}
+	case seen.LostSyncedData, h.hasGivenUp(t, findings.Reported(f)):
+	default:
+		t.Beyond = ""
+	}
+}
+
+// isWrongResult reports whether a finding is a false assertion, or the failure of a built server or client.
+func (h *Hunt) isWrongResult(f *Finding) bool {
+	r := findings.Reported(f)
+	return r.Code == reports.CodeAssertionFailed || f.Class == Controller && h.ground.Services.Has(r.Subject)
+}
+
+// hasGivenUp reports whether a client has failed at a moment at which the servers of more nodes were away than the limit allows.
+func (h *Hunt) hasGivenUp(t *Trial, f *reports.Finding) bool {
+	if f.Code != reports.CodeProgramFailed || f.At == nil {
+		return false
+	}
+	away := slices.Clone(t.Origin.Programs.Down)
+	for _, i := range t.Origin.Items {
+		switch {
+		case !i.When.Contains(timeline.Seconds(*f.At)):
+		case i.Class == plans.OneNode:
+			away = append(away, i.Who)
+		case i.Class == plans.OneZone:
+			away = append(away, h.ground.Zones[i.Who]...)
+		case i.Class == plans.AllNodes:
+			away = append(away, h.ground.Nodes...)
+		}
+	}
+	slices.Sort(away)
+	return len(slices.Compact(away)) > h.budget.Nodes
+}
+
+// retryInParts tries the faults within the limit. They may be enough, or may break something else that this finding hides.
+func (h *Hunt) retryInParts(g *plans.Ground, t *Trial) {
+	which := t.Origin.ID
+	if which.Alone > 0 || which.Part > 0 {
+		return
+	}
+	parts := g.Parts(t.Origin.Plan, h.budget)
+	if t.Origin.BlamesControlPlane {
+		parts = g.Retries(t.Origin.Plan, h.budget)
+	}
+	for i, items := range parts {
+		which.Part = i + 1
+		if len(items) < len(t.Origin.Items) {
+			h.retry(which)
+		}
+	}
+}
+
+func (h *Hunt) retry(which trials.ID) {
+	if !slices.Contains(h.again, which) {
+		h.again = append(h.again, which)
+	}
+}
+
+// rareEventsMayExplain reports whether a finding could be the harmless effect of the plan's rare events, such as a late binding.
+// They never excuse a real controller, nor a state that is not reached at all.
+func rareEventsMayExplain(g *plans.Ground, t *Trial, f *Finding) bool {
+	hasControllers := g.Controllers != nil && !g.Controllers.Plain || len(g.Replaced) > 0
+	if len(t.Origin.Plan.Rare) == 0 || hasControllers || findings.Whose(f, len(g.Scenario.Spec.Bugs) > 0) != reports.OfApplication {
+		return false
+	}
+	isIt := func(e format.Expectation) bool { return f.Object == timeline.NameOf(&e) && e.Eventually == "" }
+	return f.Class == Outage || f.Class == Expectation && slices.ContainsFunc(g.Scenario.Complete().Spec.Expect, isIt)
+}
+
+// retryWithoutRareEvents leaves the verdict to a trial with the same faults.
+func (h *Hunt) retryWithoutRareEvents(t *Trial) {
+	t.Beyond = "rare events of Kubernetes that the hunt turned on (" + strings.Join(t.Origin.Plan.Rare, ", ") + ")"
+	t.Origin.BlamesControlPlane = true
+	which := t.Origin.ID
+	which.WithoutRare = true
+	h.retry(which)
+}

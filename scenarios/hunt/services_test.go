@@ -1,0 +1,123 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
+)
+
+// serviceField has three servers, and on the node of db-2 a client that works from 10 s to 30 s.
+func serviceField(t *testing.T) *plans.Ground {
+	g := field(t)
+	work := timeline.Span{From: 10 * second, To: 30 * second}
+	pod := func(name string) *corev1.Pod {
+		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(name)}}
+	}
+	var site cluster.ProgramFailpoint
+	site.Name = "store/commit"
+	g.Steps = work.To
+	g.Controllers = &surveys.Controllers{Plain: true}
+	g.Services = &surveys.Services{
+		Work: []timeline.Span{work}, HasAssertions: true,
+		Clients: []surveys.Program{{Image: "client", Node: "node-2", Pod: pod("client"), Ran: work, IsClient: true}},
+	}
+	for i := range 3 {
+		g.Services.Servers = append(g.Services.Servers, surveys.Program{
+			Image: "db", Container: "db", Node: fmt.Sprint("node-", i), Pod: pod(fmt.Sprint("db-", i)),
+			Ran: timeline.Span{To: timeline.Never}, Mounts: []string{"/data"}, Failpoints: []cluster.ProgramFailpoint{site},
+			Syncs: []surveys.Sync{{SyncSite: surveys.SyncSite{Pattern: "/data/*.log"}, At: 20 * second}},
+		})
+	}
+	g.FindServiceKinds()
+	return g
+}
+
+func TestServersAreHitWhileTheirClientWorks(t *testing.T) {
+	g := serviceField(t)
+	early := map[string]bool{}
+	for seed := uint64(1); seed < 300; seed++ {
+		if !g.AimsAtServices(seed) {
+			continue
+		}
+		p := g.RandomPlan(seed, DefaultBudget)
+		for _, i := range p.Items {
+			early[i.Kind] = early[i.Kind] || seed <= 16
+			if i.When.From < 7*second || i.When.From > 31*second || i.Class == plans.AllServers && p.Beyond == "" {
+				t.Errorf("seed %d has %+v, and exceeds the limit by %q", seed, i, p.Beyond)
+			}
+			c, _ := p.Faults[i.Step].(*fault.ProgramChaos)
+			if c != nil && c.Action == fault.ProgramPowerLoss && i.When.From < 30*second &&
+				slices.Contains(c.Selector.Pods["default"], "db-2") {
+				t.Errorf("seed %d cuts the client's power", seed)
+			}
+		}
+	}
+	for _, k := range plans.ServiceFaultKinds {
+		if !early[k.Name] {
+			t.Errorf("none of the first seeds has %q", k.Name)
+		}
+	}
+}
+
+func TestTheFaultLimitExcusesOnlyAvailability(t *testing.T) {
+	of := func(code reports.Code) *Finding {
+		return findings.Of(&reports.Finding{Source: reports.SourceController, Code: code, Subject: "client", At: new(40.0)})
+	}
+	assertion, exit := of(reports.CodeAssertionFailed), of(reports.CodeProgramFailed)
+	unavailable := findings.Of(&reports.Finding{Source: reports.SourceExpectation, Object: "it serves"})
+	twoDown := trials.Programs{Down: []string{"node-0", "node-1"}}
+	for name, c := range map[string]struct {
+		result Result
+		fails  bool
+	}{
+		"an expectation":                       {Result{Finding: unavailable}, false},
+		"an assertion":                         {Result{Finding: assertion, Programs: twoDown}, true},
+		"an assertion after an expectation":    {Result{Finding: unavailable, Later: []*Finding{assertion}}, true},
+		"an assertion without the synced data": {Result{Finding: assertion, Programs: trials.Programs{LostSyncedData: true}}, false},
+		"a client after the restarts":          {Result{Finding: exit}, true},
+		"a client while two servers are down":  {Result{Finding: exit, Programs: twoDown}, false},
+	} {
+		h := newHunt(serviceField(t), Options{})
+		trial := h.Plan(2)
+		if trial.Beyond == "" {
+			t.Fatalf("seed 2 does not kill all servers: %v", trial.Origin.Items)
+		}
+		h.Done(trial, &c.result)
+		if h.Failed() != c.fails || len(h.Groups()) != 1 {
+			t.Errorf("%s: failed is %t, with %d findings", name, h.Failed(), len(h.Groups()))
+		}
+	}
+}
+
+func TestPlansBuildOnARareSometimes(t *testing.T) {
+	const rareSeed, laterSeed = 5, 21
+	h := newHunt(serviceField(t), Options{})
+	for _, which := range h.search.Missing(laterSeed) {
+		seen := trials.Programs{Satisfied: []string{"usual"}, Unsatisfied: []string{"rare", "never"}}
+		if which.Seed == rareSeed {
+			seen = trials.Programs{Satisfied: []string{"usual", "rare"}}
+		}
+		h.Done(h.prepared(which), &Result{Programs: seen})
+	}
+	parent, items := h.Plan(rareSeed).Origin.Items, h.Plan(laterSeed).Origin.Items
+	if len(items) != 2 || items[0] != parent[0] {
+		t.Errorf("got %v, want one more fault than %v", items, parent)
+	}
+	if text := strings.Join(h.Omissions(), "\n"); !strings.Contains(text, "Sometimes \"never\"\n") {
+		t.Error(text)
+	}
+}
