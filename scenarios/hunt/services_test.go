@@ -121,3 +121,13 @@ func TestPlansBuildOnARareSometimes(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestEachCheckOfAClientIsAFinding(t *testing.T) {
+	failed := func(line string) *Finding {
+		message := "exited with code 1: 2026/01/01 00:00:07 " + line
+		return findings.Of(&reports.Finding{Source: reports.SourceController, Code: reports.CodeProgramFailed, Message: message})
+	}
+	if lost := failed("write 7 is lost: a"); !lost.Same(failed("write 12 is lost: b")) || lost.Same(failed("a read is stale")) {
+		t.Error(findings.KeyOf(lost))
+	}
+}

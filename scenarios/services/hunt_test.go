@@ -4,9 +4,7 @@ package services_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"flag"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -45,18 +43,13 @@ func TestAHuntFindsAPublishedBug(t *testing.T) {
 		t.Fatalf("-bug must be one of %v", slices.Sorted(maps.Keys(publishedBugs)))
 	}
 	build(t, bug.faulty, filepath.Dir(bug.scenario)+"-client")
-	h := hunt{setup: withClient(bug.scenario, bug.faulty), folder: filepath.Join(*programs, "hunts", *bugName)}
-	if err := os.RemoveAll(h.folder); err != nil {
-		t.Fatal(err)
-	}
-	control := h.find(t, bug.symptom)
-	t.Logf("found at seed %d, after %.0f s of processor time: %s", h.seed, h.used.Seconds(), control.scenario)
+	control := find(t, withClient(bug.scenario, bug.faulty), bug.symptom)
 
 	build(t, bug.fixed)
 	control.server = bug.fixed
 	held := 0
 	for i := range controlSeeds {
-		switch r := control.run(t, h.seed+i); {
+		switch r := control.run(t, 1+i); {
 		case r.Verdict == "held":
 			held++
 		case strings.Contains(r.clientText(), bug.symptom):
@@ -79,69 +72,35 @@ func build(t *testing.T, names ...string) {
 	}
 }
 
-type hunt struct {
-	setup
-	folder string
-	seed   int           // of the last finding
-	used   time.Duration // processor time
-}
-
-// find returns the first finding that has the symptom. An old version has other bugs too, so the hunt goes on after those.
-func (h *hunt) find(t *testing.T, symptom string) setup {
+// find hunts until a finding has the symptom, and returns its scenario. An old version has other bugs too.
+func find(t *testing.T, s setup, symptom string) setup {
 	t.Helper()
-	for {
-		h.advance(t)
-		files, err := filepath.Glob(filepath.Join(h.folder, filepath.Dir(h.scenario)+"-*.yaml"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, file := range files {
-			// With this name, the file stays when the hunt goes on.
-			found := setup{filepath.Join(h.folder, fmt.Sprint("seed-", h.seed, "-", filepath.Base(file))), h.server, h.flags}
-			if err := os.Rename(file, found.scenario); err != nil {
-				t.Fatal(err)
-			}
-			text := found.run(t, h.seed).clientText()
-			if lastLine := text[strings.LastIndex(text, "\n")+1:]; strings.Contains(lastLine, symptom) {
-				return found
-			}
-		}
+	folder := filepath.Join(*programs, "hunts", *bugName)
+	if err := os.RemoveAll(folder); err != nil {
+		t.Fatal(err)
 	}
-}
-
-// advance hunts until the next finding, and does not shrink it.
-func (h *hunt) advance(t *testing.T) {
-	t.Helper()
-	arguments := []string{
-		"hunt", h.scenario, h.serverFlag(), fmt.Sprintf("--seeds=%d-5000", h.seed+1), "--out", h.folder, "--allow-files", *programs,
-		"--jobs=1", "--fail-fast", "--stories=0", "--no-experiments", "--json=-",
-	}
-	var output, messages bytes.Buffer
-	command := exec.CommandContext(t.Context(), *program, append(arguments, h.flags...)...)
+	arguments := []string{"hunt", s.scenario, s.serverFlag(), "--seeds=1-5000", "--out", folder, "--allow-files", *programs, "--jobs=1"}
+	var output bytes.Buffer
+	command := exec.CommandContext(t.Context(), *program, append(arguments, s.flags...)...)
 	command.Stdout = &output
-	command.Stderr = &messages
-	used, err := runWithin(command, huntLimit-h.used)
-	h.used += used
-	if h.used > huntLimit {
-		t.Fatalf("not found within %v of processor time\n%s", huntLimit, &messages)
+	command.Stderr = &output
+	used, err := runWithin(command, huntLimit, func() bool { return fileWith(folder, symptom) != "" })
+	t.Logf("%v: %v\n%s", command, err, &output)
+	if s.scenario = fileWith(folder, symptom); s.scenario == "" || used > huntLimit {
+		t.Fatalf("not found after %.0f s of processor time", used.Seconds())
 	}
-	var result struct {
-		Subjects []struct {
-			Findings []struct {
-				Message string
-				Seeds   []int
-			}
+	t.Logf("found after %.0f s of processor time: %s", used.Seconds(), s.scenario)
+	return s
+}
+
+// fileWith returns the file of a finding whose title has a symptom, or "".
+func fileWith(folder, symptom string) string {
+	files, _ := filepath.Glob(filepath.Join(folder, "*.yaml"))
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // The hunt may just have renamed it.
+		if title, _, _ := strings.Cut(string(text), "\n"); strings.Contains(title, symptom) {
+			return file
 		}
 	}
-	if command.ProcessState.ExitCode() != 1 || json.Unmarshal(output.Bytes(), &result) != nil || len(result.Subjects) != 1 {
-		t.Fatalf("%v has no finding: %v\n%s", command, err, &messages)
-	}
-	before := h.seed
-	for _, finding := range result.Subjects[0].Findings {
-		t.Logf("seeds %v, after %.0f s: %s", finding.Seeds, h.used.Seconds(), finding.Message)
-		h.seed = slices.Max(append(finding.Seeds, h.seed))
-	}
-	if h.seed == before {
-		t.Fatalf("%v fails without a new seed\n%s", command, &messages)
-	}
+	return ""
 }

@@ -13,8 +13,9 @@ import (
 	"time"
 )
 
-// runWithin runs a command, and returns the processor time of all its processes. It interrupts the command at the limit.
-func runWithin(command *exec.Cmd, limit time.Duration) (time.Duration, error) {
+// runWithin runs a command, and returns the processor time of all its processes. It interrupts the command at the limit,
+// or when isDone returns true.
+func runWithin(command *exec.Cmd, limit time.Duration, isDone func() bool) (time.Duration, error) {
 	if err := command.Start(); err != nil {
 		return 0, err
 	}
@@ -28,7 +29,7 @@ func runWithin(command *exec.Cmd, limit time.Duration) (time.Duration, error) {
 			return max(used, command.ProcessState.UserTime()+command.ProcessState.SystemTime()), err
 		case <-ticks:
 			used = max(used, processorTime(command.Process.Pid))
-			if used > limit {
+			if used > limit || isDone() {
 				_ = command.Process.Signal(os.Interrupt) // It may have just ended.
 				ticks = nil
 			}
@@ -67,7 +68,7 @@ func processorTime(root int) time.Duration {
 func TestTheLimitCountsRunningChildren(t *testing.T) {
 	const limit = 50 * time.Millisecond
 	command := exec.Command("sh", "-c", `trap 'kill $!; exit 0' INT; timeout 30 sh -c 'while :; do :; done' & wait; exit 1`)
-	if used, err := runWithin(command, limit); err != nil || used <= limit {
+	if used, err := runWithin(command, limit, func() bool { return false }); err != nil || used <= limit {
 		t.Errorf("the command used %v, and ended with the error %v", used, err)
 	}
 }

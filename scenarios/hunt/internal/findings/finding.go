@@ -75,6 +75,9 @@ func KeyOf(f *Finding) Key {
 	if m := timeline.AddedStep.FindStringSubmatch(key.Subject); f.Class == Step && m != nil && m[1] == timeline.Drain {
 		key.Subject = m[1] + m[2] // The number is its place in the plan.
 	}
+	if key.Code == reports.CodeProgramFailed { // One client has many checks, and only its last line tells them apart.
+		key.Reason += reports.Reason(" " + complaintOf(f.Message)) //wording:allow The text is the program's.
+	}
 	if f.Upstream != "" && f.checksAddresses() {
 		key.Subject = "" // The cause is known, and it is chance which Service is reported first.
 	}
@@ -174,4 +177,11 @@ func Whose(f *Finding, planted bool) reports.Whose {
 		return reports.OfSimulator
 	}
 	return reports.OfApplication
+}
+
+// complaintOf returns the beginning of a failed client's last line, up to a colon, and without numbers and quoted words.
+func complaintOf(message string) string {
+	_, line, _ := strings.Cut(message, ": ")
+	complaint, _, _ := strings.Cut(General(line), ": ")
+	return complaint
 }

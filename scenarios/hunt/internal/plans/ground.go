@@ -25,6 +25,8 @@ type Ground struct {
 	Encounters [][]Encounter
 	// serviceKinds are the faults of built servers and clients that have something to hit.
 	serviceKinds []*FaultKind
+	// otherRuns is Services for runs with other seeds.
+	otherRuns []*surveys.Services
 }
 
 // IsAimedAt reports whether the plan of a seed is one of a list, and not drawn.
@@ -76,7 +78,7 @@ func SurveyWith(
 	g.FindServiceKinds()
 	if g.IsAboutServices() { // They write no objects, so there is no end state to compare.
 		g.Nodes = slices.DeleteFunc(g.Nodes, g.hasOnlyClients)
-		return g, report, nil
+		return g, report, g.surveyOtherRuns(ctx, watch)
 	}
 	g.Aimed = g.Aim()
 	state, _ := run.EndState()

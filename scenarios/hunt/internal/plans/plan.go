@@ -52,6 +52,8 @@ type Plan struct {
 	operated map[string]string
 	// IsLearned says that the plan was made from what earlier runs have shown.
 	IsLearned bool
+	// services describes the run without faults at which a plan for built services aims.
+	services *surveys.Services
 	// IsEncounter says that it has only one change, and one fault of a real program of the control plane.
 	IsEncounter bool
 }

@@ -1,13 +1,18 @@
 package plans
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 const (
@@ -18,6 +23,39 @@ const (
 	// afterWork is for how long faults can begin after a client's end. The next client may check what they have done.
 	afterWork = second
 )
+
+// otherRuns is the number of further runs without faults. A client that draws its workload does something else in each.
+// newSeedPercent is the share of later plans that repeat none of these runs, so that a long hunt keeps seeing new workloads.
+const otherRuns, newSeedPercent = 3, 25
+
+func (g *Ground) surveyOtherRuns(ctx context.Context, watch func(*sim.Simulation)) error {
+	if len(g.serviceKinds) == 0 {
+		return nil
+	}
+	for n := range uint64(otherRuns) {
+		seed := g.Seed + 1 + n
+		run, err := scenarios.Start(g.Scenario, scenarios.Options{Seed: seed})
+		if err != nil {
+			return err
+		}
+		watch(run.Simulation())
+		seen, _, err := surveys.Observe(ctx, run, g.Scenario)
+		if err := errors.Join(err, run.Close()); err != nil {
+			return err
+		}
+		other := *cmp.Or(seen.Services, g.Services) // If the run has failed, the trials with its seed report that.
+		other.Seed = seed
+		g.otherRuns = append(g.otherRuns, &other)
+	}
+	return nil
+}
+
+// aimedAtRun returns the ground with the facts of another run without faults.
+func (g *Ground) aimedAtRun(s *surveys.Services) *Ground {
+	other := *g
+	other.Services = s
+	return &other
+}
 
 // AimsAtServices reports whether the plan of a seed has only faults of built servers and clients.
 func (g *Ground) AimsAtServices(seed uint64) bool {
@@ -47,16 +85,27 @@ func (g *Ground) FindServiceKinds() {
 func (g *Ground) ServiceKinds() []*FaultKind { return g.serviceKinds }
 
 // servicePlan hits built programs while their clients work. It may exceed the budget, which excuses only a loss of availability.
-// The first round of seeds has each kind by itself. Later plans repeat their kind, or add others.
 func (g *Ground) servicePlan(seed uint64, b Budget, d Draws) *Plan {
-	turn, kinds := g.turnOf(seed), uint64(len(g.serviceKinds))
+	turn := g.turnOf(seed)
+	runs := append([]*surveys.Services{g.Services}, g.otherRuns...)
+	round, place := turn/uint64(len(g.serviceKinds)), turn%uint64(len(g.serviceKinds))
+	aimed := g.aimedAtRun(runs[(round+place)%uint64(len(runs))]) // So each kind meets each run.
+	p := aimed.planOfMoves(aimed.drawServiceMoves(turn, d), b)
+	if round >= uint64(len(runs)) && d.Chance("new seed", newSeedPercent) {
+		p.Seed = seed
+	}
+	return p
+}
+
+// drawServiceMoves gives each kind a turn by itself. Later plans repeat their kind, or add others.
+func (g *Ground) drawServiceMoves(turn uint64, d Draws) (moves []Move) {
+	kinds := uint64(len(g.serviceKinds))
 	first := g.serviceKinds[turn%kinds]
 	count := 1
 	if turn >= kinds {
 		count += d.Below("faults", mostServiceFaults)
 	}
 	overtakes := turn >= kinds && g.Has(&lockDelays) && d.Chance("overtaking", overtakingPercent)
-	var moves []Move
 	for n := range count {
 		own := d.Of(fmt.Sprint("fault ", n))
 		k := first
@@ -70,7 +119,7 @@ func (g *Ground) servicePlan(seed uint64, b Budget, d Draws) *Plan {
 			}
 		}
 	}
-	return g.planOfMoves(moves, b)
+	return moves
 }
 
 // turnOf counts the earlier seeds that aim at services. Their pattern repeats after eight seeds.
@@ -90,13 +139,18 @@ func (g *Ground) Continue(earlier *Plan, b Budget, d Draws) *Plan {
 	if len(earlier.Moves) > 0 {
 		from = earlier.Moves[0].At
 	}
-	return g.planOfMoves(slices.Concat(earlier.Moves, g.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, from)), b)
+	aimed := g.aimedAtRun(earlier.services)
+	added := aimed.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, from)
+	p := aimed.planOfMoves(slices.Concat(earlier.Moves, added), b)
+	p.Seed = earlier.Seed
+	return p
 }
 
 // planOfMoves repeats the run without faults until the first move, so that leaders and syncs are where the survey saw them.
 func (g *Ground) planOfMoves(moves []Move, b Budget) *Plan {
 	unlimited := Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}
-	p := (&Outline{Luck: g.SurveyLuck(), Moves: moves}).Build(g, unlimited)
+	p := (&Outline{Luck: Luck{Seed: g.Services.Seed, LikeSurvey: true}, Moves: moves}).Build(g, unlimited)
+	p.services = g.Services
 	l := NewLedger(g, unlimited)
 	for _, i := range p.Items {
 		l.Take(i.Class, i.Who, i.When)

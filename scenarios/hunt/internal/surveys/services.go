@@ -17,6 +17,8 @@ import (
 
 // Services is what the run without faults shows of built servers and their clients.
 type Services struct {
+	// Seed is that of the run.
+	Seed uint64
 	// Servers are sorted by the messages that they sent to their peers. The first is probably a leader.
 	Servers []Program
 	// Clients are meant to finish.
@@ -59,7 +61,7 @@ const shortestWork = 30 * time.Second
 
 // findPrograms sets Services if the run has built servers or clients. A controller counts as a server only if it has failpoints.
 func (g *Facts) findPrograms(run *scenarios.Execution, report *reports.Report) {
-	s := &Services{Work: timesOfRequests(report)}
+	s := &Services{Seed: report.Seed, Work: timesOfRequests(report)}
 	starts := cluster.ProgramStarts(run.Cluster())
 	for i := range starts {
 		switch start := &starts[i]; {

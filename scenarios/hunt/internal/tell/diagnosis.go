@@ -164,6 +164,9 @@ func (d *diagnosis) Sheet() sheet.Finding {
 	f.Cause = d.Cause()
 	out := d.report.SheetCause(&f)
 	out.Facts = slices.DeleteFunc(out.Facts, func(fact sheet.Fact) bool { return fact.Label == sheet.Hint })
+	if f.Source == reports.SourceController && out.Text == "" && len(d.needed) > 0 { // A program's own words name no fault.
+		out.Text = "it broke after " + listEvents(d.needed)
+	}
 	evidence := f.Cause.Facts()
 	for i, fact := range out.Facts { // A terminal must not cut the list of needed steps.
 		out.Facts[i].Whole = fact.Label != sheet.Try && slices.Contains(evidence, fact)

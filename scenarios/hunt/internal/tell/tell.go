@@ -348,6 +348,7 @@ func lastStep(report *reports.Report, before time.Duration) time.Duration {
 // eventsOf lists the steps that had begun, the faults with their ends, and the outages of nodes.
 func eventsOf(s *scenarios.Scenario, report *reports.Report, until time.Duration, outages []story.Event) (all []story.Event) {
 	chaos := map[string]*fault.Fault{}
+	checked := findings.ChecksIn(s, nil).Services
 	for _, step := range timeline.ExpandedSteps(s) {
 		if c, ok := step.Do.(scenarios.Chaos); ok {
 			f, err := fault.Parse(s.File, "", (*format.Chaos)(&c))
@@ -362,6 +363,9 @@ func eventsOf(s *scenarios.Scenario, report *reports.Report, until time.Duration
 			continue
 		}
 		e := story.Event{At: timeline.Seconds(*row.Started), Text: row.What, Step: row.ID}
+		if service := checked[row.ID]; service != "" {
+			e.Text = "check the addresses of service " + service
+		}
 		f, isFault := chaos[row.ID]
 		switch {
 		case isFault:
