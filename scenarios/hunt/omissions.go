@@ -101,7 +101,7 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 	if g.SparesHosts() {
 		notes = append(notes, findings.Skipped("external-control-plane", "",
 			"not tried: faults of the control plane, because it is external"))
-	} else if h.budget.Hosts < 0 && len(g.Hosts) < 3 {
+	} else if h.budget.Hosts < 0 && len(g.Hosts) < 3 && !g.HitsOnlyWorkers() {
 		notes = append(notes, findings.Skipped("outside-budget", "hosts",
 			"need not be survived: the loss of a control-plane host, since there are fewer than three; --budget hosts=1 requires it"))
 	}

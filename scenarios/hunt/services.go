@@ -46,6 +46,10 @@ func (h *Hunt) serviceNotes() (notes []reports.Note) {
 	if s == nil {
 		return notes
 	}
+	if h.ground.HitsOnlyWorkers() {
+		notes = append(notes, findings.Skipped("faults-untried", "control plane",
+			"not tried: faults of the control plane, which the built programs do not use; --faults can name them"))
+	}
 	for _, node := range s.Nodes() {
 		if s.HasClientOn(node, timeline.Span{To: timeline.Never}) {
 			notes = append(notes, findings.Skipped("client-beside-server", node,

@@ -69,7 +69,6 @@ func (k Kind) HitsNode() bool {
 // place adds a move to a plan, unless it does not apply or the budget has no room. It reports whether it has.
 func (p *Plan) place(l *ledger, m Move) (placed bool) {
 	switch {
-	case m.Takes() == OneHost && l.ground.hasOnlyClients(m.Who):
 	case m.Site != nil:
 		placed = p.placeFailpoint(l, m)
 	case m.Fault != nil:

@@ -170,6 +170,8 @@ func (g *Ground) Has(k *FaultKind) bool {
 		return g.Controllers != nil && !g.Excludes(k.Name)
 	case g.StoreAlone && k.hits != onStore, g.SparesHosts() && k.hits != onApplication, g.Excludes(k.Name):
 		return false
+	case g.HitsOnlyWorkers() && k.hits != onApplication:
+		return false
 	case k.Takes == OneNode:
 		return len(g.Nodes)+len(g.Joining) > 0
 	case k.Takes == AllNodes:
@@ -256,6 +258,9 @@ func (p *Plan) addOperation(g *Ground, l *ledger, d Draws) {
 		earliest = o.Earliest(drawn.workload)
 	}
 	lasts := d.Lasting("lasts", time.Second, max(o.longest, time.Second))
+	if g.IsAboutServices() {
+		lasts = min(lasts, p.Window)
+	}
 	at := d.Between("at", earliest, max(p.Window-lasts, earliest))
 	p.place(l, drawn.move(&o, at, lasts))
 }

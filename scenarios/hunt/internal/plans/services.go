@@ -217,3 +217,8 @@ func (g *Ground) hasOnlyClients(machine string) bool {
 	return g.IsAboutServices() && len(s.Servers) > 0 && !slices.Contains(s.Nodes(), machine) &&
 		s.HasClientOn(machine, timeline.Span{To: timeline.Never})
 }
+
+// HitsOnlyWorkers reports whether plans leave the control plane alone. Its faults would mostly postpone the work of built clients.
+func (g *Ground) HitsOnlyWorkers() bool {
+	return g.IsAboutServices() && len(g.Services.Clients) > 0 && len(g.Scenario.Spec.Hunt.Faults) == 0
+}
