@@ -49,7 +49,10 @@ func (r *run) begin() {
 		r.store.begin()
 	}
 	for _, s := range r.steps {
-		r.operator().Go("step "+s.ID, func(t *sim.Task) { r.perform(t, s) })
+		if s.GoTest == "" {
+			r.operator().Go("step "+s.ID, func(t *sim.Task) { r.perform(t, s) })
+		}
 	}
+	r.script.begin(r)
 	r.endIfDone()
 }

@@ -110,7 +110,7 @@ func (r *run) stepsDone() bool {
 			return false
 		}
 	}
-	return true
+	return !r.script.open
 }
 
 // endIfDone ends the run if everything is decided. It is called whenever that may have changed.

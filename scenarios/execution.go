@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,6 +56,7 @@ type runObserver struct {
 // Start builds a scenario's cluster. Nothing has happened in it when Start returns: the cluster boots as soon as the run
 // advances. The error says what is wrong with the scenario or the options.
 func Start(s *Scenario, o Options) (*Execution, error) {
+	o.Seed = cmp.Or(o.Seed, s.DefaultSeed)
 	given := &arguments{s, o}
 	if o.SkipUnknownKinds && !s.SkipUnknownKinds {
 		skipping := *s

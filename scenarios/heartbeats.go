@@ -61,7 +61,7 @@ func lightHeartbeats(r *run) func() bool {
 
 func isFault(s *plannedStep) bool {
 	_, is := s.Do.(Chaos)
-	return is
+	return is || s.GoTest != "" // A test can inject one at any time.
 }
 
 func isReplay(s *plannedStep) bool {

@@ -19,7 +19,7 @@ import (
 
 // Options say how a scenario is run. The zero value is seed 0 in benchmark mode.
 type Options struct {
-	// Seed determines all random choices.
+	// Seed determines all random choices. 0 stands for the DefaultSeed of a scenario that has one.
 	Seed uint64
 	// Mode is sim.Benchmark by default. A scenario that asks for sim.Hunt gets it.
 	Mode sim.Mode

@@ -53,6 +53,11 @@ func (p *plan) addStep(text string) (*plannedStep, error) {
 	if decoded.HasAt || decoded.At > 0 || decoded.After != (format.After{}) {
 		return nil, &format.Error{File: file, Line: decoded.Line, What: "the step begins at once: remove at and after"}
 	}
+	return p.appendStep(file, decoded)
+}
+
+// appendStep prepares a step, and adds it to the plan. Errors name file.
+func (p *plan) appendStep(file string, decoded format.Step) (*plannedStep, error) {
 	original, extended := p.scenario, *p.scenario
 	extended.Spec.Steps = slices.Concat(original.Spec.Steps, []format.Step{decoded})
 	extended.File, extended.Read = file, func(path string) ([]byte, error) { return read(original, path) }
@@ -64,7 +69,7 @@ func (p *plan) addStep(text string) (*plannedStep, error) {
 	defer func() { p.scenario = original }()
 	planned := &plannedStep{Step: &all[len(all)-1]}
 	if planned.operation, err = planned.Do.(action).prepare(p, planned); err != nil {
-		return nil, err
+		return nil, p.redacted(err)
 	}
 	original.Spec.Steps = extended.Spec.Steps // The plan has its own copy of the scenario.
 	p.steps, p.byID[planned.ID] = append(p.steps, planned), planned

@@ -92,6 +92,7 @@ type run struct {
 	panel
 	namedSecrets secretWriter
 
+	script  script
 	closing closing
 	// halted says that the run has ended because a real controller broke down, and killed that the host has killed one.
 	halted, killed bool
@@ -242,7 +243,7 @@ func (r *run) observe() error {
 	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
 	r.history.Follow(r.cluster)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
-	if slices.ContainsFunc(r.plan.scenario.Spec.Steps, func(s format.Step) bool { return s.Disturbance }) {
+	if slices.ContainsFunc(r.plan.scenario.Spec.Steps, func(s format.Step) bool { return s.Disturbance || s.GoTest != "" }) {
 		r.settling.FindsOrphans = true // A trial of a hunt can have the mode of its scenario.
 	}
 	r.settling.SetReadiness(r.plan.readiness)

@@ -19,6 +19,7 @@ import (
 func noteInput(r *run, found *judges.Found) {
 	found.AddNotes(r.plan.versionNotes())
 	found.AddNotes(r.plan.scenario.AllNotes())
+	found.AddNotes(r.script.notes())
 	found.AddNotes(r.moved.notes(r.started))
 	found.AddNotes(r.plan.builder.Notes())
 	found.AddNotes(r.plan.builder.ConnectionNotes(r.cluster, r.sent.TrackedConnections()))

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -70,6 +71,9 @@ func (r *run) perform(t *sim.Task, s *step) {
 	r.awaitTurn(t, s)
 	r.stepBegins(s)
 	output, err := s.operation.perform(r, t, s)
+	if err == nil && s.GoTest == format.GoTestSettle {
+		err = awaitRecovery(r, t)
+	}
 	s.output = wording.Text(output)
 	if err != nil && (s.MayFail || s.disturbedSince(s.began)) {
 		s.allowed, err = err.Error(), nil

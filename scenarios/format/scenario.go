@@ -32,6 +32,8 @@ type Scenario struct {
 	FromCluster bool `json:"-"`
 	// TimeoutExtensible marks Spec.Timeout as a default that the user did not choose. It is extended as if there were none.
 	TimeoutExtensible bool `json:"-"`
+	// DefaultSeed is the seed of a run whose options have seed 0.
+	DefaultSeed uint64 `json:"-"`
 	// DefaultNodes marks the node pools as a default that the user did not choose.
 	DefaultNodes bool `json:"-"`
 	// Notes are what a reader of the report must know about the scenario.

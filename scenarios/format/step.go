@@ -25,6 +25,8 @@ type Step struct {
 	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"Repeat steps for each of these nodes, one node after another. It is a name, a glob pattern, a list of those, or a mapping."`
 	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"With forEach: the steps to repeat. $node stands for the node's name, which is also appended to their names, as in drain node-0. The name of the outer step refers to all of them."`
 
+	GoTest string `json:"goTest,omitempty" jsonschema:"enum=action,enum=settle" jsonschema_description:"Marks a step that a property test in Go has saved. It waits for all earlier steps, and spec.timeout begins again with it. With settle, it then waits until the cluster has recovered."`
+
 	// Setup marks a kubectl command or a wait that is done before time 0, and is not in the report. It can only follow others of its kind.
 	Setup bool `json:"-"`
 	// Role says what a generated step is for. It is only of use to Fauxkube's own packages.
@@ -45,6 +47,12 @@ type Step struct {
 	// actions counts the kinds that the file gives; only one is allowed.
 	actions int
 }
+
+// The values of Step.GoTest.
+const (
+	GoTestAction = "action"
+	GoTestSettle = "settle"
+)
 
 // Action is what a step does. Each kind of step is a Go type that implements it; package scenarios has them, in a table.
 type Action interface {

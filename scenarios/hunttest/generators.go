@@ -72,12 +72,15 @@ func Scenarios() *rapid.Generator[*scenarios.Scenario] {
 	})
 }
 
-// FaultPlans draws a scenario with additional faults and operations within a budget. Run it with the seed in its Spec.Seeds. rapid shrinks
-// it by leaving out faults. The test fails if the scenario does not hold by itself.
+// FaultPlans draws a scenario with additional faults and operations within a budget. It runs with the seed in its Spec.Seeds, unless
+// scenarios.Options has another one. rapid shrinks it by leaving out faults. The test fails if the scenario does not hold by itself.
 func FaultPlans(t T, s *scenarios.Scenario, b hunt.Budget) *rapid.Generator[*scenarios.Scenario] {
 	t.Helper()
 	ground := survey(t, s)
 	return rapid.Custom(func(t *rapid.T) *scenarios.Scenario {
-		return ground.WithFaults(uint64(rapid.Uint32Min(1).Draw(t, "seed")), b, func(step string) bool { return rapid.Bool().Draw(t, step) })
+		seed := uint64(rapid.Uint32Min(1).Draw(t, "seed"))
+		plan := ground.WithFaults(seed, b, func(step string) bool { return rapid.Bool().Draw(t, step) })
+		plan.DefaultSeed = seed
+		return plan
 	})
 }

@@ -12,8 +12,9 @@
 //		hunttest.Check(t, hunttest.Scenarios().Draw(t, "scenario"), 3)
 //	})
 //
-// A failure prints the smallest scenario that shows it, which `fauxkube run` repeats. For checks that are written in Go, [FaultPlans]
-// draws scenarios to run with package scenarios.
+// A failure prints the smallest scenario that shows it, which `fauxkube run` repeats.
+//
+// To write the actions and the checks in Go, use [Property]. `fauxkube help properties` is its guide.
 package hunttest
 
 import (

@@ -23,9 +23,12 @@ func TestFaultPlansRun(t *testing.T) {
 	plans, faults := hunttest.FaultPlans(t, hunttest.Scenarios().Example(1), hunt.DefaultBudget), 0
 	for example := range 4 {
 		s := plans.Example(example)
-		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: s.Spec.Seeds[0]})
+		report, err := scenarios.Run(t.Context(), s, scenarios.Options{})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if report.Seed != s.Spec.Seeds[0] {
+			t.Errorf("the plan of seed %d ran with seed %d", s.Spec.Seeds[0], report.Seed)
 		}
 		if faults += len(s.Spec.Steps) - 1; !report.Held() {
 			t.Error(report.Findings())

@@ -75,8 +75,8 @@ func TestEveryPageIsIndexed(t *testing.T) {
 
 // A written page begins with a command and its output, which other tests run and compare.
 func TestEveryPageBeginsWithASample(t *testing.T) {
-	// The first three are generated. The command of serve.md does not end, and that of go.md needs a module of the reader's.
-	exempt := []string{"codes.md", "fields.md", "flags.md", "serve.md", "go.md"}
+	// The first three are generated. The command of serve.md does not end, and the last two need a module of the reader's.
+	exempt := []string{"codes.md", "fields.md", "flags.md", "serve.md", "go.md", "properties.md"}
 	paths, err := filepath.Glob(repository + "/cmd/fauxkube/docs/*.md")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no pages: %v", err)

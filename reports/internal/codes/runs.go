@@ -20,6 +20,7 @@ var runs = []Row{
 	{Code: "expectation-never-judged", Kind: Finding, Meaning: "faults left too little time to decide an expectation with `outsideFaults`"},
 	{Code: "kind-never-defined", Kind: Finding, Meaning: "an expression reads a kind whose definition was never established"},
 	{Code: "expectation-note", Level: Detail, Meaning: "an expectation held, and has a remark"},
+	{Code: "go-checks-missing", Meaning: "a property test has saved the scenario, which lacks the test's checks in Go"},
 	{Code: "judged-in-part", Level: Detail, Meaning: "an expectation with `outsideFaults` was judged for only a part of its time"},
 	{Code: "measure-out-of-bounds", Kind: Finding, Meaning: "a measure is beyond one of its bounds"},
 	{Code: "measure-missing", Kind: Finding, Meaning: "a measure has no value"},

@@ -72,6 +72,7 @@ func TestFaultsHitAProgram(t *testing.T) {
 	t.Run("a hunt finds the lost write", func(t *testing.T) {
 		wantFound(t, programFault("pause, duration: 1s"), "power loss at a sync", reports.CodeControllerPanic)
 	})
+	t.Run("in a property", testProperty)
 	t.Run("the starts tell what they did", func(t *testing.T) {
 		s := startsIn(t, programFault("kill"))[0]
 		got := fmt.Sprintln(s.Node, s.ExitCode, s.Listens, s.IsController, s.Mounts, s.Syncs, s.Failpoints, s.Failpoints[0].Evaluations > 0)

@@ -1,0 +1,84 @@
+package scenarios
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// script performs the steps with goTest. One task performs them all, and pauses after each, so that a Driver can add the next. The kernel
+// therefore sees the same events whether the steps come from a test or from the file that the test has saved.
+type script struct {
+	// exists is true if the run has such steps, and open while more of them may follow.
+	exists, open bool
+	// driven is true if a Driver adds the steps.
+	driven bool
+}
+
+func (c *script) begin(r *run) {
+	c.exists = slices.ContainsFunc(r.steps, isScripted)
+	c.open = c.exists
+	if c.exists {
+		r.operator().Go("steps of a Go test", func(t *sim.Task) { c.perform(r, t) })
+	}
+}
+
+func isScripted(s *step) bool { return s.GoTest != "" }
+
+func (c *script) perform(r *run, t *sim.Task) {
+	for i := 0; slices.ContainsFunc(r.steps[i:], isScripted); i++ {
+		s := r.steps[i]
+		if !isScripted(s) {
+			t.Wait(sim.Forever, &s.done)
+			continue
+		}
+		restartTimeout(r, s)
+		r.perform(t, s)
+		t.Sleep(0)
+	}
+	c.open = false
+	r.endIfDone()
+}
+
+func (c *script) notes() []reports.Note {
+	if !c.exists || c.driven {
+		return nil
+	}
+	const message = "this scenario has the actions of a Go test, but lacks its checks in Go: it can hold although the test fails"
+	return []reports.Note{{Kind: reports.Skipped, Code: "go-checks-missing", Message: message}}
+}
+
+// restartTimeout lets the scenario's timeout count from the end of a step's pause and faults.
+func restartTimeout(r *run, s *step) {
+	needed := s.After.Pause.Duration() + cmp.Or(r.plan.scenario.Spec.Timeout.Duration(), DefaultTimeout)
+	faults, _ := s.operation.(injections)
+	for _, f := range faults {
+		needed += f.Duration
+	}
+	r.limit = max(r.limit, r.simulation.Now().Add(needed))
+	r.closing.latest = max(r.closing.latest, r.limit)
+}
+
+// awaitRecovery waits until the faults have ended, and the cluster is in its desired state. It fails if the cluster stops making progress.
+func awaitRecovery(r *run, t *sim.Task) error {
+	for r.lifts > 0 {
+		t.Sleep(time.Second)
+	}
+	t.Sleep(r.quiet()) // Until then, the objects may not show the harm.
+	for wait := r.settling.Wait(0); wait.GoesOn() && !wait.Expired(); t.Sleep(time.Second) {
+		if _, settled := r.settling.Since(); settled && r.controllers.AtRest() {
+			return nil
+		}
+	}
+	var problems []error
+	for _, f := range r.settling.Diagnose(convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated), false) {
+		problems = append(problems, fmt.Errorf("the cluster did not settle: %v", f))
+	}
+	return errors.Join(problems...)
+}
