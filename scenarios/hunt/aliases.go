@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
+// The fields and methods of these types are documented in the internal packages, as in: go doc hunt/internal/trials.Trial
 type (
 	// Budget is what a scenario must survive: how many machines are away or disturbed at a time.
 	Budget = plans.Budget

@@ -8,8 +8,8 @@
 //
 // # Packages
 //
-// This package hands out seeds, counts results, decides which findings count (application.go), and writes the outcome. The rest is in
-// internal packages. Each imports only those above it:
+// This package hands out seeds, counts results, decides which findings count (limit.go, application.go), and writes the outcome. The rest
+// is in internal packages. Each imports only those above it:
 //
 //	timeline  names and times of steps
 //	findings  classes of findings, and which belong together
@@ -37,7 +37,8 @@
 // # The fault limit
 //
 // A Budget says how many machines the scenario must do without at a time. Some plans go beyond it: what they break is reported, but
-// is no failure. The parts of such a plan that fit the budget are then tried by themselves.
+// is no failure unless it is a bug of Kubernetes or a built program's wrong result.
+// The parts of such a plan that fit the budget are then tried by themselves.
 //
 // # Shards
 //

@@ -70,12 +70,7 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
-	if len(trials.RareEvents(small.Trial)) > 0 && (f.Whose == reports.OfControlPlane ||
-		f.Whose == reports.OfApplication && small.Faults() == 0) {
-		f.Whose = reports.OfControlPlane
-	} else if f.Whose == reports.OfControlPlane && !slices.ContainsFunc(small.Triggers(), o.Hunt.ground.HitsControlPlane) {
-		f.Whose = reports.OfApplication
-	}
+	f.Whose = o.Hunt.whoseAfterShrinking(f.Whose, small)
 	if explained, others := g.Split(small); others != nil {
 		f.Runs, f.Seeds, o.Findings = explained.Runs, explained.Seeds, append(o.Findings, o.foundOf(others))
 	}
@@ -85,9 +80,7 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 		f.Remarks = append(f.Remarks,
 			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
-	if f.Beyond == "" && f.Code == reports.CodeProgramFailed && small.Faults() > 0 && len(g.Best.Origin.Programs.Down) > 0 {
-		f.Remarks = append(f.Remarks, "a server was down when the client failed; if the client has only given up, let it retry")
-	}
+	f.Remarks = append(f.Remarks, serviceRemarks(small)...)
 	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.CountsRequests(small.Finding) {
 		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")
 	}

@@ -30,7 +30,7 @@ type Hunt struct {
 	next    int // see seedAt
 	// started are the trials of seeds that have been handed out, and known those that have been counted.
 	started, known map[trials.ID]bool
-	// again are the parts of trials that failed beyond the budget, and their operations that failed.
+	// again are the parts of trials that failed beyond the budget, their operations that failed, and plans without rare events.
 	again []trials.ID
 	// journal is that of Run, or nil.
 	journal *batch.Journal[record]
@@ -70,7 +70,7 @@ type Hunt struct {
 	vanished        map[string]vanishing
 	excused         excusedOutages
 	exploration     exploration
-	programs        programTally
+	services        serviceTally
 	outages, losses worstHarms
 	// failsAlone says for each kind of operation that was repeated alone whether it ever failed again.
 	failsAlone map[string]bool
@@ -230,19 +230,19 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	}
 	h.repeatFailedOperations(t, r)
 	h.exploration.add(t, r)
-	h.programs.add(&r.Programs)
-	h.outages.add(t, r.Outage)
-	h.losses.add(t, r.Loss)
+	h.services.add(&r.Services)
 	h.countVanished(t, r)
 	h.countExcused(t, r)
 	h.countOmissions(r)
 	h.countJudged(t, r)
 	h.countEndState(t, r)
+	isBeyond := t.Beyond != ""
 	h.countFindings(t, r)
+	h.countHarms(t, r, isBeyond || t.Beyond != "")
 }
 
 func (h *Hunt) countFindings(t *Trial, r *Result) {
-	t.Origin.Programs = r.Programs
+	t.Origin.Services = r.Services
 	if r.Invalid != "" {
 		h.found(t, findings.InvalidTrial(r.InvalidField, r.Invalid))
 		return
@@ -339,6 +339,9 @@ func (h *Hunt) Idle() error {
 		if n.Code == codeNeverJudged && h.withExpectations > 0 && !h.Failed() {
 			return fmt.Errorf("no run could judge %q outside of faults: try more seeds, or a shorter recovery", n.Subject)
 		}
+	}
+	if h.Tried > 0 && h.services.unfinished == h.Tried && h.expectsVerdicts() && !h.Failed() {
+		return errors.New("no client finished in any run, so this shows nothing")
 	}
 	if h.Tried > 0 && h.LeftOut+h.flooded == h.Tried && !h.Failed() {
 		return errors.New("no run came to its end, so this shows nothing")

@@ -18,12 +18,12 @@ import (
 // found adds a finding to its group.
 func (h *Hunt) found(t *Trial, f *Finding) {
 	if findings.IsBug(f.Class) {
-		t.Beyond = "" // These must not happen however many machines are away: no fault of a plan destroys anything for good.
+		t.Beyond = "" // These must not happen however many machines are away: no plan destroys the store's data.
 	}
 	if t.Origin.Plan != nil {
 		g := h.ground.ForSeed(t.Origin.ID.Seed)
 		h.judgeEffects(g, t, f)
-		h.judgePrograms(t, f)
+		h.judgeServices(t, f)
 		if t.Beyond != "" {
 			h.retryInParts(g, t)
 		} else if rareEventsMayExplain(g, t, f) {
@@ -48,15 +48,16 @@ func (h *Hunt) judgeEffects(g *plans.Ground, t *Trial, f *Finding) {
 	}
 }
 
-// judgePrograms lets the limit excuse only the unavailability of built servers, and not their wrong results.
-func (h *Hunt) judgePrograms(t *Trial, f *Finding) {
-	seen := &t.Origin.Programs
+// judgeServices lets the limit excuse only the unavailability of built servers, and not their wrong results.
+func (h *Hunt) judgeServices(t *Trial, f *Finding) {
+	seen := &t.Origin.Services
 	switch {
 	case !h.isWrongResult(f):
-		if seen.LostClient && !findings.IsBug(f.Class) {
+		mayNeedClient := f.Class == Step || f.Class == Expectation || f.Class == Unsettled || f.Class == Undecided
+		if seen.LostClient && mayNeedClient && h.expectsVerdicts() {
 			t.Beyond = cmp.Or(t.Beyond, "the loss of a client")
 		}
-	case seen.LostSyncedData, h.hasGivenUp(t, findings.Reported(f)):
+	case seen.LostSyncedData, h.hasGivenUp(t, findings.Reported(f)): // Within the limit, the other servers must make up for that.
 	default:
 		t.Beyond = ""
 	}
@@ -68,25 +69,16 @@ func (h *Hunt) isWrongResult(f *Finding) bool {
 	return r.Code == reports.CodeAssertionFailed || f.Class == Controller && h.ground.Services.Has(r.Subject)
 }
 
-// hasGivenUp reports whether a client has failed at a moment at which the servers of more nodes were away than the limit allows.
+// hasGivenUp reports whether each failure of a client came while the servers of more nodes were away than the limit allows.
 func (h *Hunt) hasGivenUp(t *Trial, f *reports.Finding) bool {
-	if f.Code != reports.CodeProgramFailed || f.At == nil {
-		return false
+	seen := &t.Origin.Services
+	hadServers := func(failure trials.ClientFailure) bool {
+		away := slices.Concat(failure.Down, h.ground.NodesBlockedAt(t.Origin.Plan, failure.At))
+		away = slices.DeleteFunc(away, func(node string) bool { return !slices.Contains(seen.Nodes, node) })
+		slices.Sort(away)
+		return len(slices.Compact(away)) <= h.budget.Nodes
 	}
-	away := slices.Clone(t.Origin.Programs.Down)
-	for _, i := range t.Origin.Items {
-		switch {
-		case !i.When.Contains(timeline.Seconds(*f.At)):
-		case i.Class == plans.OneNode:
-			away = append(away, i.Who)
-		case i.Class == plans.OneZone:
-			away = append(away, h.ground.Zones[i.Who]...)
-		case i.Class == plans.AllNodes:
-			away = append(away, h.ground.Nodes...)
-		}
-	}
-	slices.Sort(away)
-	return len(slices.Compact(away)) > h.budget.Nodes
+	return f.Code == reports.CodeProgramFailed && len(seen.Failures) > 0 && !slices.ContainsFunc(seen.Failures, hadServers)
 }
 
 // retryInParts tries the faults within the limit. They may be enough, or may break something else that this finding hides.

@@ -57,7 +57,7 @@ func TestTheEndStateIsNotComparedIfAFaultSparesAJob(t *testing.T) {
 		if state, report, err = endstate.RunToEnd(t.Context(), s, 1, reference, unwatched); err != nil {
 			t.Fatal(err)
 		}
-		if found, why, err := endstate.Judge(check, t.Context(), s, state, report, unwatched); err != nil || why != want ||
+		if found, why, err := endstate.Judge(t.Context(), check, s, state, report, unwatched); err != nil || why != want ||
 			(len(found) > 0) != (want == "") {
 			t.Errorf("not compared because %q, want %q: %v, %v", why, want, found, err)
 		}

@@ -71,7 +71,7 @@ func specText(step format.Step) string {
 	return string(format.Encode(&scenarios.Scenario{Spec: format.Spec{Steps: []format.Step{step}}}))
 }
 
-// HitsControlPlane judges by the document, and not by the table from which it was drawn.
+// hitsControlPlane judges by the document, and not by the table from which it was drawn.
 func hitsControlPlane(step format.Step, f *fault.Fault) bool {
 	text := specText(step)
 	switch f.Kind {

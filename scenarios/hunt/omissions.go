@@ -163,7 +163,8 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 		if repeated && !fails {
 			alone = " (but finished when repeated alone with more time)"
 		}
-		isAskedFor := plans.IsOperation(k.Kind) || slices.Contains(h.ground.NamedKinds(), k.Kind) && k.Count == 0
+		isAskedFor := plans.IsOperation(k.Kind) || (slices.Contains(h.ground.NamedKinds(), k.Kind) || plans.IsOfService(k.Kind)) &&
+			k.Count == 0
 		if k.Failed > 0 && k.Kind == timeline.Drain && alone == "" || isAskedFor && k.Failed > max(k.Count, 2) {
 			notes = append(notes, findings.Skipped("disturbance-failed", k.Kind,
 				"%s failed %d of %d times%s, as with seed %d: %s", k.Kind, k.Failed, k.Failed+k.Count, alone, k.FailedSeed,

@@ -53,7 +53,7 @@ func (o *Outcome) takeParts(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// parseKey is the reverse of id.key.
+// parseKey is the reverse of trials.ID.Key.
 func parseKey(key string) (i trials.ID, ok bool) {
 	_, _ = fmt.Sscanf(key, "%d/%d/%d/%d", &i.Seed, &i.Variation, &i.Part, &i.Alone) // That of a seed's own plan ends early.
 	i.WithoutRare = strings.HasSuffix(key, trials.WithoutRareSuffix)

@@ -71,7 +71,7 @@ func (o *Outcome) addFigures(p *page.Hunt) {
 	if len(h.ground.Replaced) > 0 { // Only models mark their rare states.
 		return
 	}
-	for _, name := range slices.Concat(marks.Names(), slices.Sorted(maps.Keys(h.programs.satisfied))) {
+	for _, name := range slices.Concat(marks.Names(), slices.Sorted(maps.Keys(h.services.satisfied))) {
 		p.Marks = append(p.Marks, page.HuntMark{Name: name, Count: h.marks[name]})
 	}
 }

@@ -79,17 +79,24 @@ func TestTheFaultLimitExcusesOnlyAvailability(t *testing.T) {
 	}
 	assertion, exit := of(reports.CodeAssertionFailed), of(reports.CodeProgramFailed)
 	unavailable := findings.Of(&reports.Finding{Source: reports.SourceExpectation, Object: "it serves"})
-	twoDown := trials.Programs{Down: []string{"node-0", "node-1"}}
+	nodes := []string{"node-0", "node-1"}
+	twoDown := trials.Services{Nodes: nodes, Failures: []trials.ClientFailure{{Down: nodes}}}
+	alsoLater := trials.Services{Nodes: nodes, Failures: []trials.ClientFailure{{Down: nodes}, {At: minute}}}
+	var both Result
+	trials.ReadFindings(&both, []reports.Finding{*exit.Reported, *assertion.Reported}, findings.Checks{})
+	both.Services = twoDown
 	for name, c := range map[string]struct {
 		result Result
 		fails  bool
 	}{
 		"an expectation":                       {Result{Finding: unavailable}, false},
-		"an assertion":                         {Result{Finding: assertion, Programs: twoDown}, true},
+		"an assertion after a client gave up":  {both, true},
+		"a second client after the restarts":   {Result{Finding: exit, Services: alsoLater}, true},
+		"an assertion":                         {Result{Finding: assertion, Services: twoDown}, true},
 		"an assertion after an expectation":    {Result{Finding: unavailable, Later: []*Finding{assertion}}, true},
-		"an assertion without the synced data": {Result{Finding: assertion, Programs: trials.Programs{LostSyncedData: true}}, false},
+		"an assertion without the synced data": {Result{Finding: assertion, Services: trials.Services{LostSyncedData: true}}, false},
 		"a client after the restarts":          {Result{Finding: exit}, true},
-		"a client while two servers are down":  {Result{Finding: exit, Programs: twoDown}, false},
+		"a client while two servers are down":  {Result{Finding: exit, Services: twoDown}, false},
 	} {
 		h := newHunt(serviceField(t), Options{})
 		trial := h.Plan(2)
@@ -107,11 +114,11 @@ func TestPlansBuildOnARareSometimes(t *testing.T) {
 	const rareSeed, laterSeed = 5, 21
 	h := newHunt(serviceField(t), Options{})
 	for _, which := range h.search.Missing(laterSeed) {
-		seen := trials.Programs{Satisfied: []string{"usual"}, Unsatisfied: []string{"rare", "never"}}
+		seen := trials.Services{Satisfied: []string{"usual"}, Unsatisfied: []string{"rare", "never"}}
 		if which.Seed == rareSeed {
-			seen = trials.Programs{Satisfied: []string{"usual", "rare"}}
+			seen = trials.Services{Satisfied: []string{"usual", "rare"}}
 		}
-		h.Done(h.prepared(which), &Result{Programs: seen})
+		h.Done(h.prepared(which), &Result{Services: seen})
 	}
 	parent, items := h.Plan(rareSeed).Origin.Items, h.Plan(laterSeed).Origin.Items
 	if len(items) != 2 || items[0] != parent[0] {
@@ -129,5 +136,15 @@ func TestEachCheckOfAClientIsAFinding(t *testing.T) {
 	}
 	if lost := failed("write 7 is lost: a"); !lost.Same(failed("write 12 is lost: b")) || lost.Same(failed("a read is stale")) {
 		t.Error(findings.KeyOf(lost))
+	}
+}
+
+func TestFaultsThatHitNoServerShowNothing(t *testing.T) {
+	h := newHunt(serviceField(t), Options{})
+	trial, result := h.Plan(1), &Result{}
+	idle := reports.Note{Code: reports.CodeFaultIdle, Subject: trial.Origin.Items[0].Step}
+	trials.Read(result, &reports.Report{NoteValues: []reports.Note{idle}, Notes: []string{""}}, nil)
+	if h.Done(trial, result); h.Idle() == nil {
+		t.Error("a hunt holds although its only fault never fired")
 	}
 }

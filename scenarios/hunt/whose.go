@@ -1,6 +1,11 @@
 package hunt
 
-import "github.com/fauxkube/fauxkube/reports"
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
+)
 
 // whoseTexts completes "whose bug:".
 var whoseTexts = map[reports.Whose]string{
@@ -19,4 +24,16 @@ func (f *Found) whoseText() string {
 		return "a program's"
 	}
 	return whoseTexts[f.Whose]
+}
+
+// whoseAfterShrinking corrects the blame by what a finding has turned out to need.
+func (h *Hunt) whoseAfterShrinking(before reports.Whose, small *Shrunk) reports.Whose {
+	needsRareEvents := len(trials.RareEvents(small.Trial)) > 0
+	switch {
+	case before == reports.OfApplication && needsRareEvents && small.Faults() == 0:
+		return reports.OfControlPlane
+	case before == reports.OfControlPlane && !needsRareEvents && !slices.ContainsFunc(small.Triggers(), h.ground.HitsControlPlane):
+		return reports.OfApplication
+	}
+	return before
 }

@@ -19,9 +19,14 @@ type worstHarm struct {
 // worstHarms keeps the plans within the fault limit apart from those beyond it.
 type worstHarms struct{ within, beyond worstHarm }
 
-func (w *worstHarms) add(t *Trial, harm sheet.Harm) {
+func (h *Hunt) countHarms(t *Trial, r *Result, isBeyond bool) {
+	h.outages.add(t, r.Outage, isBeyond)
+	h.losses.add(t, r.Loss, isBeyond)
+}
+
+func (w *worstHarms) add(t *Trial, harm sheet.Harm, isBeyond bool) {
 	worst := &w.within
-	if t.Beyond != "" {
+	if isBeyond {
 		worst = &w.beyond
 	}
 	if harm.Size > 0 && cmp.Or(cmp.Compare(worst.Size, harm.Size), t.Origin.ID.Compare(worst.trial)) < 0 {
@@ -33,6 +38,9 @@ func (w *worstHarms) add(t *Trial, harm sheet.Harm) {
 func (w *worstHarms) notes(code reports.Code, subject string) (all []reports.Note) {
 	add := func(h worstHarm, subject string) {
 		message := fmt.Sprintf("%s (seed %d)", h.Text, h.trial.Seed)
+		if !h.trial.Original() {
+			message = fmt.Sprintf("%s (with a part of the faults of seed %d)", h.Text, h.trial.Seed)
+		}
 		all = append(all, reports.Note{Kind: reports.Remark, Code: code, Subject: subject, Message: message})
 	}
 	if w.within.Size > 0 {

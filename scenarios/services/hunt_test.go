@@ -59,8 +59,8 @@ func TestAHuntFindsAPublishedBug(t *testing.T) {
 		}
 	}
 	t.Logf("%s holds with %d of %d seeds", bug.fixed, held, controlSeeds)
-	if held == 0 {
-		t.Error("a control that never holds shows nothing")
+	if held < controlSeeds/2 {
+		t.Error("a control that mostly fails shows nothing")
 	}
 }
 

@@ -30,18 +30,18 @@ type Comparison struct {
 	// Stated begins with what spec.endState needs for the first finding that IsComparative.
 	Stated   []format.ObjectState
 	Warnings []reports.Note
-	// Uncompared is Result.Uncompared.
+	// Uncompared says why the end state was not compared.
 	Uncompared string
 }
 
 // Compare judges the end state and the deletions of a run. Deletions come first, since they often cause the other differences.
 func Compare(
-	c *EndStateCheck, ctx context.Context, s *scenarios.Scenario, run *scenarios.Execution, report *reports.Report,
+	ctx context.Context, c *EndStateCheck, s *scenarios.Scenario, run *scenarios.Execution, report *reports.Report,
 	watch func(*sim.Simulation),
 ) (result Comparison, err error) {
 	state, stated := run.EndState()
 	result.Stated = stated
-	result.Findings, result.Uncompared, err = Judge(c, ctx, s, state, report, watch)
+	result.Findings, result.Uncompared, err = Judge(ctx, c, s, state, report, watch)
 	commands := surveys.CommandsOf(s, report, c.Added)
 	if err != nil || c.History == nil || result.Uncompared == endedOtherwise || !keepOrder(c.Commands, commands) {
 		return result, err

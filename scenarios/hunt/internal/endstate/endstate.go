@@ -70,7 +70,7 @@ func keepOrder(bare, disturbed []surveys.Command) bool {
 
 // Judge returns the findings of a trial without the differences of its end state that say nothing, and why that was not compared.
 func Judge(
-	c *EndStateCheck, ctx context.Context, s *scenarios.Scenario, state *controllercheck.State, report *reports.Report,
+	ctx context.Context, c *EndStateCheck, s *scenarios.Scenario, state *controllercheck.State, report *reports.Report,
 	watch func(*sim.Simulation),
 ) ([]reports.Finding, string, error) {
 	all := report.Findings()

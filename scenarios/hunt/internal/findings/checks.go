@@ -19,7 +19,8 @@ type Checks struct {
 // AfterFaults is how the names of the steps end that check an expectation again.
 const AfterFaults = " after the faults"
 
-// ChecksIn finds the checks in a scenario that was read from a text. rechecks is Trial.Rechecks.
+// ChecksIn finds the checks in a scenario that was read from a text. rechecks names the steps that check an expectation again.
+// If it is nil, their names decide.
 func ChecksIn(s *scenarios.Scenario, rechecks []string) Checks {
 	c := Checks{Services: map[string]string{}, rechecks: rechecks}
 	for i := range s.Spec.Steps {

@@ -70,6 +70,7 @@ type Key struct {
 	reports.Key
 }
 
+// KeyOf returns the value by which findings are grouped.
 func KeyOf(f *Finding) Key {
 	key := Key{f.Class, f.Upstream, Reported(f).Key()}
 	if m := timeline.AddedStep.FindStringSubmatch(key.Subject); f.Class == Step && m != nil && m[1] == timeline.Drain {
@@ -156,6 +157,7 @@ const (
 	CodeNothingShown reports.Code = "nothing-shown" // no fault took place, or a planted bug was never reached
 )
 
+// IsComparative reports whether a finding comes from a comparison with runs without faults.
 func IsComparative(f *reports.Finding) bool {
 	return IsOtherEndState(*f) || f.Code == reports.CodeDeletedUnderFault
 }

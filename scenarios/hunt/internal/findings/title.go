@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
-// This file shortens messages to titles. No verdict depends on it.
+// This file shortens messages to titles. General is also part of the Key of a client's failure.
 
 // describe sets What, and leaves out of Message what the title says.
 func (f *Finding) describe() {

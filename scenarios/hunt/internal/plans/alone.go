@@ -14,10 +14,11 @@ func IsOperation(kind string) bool {
 	return slices.ContainsFunc(Operations, func(o Operation) bool { return o.Name == kind })
 }
 
-// InPlace is added to id.Alone for the trial that repeats an operation where it was. The other one repeats it when the scenario is at rest.
+// InPlace is added to trials.ID.Alone for the trial that repeats an operation where it was. The other one repeats it when the scenario is
+// at rest.
 const InPlace = 1000
 
-// Alone returns the plan of a trial that repeats an operation of another plan without faults. n is id.Alone less 1, and
+// Alone returns the plan of a trial that repeats an operation of another plan without faults. n is trials.ID.Alone less 1, and
 // seen is the feedback of that plan.
 func (g *Ground) Alone(p *Plan, n int, b Budget, seen *feedback.Record) *Plan {
 	i := p.Items[n%InPlace]

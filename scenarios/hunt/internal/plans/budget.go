@@ -25,6 +25,8 @@ type Budget struct {
 	Zones int
 }
 
+var unlimitedBudget = Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}
+
 // DefaultBudget is one node, and a minority of the control plane's hosts.
 var DefaultBudget = Budget{Nodes: 1, Hosts: -1}
 
@@ -65,8 +67,8 @@ const (
 // Recovery is the time after a disturbance that still counts as one: a node's loss shows after 50 s, and its pods start elsewhere.
 const Recovery = 90 * time.Second
 
-// ledger keeps who is away when.
-type ledger struct {
+// Ledger keeps who is away when.
+type Ledger struct {
 	ground  *Ground
 	budget  Budget
 	entries []Entry
@@ -74,21 +76,22 @@ type ledger struct {
 	peaks [OneZone + 1]int
 }
 
+// Entry says which machine or zone is disturbed, and when.
 type Entry struct {
 	Class Class
 	Who   string
 	When  timeline.Span
 }
 
-func NewLedger(g *Ground, b Budget) *ledger {
+func NewLedger(g *Ground, b Budget) *Ledger {
 	if b.Hosts < 0 {
 		b.Hosts = (len(g.Hosts) - 1) / 2
 	}
-	return &ledger{ground: g, budget: b}
+	return &Ledger{ground: g, budget: b}
 }
 
 // Take enters a disturbance if the budget has room for it.
-func (l *ledger) Take(c Class, who string, when timeline.Span) bool {
+func (l *Ledger) Take(c Class, who string, when timeline.Span) bool {
 	if c == Nothing {
 		return true
 	}
@@ -127,7 +130,7 @@ func (l *ledger) Take(c Class, who string, when timeline.Span) bool {
 }
 
 // nodesOf returns the nodes for which AllNodes or AllServers stands.
-func (l *ledger) nodesOf(c Class) []string {
+func (l *Ledger) nodesOf(c Class) []string {
 	if c == AllServers {
 		return l.ground.Services.Nodes()
 	}
@@ -135,7 +138,7 @@ func (l *ledger) nodesOf(c Class) []string {
 }
 
 // takeAll enters a disturbance of some nodes, if there is room for all of them.
-func (l *ledger) takeAll(nodes []string, when timeline.Span) bool {
+func (l *Ledger) takeAll(nodes []string, when timeline.Span) bool {
 	entries, peaks := slices.Clone(l.entries), l.peaks
 	for _, node := range nodes {
 		if !l.Take(OneNode, node, when) {
@@ -147,7 +150,7 @@ func (l *ledger) takeAll(nodes []string, when timeline.Span) bool {
 }
 
 // Exceeds says how a plan goes beyond a budget, or returns "".
-func (l *ledger) Exceeds(b Budget) string {
+func (l *Ledger) Exceeds(b Budget) string {
 	allowed := NewLedger(l.ground, b).budget
 	var parts []string
 	for _, c := range []struct {
@@ -164,7 +167,7 @@ func (l *ledger) Exceeds(b Budget) string {
 
 // Exceeds says how a single disturbance, together with the scenario's own, goes beyond a budget, or returns "".
 func (g *Ground) Exceeds(c Class, when timeline.Span, b Budget) string {
-	l := NewLedger(g, Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt})
+	l := NewLedger(g, unlimitedBudget)
 	l.Take(c, "", when)
 	return l.Exceeds(b)
 }

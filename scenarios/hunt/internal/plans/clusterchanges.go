@@ -13,7 +13,7 @@ import (
 
 // clusterChange gives the control plane work: an operation, a fault of a node or a pod, or a step of the scenario.
 type clusterChange struct {
-	// kind is empty for a step.
+	// Kind is empty for a step.
 	Kind
 	at time.Duration
 	// until is when the next step begins. lead is how long an operation has been going on when the fault begins.
@@ -73,7 +73,7 @@ func (g *Ground) needsItsPods() bool {
 }
 
 // place adds the change to a plan, and reports whether that was possible. An operation on workloads goes to all that it suits.
-func (c *clusterChange) place(p *Plan, l *ledger, d Draws) (placed bool) {
+func (c *clusterChange) place(p *Plan, l *Ledger, d Draws) (placed bool) {
 	g := l.ground
 	if c.Kind == (Kind{}) {
 		return true

@@ -9,6 +9,8 @@
 // [Ground.RandomPlan] depends only on the ground, the budget and the seed. Each plan leaves out whole kinds of faults (mix.go).
 // All faults end before the run does. Deadlines of expectations are extended by that time, and bounds on metrics are left out.
 //
+// After a failure, effects.go and controlplane.go say whether the effects of a plan went beyond the budget.
+//
 // # Built services
 //
 // Most seeds hit servers while their clients work (services.go, servicefaults.go). These plans repeat the run without faults until their

@@ -9,6 +9,7 @@ import (
 // Draws are random choices by name. What is drawn under one name does not depend on what else is drawn.
 type Draws struct{ Key uint64 }
 
+// NewDraws returns the draws of a seed. Those of different purposes are independent.
 func NewDraws(seed uint64, purpose string) Draws {
 	return Draws{sim.Mix(seed, sim.HashString("hunt/"+purpose))}
 }

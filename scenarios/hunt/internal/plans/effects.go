@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -56,7 +57,7 @@ func (p *Plan) impactOf(i Item) impact {
 	return e
 }
 
-// AddFault adds what only the details of a fault tell.
+// addFault adds what only the details of a fault tell.
 func (e *impact) addFault(spec fault.Spec) {
 	lasts := e.When.To - e.When.From
 	backOff := min(lasts, surveys.LongestBackOff) // It doubles, so the last wait is as long as all before it.
@@ -134,4 +135,35 @@ func (g *Ground) JudgesDuringFaults(f *findings.Finding) bool {
 	waits := func(e format.Expectation) bool { return isIt(e) && (e.Eventually != "" || e.OutsideFaults != nil) }
 	return f.Class == findings.Outage || f.Class == findings.Expectation && !slices.ContainsFunc(g.Finally, isIt) &&
 		!slices.ContainsFunc(g.Scenario.Complete().Spec.Expect, waits)
+}
+
+// takeOverByPeers is how long servers may need to elect a leader after a fault has ended.
+const takeOverByPeers = 3 * second
+
+// NodesBlockedAt returns the nodes whose servers may run at a time, but cannot answer because of a fault of the plan.
+func (g *Ground) NodesBlockedAt(p *Plan, at time.Duration) (nodes []string) {
+	for _, i := range p.Items {
+		switch {
+		case at < i.When.From || at > i.When.To+takeOverByPeers || !blocksServers(p.Faults[i.Step]):
+		case i.Class == OneNode:
+			nodes = append(nodes, i.Who)
+		case i.Class == OneZone:
+			nodes = append(nodes, g.Zones[i.Who]...)
+		case i.Class == AllNodes:
+			nodes = append(nodes, g.Nodes...)
+		}
+	}
+	return nodes
+}
+
+func blocksServers(spec fault.Spec) bool {
+	switch f := spec.(type) {
+	case *fault.ProgramChaos:
+		return f.Action == fault.ProgramPause
+	case *fault.IOChaos:
+		return f.Delay.Duration() >= second
+	case *fault.NetworkChaos, *fault.NodeChaos:
+		return true
+	}
+	return false
 }

@@ -75,7 +75,7 @@ func (g *Ground) failpointSites(named bool) (sites []*failpoints.Site) {
 }
 
 // addFailpoints arms sites in some plans, or in all if spec.hunt.faults names them. They get what the other faults have left of the budget.
-func (p *Plan) addFailpoints(g *Ground, l *ledger, d Draws) {
+func (p *Plan) addFailpoints(g *Ground, l *Ledger, d Draws) {
 	named := slices.Contains(g.Scenario.Spec.Hunt.Faults, Failpoint)
 	// A fault pauses checks that could find a planted bug.
 	if !named && (len(g.Scenario.Spec.Bugs) > 0 || !d.Chance("any", failpointPercent)) {
@@ -92,7 +92,7 @@ func (p *Plan) addFailpoints(g *Ground, l *ledger, d Draws) {
 
 // arm arms a site just before a step or an operation begins, because an idle cluster reaches few sites. It reports whether that was
 // possible.
-func (p *Plan) arm(g *Ground, l *ledger, site *failpoints.Site, d Draws) bool {
+func (p *Plan) arm(g *Ground, l *Ledger, site *failpoints.Site, d Draws) bool {
 	k := kindAt(site)
 	lasts := min(d.Lasting("lasts", k.shortest, k.Longest), p.Window)
 	at := d.Between("at", 0, p.Window-lasts)
@@ -104,7 +104,7 @@ func (p *Plan) arm(g *Ground, l *ledger, site *failpoints.Site, d Draws) bool {
 
 // addNamedFailpoint arms a random site. An aimed plan must repeat the run without faults until its last item begins, so it gets the
 // failpoint then, and none that needs other settings.
-func (p *Plan) addNamedFailpoint(g *Ground, l *ledger, at time.Duration, d Draws) bool {
+func (p *Plan) addNamedFailpoint(g *Ground, l *Ledger, at time.Duration, d Draws) bool {
 	sites := g.failpointSites(true)
 	if p.isAimed() {
 		sites, at = slices.DeleteFunc(sites, needsSnapshots), 0
@@ -116,7 +116,7 @@ func (p *Plan) addNamedFailpoint(g *Ground, l *ledger, at time.Duration, d Draws
 	return len(sites) > 0 && p.armAt(g, l, Pick(d, "site", sites...), d, at, d.Lasting("lasts", k.shortest, k.Longest))
 }
 
-func (p *Plan) armAt(g *Ground, l *ledger, site *failpoints.Site, d Draws, at, lasts time.Duration) bool {
+func (p *Plan) armAt(g *Ground, l *Ledger, site *failpoints.Site, d Draws, at, lasts time.Duration) bool {
 	k := kindAt(site)
 	who := g.Hosts[d.Below("who", min(max(g.Members, 1), len(g.Hosts)))]
 	m := Move{Kind: Kind{Fault: &k, Site: site}, Draws: d, Who: who, At: at, Lasts: lasts}

@@ -14,7 +14,7 @@ import (
 // Ground is a scenario with what a hunt can do in it.
 type Ground struct {
 	surveys.Facts
-	// Application is Options.Application.
+	// Application says that the hunt is about the user's manifests, and not about Kubernetes.
 	Application bool
 	// Paused is the ground of the same scenario with a pause for faults, or nil. FaultsInPause is set in that ground. See outside.go.
 	Paused        *Ground
@@ -29,7 +29,7 @@ type Ground struct {
 	otherRuns []*surveys.Services
 }
 
-// IsAimedAt reports whether the plan of a seed is one of a list, and not drawn.
+// IsAimedAt reports whether the plan of a seed aims at a real controller or a built service.
 func (g *Ground) IsAimedAt(seed uint64) bool {
 	e, _ := g.EncounterAt(seed)
 	return e != nil || g.aimedAt(seed) != nil || g.AimsAtServices(seed)

@@ -38,7 +38,7 @@ func (g *Ground) someOf(all []FaultKind, d Draws) (kinds []FaultKind) {
 }
 
 // addClusterFaults draws the faults of a hunt for bugs in any part of the cluster. The plan gets at least one step if that is possible.
-func (p *Plan) addClusterFaults(g *Ground, l *ledger, d Draws) {
+func (p *Plan) addClusterFaults(g *Ground, l *Ledger, d Draws) {
 	if kinds := g.someOf(g.FaultKinds(), d); len(kinds) > 0 {
 		for i, n := 0, 1+d.Below("faults", mostFaults); i < n || len(p.Steps) == 0 && i < maxAttempts; i++ {
 			p.AddFault(g, l, kinds, d.Of(fmt.Sprintf("fault %d", i)))
@@ -53,7 +53,7 @@ func (p *Plan) addClusterFaults(g *Ground, l *ledger, d Draws) {
 
 // addApplicationFaults draws faults of nodes, pods and volumes, and then at most as many of the control plane. The budget limits the
 // former much more than the latter, so weights alone would not do.
-func (p *Plan) addApplicationFaults(g *Ground, l *ledger, d Draws) {
+func (p *Plan) addApplicationFaults(g *Ground, l *Ledger, d Draws) {
 	var own, others []FaultKind
 	for _, k := range g.someOf(slices.Concat(g.FaultKinds(), ExtraFaultKinds), d) {
 		if k.hits == onApplication {
@@ -71,13 +71,13 @@ func (p *Plan) addApplicationFaults(g *Ground, l *ledger, d Draws) {
 }
 
 // addChosenFaults draws the faults of a hunt that spec.hunt.faults restricts, other than those of registered controllers.
-func (p *Plan) addChosenFaults(g *Ground, l *ledger, d Draws) {
+func (p *Plan) addChosenFaults(g *Ground, l *Ledger, d Draws) {
 	kinds := slices.DeleteFunc(slices.Concat(g.FaultKinds(), ExtraFaultKinds), func(k FaultKind) bool { return !g.Has(&k) })
 	p.addFaults(g, l, kinds, 2+d.Below("faults", mostFaults/2), d.Of("chosen"))
 }
 
 // addFaults adds up to n steps that inject a fault, and returns how many it has added.
-func (p *Plan) addFaults(g *Ground, l *ledger, kinds []FaultKind, n int, d Draws) (added int) {
+func (p *Plan) addFaults(g *Ground, l *Ledger, kinds []FaultKind, n int, d Draws) (added int) {
 	before := len(p.Steps)
 	for i := 0; added < n && i < maxAttempts; i++ {
 		if n-added == 1 {

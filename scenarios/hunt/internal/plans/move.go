@@ -27,7 +27,7 @@ type Move struct {
 	Workload *surveys.Workload
 	// program is the victim of one of ServiceFaultKinds.
 	program *surveys.Program
-	// Others are the nodes that a drain takes after who, one after the other.
+	// Others are the nodes that a drain takes after Who, one after the other.
 	Others    []string
 	At, Lasts time.Duration
 }
@@ -67,7 +67,7 @@ func (k Kind) HitsNode() bool {
 }
 
 // place adds a move to a plan, unless it does not apply or the budget has no room. It reports whether it has.
-func (p *Plan) place(l *ledger, m Move) (placed bool) {
+func (p *Plan) place(l *Ledger, m Move) (placed bool) {
 	switch {
 	case m.Site != nil:
 		placed = p.placeFailpoint(l, m)
@@ -100,9 +100,12 @@ func (m *Move) drawnIn(g *Ground) *DrawnFault {
 	}
 }
 
-func (p *Plan) placeFault(l *ledger, m Move) bool {
+func (p *Plan) placeFault(l *Ledger, m Move) bool {
 	k, f, when := m.Fault, m.drawnIn(l.ground), timeline.Span{From: m.At, To: m.At + m.Lasts}
 	spec := k.Draw(f)
+	if c, ok := spec.(*fault.ProgramChaos); ok && c.At != nil { // Its duration begins at the sync.
+		when.To += c.At.Within.Duration()
+	}
 	if spec == nil || !l.Take(k.Takes, f.Who, when) {
 		return false
 	}
@@ -117,7 +120,7 @@ func (p *Plan) placeFault(l *ledger, m Move) bool {
 	return true
 }
 
-func (p *Plan) placeFailpoint(l *ledger, m Move) bool {
+func (p *Plan) placeFailpoint(l *Ledger, m Move) bool {
 	if !p.placeFault(l, m) {
 		return false
 	}
@@ -136,7 +139,7 @@ const MostUpgraded, upgradePatience = 5, 9 * minute
 
 // placeUpgrade drains and uncordons one node after the other. It does not wait for replacements unless a disruption budget makes it.
 // All drains share one entry, so that they count as one node and stay in one part of a plan.
-func (p *Plan) placeUpgrade(l *ledger, m Move) bool {
+func (p *Plan) placeUpgrade(l *Ledger, m Move) bool {
 	g, nodes := l.ground, append([]string{m.Who}, m.Others...)
 	takes := Entry{
 		OneNode, "upgrade from " + m.At.String(), timeline.Span{

@@ -2,7 +2,6 @@ package plans
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -65,7 +64,7 @@ func (p *Plan) AddNamed(g *Ground, b Budget, d Draws) {
 }
 
 // enter records a disturbance whether or not the budget has room for it.
-func (l *ledger) enter(e Entry) {
+func (l *Ledger) enter(e Entry) {
 	e.When.To += Recovery
 	if e.Class != AllNodes && e.Class != AllServers {
 		if e.Class != Nothing {
@@ -79,7 +78,7 @@ func (l *ledger) enter(e Entry) {
 }
 
 // addKind adds a fault or an operation with a random victim, and reports whether that was possible.
-func (p *Plan) addKind(g *Ground, l *ledger, name string, at time.Duration, d Draws) bool {
+func (p *Plan) addKind(g *Ground, l *Ledger, name string, at time.Duration, d Draws) bool {
 	if name == Failpoint {
 		return p.addNamedFailpoint(g, l, at, d)
 	}
@@ -105,7 +104,7 @@ func (p *Plan) addKind(g *Ground, l *ledger, name string, at time.Duration, d Dr
 func (g *Ground) NamedNotes(b Budget) (notes []reports.Note) {
 	within, beyond := &Plan{Window: g.Window()}, &Plan{Window: g.Window()}
 	within.AddNamed(g, b, NewDraws(1, "named"))
-	beyond.AddNamed(g, Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}, NewDraws(1, "named"))
+	beyond.AddNamed(g, unlimitedBudget, NewDraws(1, "named"))
 	for _, name := range g.Scenario.Spec.Hunt.Faults {
 		switch {
 		case name == AllOfControllers, IsOfController(name):

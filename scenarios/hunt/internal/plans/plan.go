@@ -66,7 +66,7 @@ type Item struct {
 	Kind string
 	// Step is the name of its first step.
 	Step string
-	// entry is what it takes from the budget.
+	// Entry is what it takes from the budget.
 	Entry
 }
 
@@ -182,7 +182,7 @@ func (g *Ground) Has(k *FaultKind) bool {
 	return true
 }
 
-func (p *Plan) AddFault(g *Ground, l *ledger, kinds []FaultKind, d Draws) {
+func (p *Plan) AddFault(g *Ground, l *Ledger, kinds []FaultKind, d Draws) {
 	k := Pick(d, "kind", kinds...)
 	if k.shortest > p.Window {
 		return
@@ -201,7 +201,7 @@ func (p *Plan) AddFault(g *Ground, l *ledger, kinds []FaultKind, d Draws) {
 }
 
 // addFaultAt draws a victim for a fault, and places it.
-func (p *Plan) addFaultAt(g *Ground, l *ledger, k *FaultKind, d Draws, at, lasts time.Duration) bool {
+func (p *Plan) addFaultAt(g *Ground, l *Ledger, k *FaultKind, d Draws, at, lasts time.Duration) bool {
 	m := Move{Kind: Kind{Fault: k}, Draws: d, At: at, Lasts: lasts}
 	switch k.Takes {
 	case OneNode:
@@ -231,7 +231,7 @@ func (p *Plan) Inject(name string, at time.Duration, spec fault.Spec) {
 	})
 }
 
-func (p *Plan) addOperation(g *Ground, l *ledger, d Draws) {
+func (p *Plan) addOperation(g *Ground, l *Ledger, d Draws) {
 	drawn, earliest := &DrawnOperation{Draws: d, Ground: g}, time.Duration(0)
 	workloads := slices.DeleteFunc(slices.Clone(g.Workloads), func(w surveys.Workload) bool { return w.Operated })
 	onNode := len(workloads) == 0 || d.Chance("on a node", 40)
@@ -274,7 +274,7 @@ func (o *Operation) Earliest(w *surveys.Workload) time.Duration {
 }
 
 // PlaceOperation adds an operation, and reports whether that was possible.
-func (p *Plan) PlaceOperation(l *ledger, o *Operation, drawn *DrawnOperation, at, lasts time.Duration) bool {
+func (p *Plan) PlaceOperation(l *Ledger, o *Operation, drawn *DrawnOperation, at, lasts time.Duration) bool {
 	if deletes, used := p.nodes[drawn.Node]; deletes || used && o.restores != nil {
 		return false // Operations on a node that does not exist fail.
 	}

@@ -24,13 +24,16 @@ var ServiceFaultKinds = []FaultKind{
 	{"server partition", OneNode, onService, 2 * second, 32 * second, serverPartition, nil},
 	lockDelays,
 	{"power loss of all servers", AllServers, onService, second, 8 * second, atOnce(fault.ProgramPowerLoss, allReplicas), nil},
-	{"program failpoint", OneNode, onService, 2 * second, 32 * second, programFailpoint, nil},
+	{ProgramFailpoint, OneNode, onService, 2 * second, 32 * second, programFailpoint, nil},
 	{"slow sync", OneNode, onService, 2 * second, 32 * second, slowSync, nil},
 	{"kill of all servers at a sync", AllServers, onService, 0, 0, atSync(fault.ProgramKill, allReplicas), nil},
 	{"server kill", OneNode, onService, 0, 0, atOnce(fault.ProgramKill, oneServer), nil},
 	{"power loss of all servers at a sync", AllServers, onService, second, 8 * second, atSync(fault.ProgramPowerLoss, allReplicas), nil},
 	{"power loss", OneNode, onService, second, 8 * second, atOnce(fault.ProgramPowerLoss, oneServer), nil},
 }
+
+// ProgramFailpoint is the kind that arms a failpoint of a built program.
+const ProgramFailpoint = "program failpoint"
 
 var lockDelays = FaultKind{"delays at locks", Nothing, onService, 2 * second, 8 * second, delayLocks, nil}
 
@@ -222,7 +225,8 @@ func drawTerms(f *DrawnFault, site *cluster.ProgramFailpoint) string {
 	if !f.program.IsClient {
 		terms = append(terms, "1*panic")
 	}
-	if value, known := exampleValues[string(site.Value)]; known {
+	isChecker := f.program.IsClient && len(f.Ground.Services.Servers) > 0 // Its own error would say nothing about the servers.
+	if value, known := exampleValues[string(site.Value)]; known && !isChecker {
 		terms = append(terms, "1*return("+value+")", "1*return("+value+")", "5*return("+value+")")
 	}
 	return Pick(f.Draws, "terms", terms...)

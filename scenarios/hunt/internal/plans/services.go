@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -39,19 +38,20 @@ func (g *Ground) surveyOtherRuns(ctx context.Context, watch func(*sim.Simulation
 			return err
 		}
 		watch(run.Simulation())
-		seen, _, err := surveys.Observe(ctx, run, g.Scenario)
+		seen, report, err := surveys.Observe(ctx, run, g.Scenario)
 		if err := errors.Join(err, run.Close()); err != nil {
 			return err
 		}
-		other := *cmp.Or(seen.Services, g.Services) // If the run has failed, the trials with its seed report that.
+		other := *cmp.Or(seen.Services, g.Services)
 		other.Seed = seed
+		other.Failed = !report.Held()
 		g.otherRuns = append(g.otherRuns, &other)
 	}
 	return nil
 }
 
-// aimedAtRun returns the ground with the facts of another run without faults.
-func (g *Ground) aimedAtRun(s *surveys.Services) *Ground {
+// withServices returns the ground with the facts of another run without faults.
+func (g *Ground) withServices(s *surveys.Services) *Ground {
 	other := *g
 	other.Services = s
 	return &other
@@ -63,7 +63,7 @@ func (g *Ground) AimsAtServices(seed uint64) bool {
 	case len(g.serviceKinds) == 0, g.FaultsInPause, seed == 0:
 		return false
 	case len(only) > 0:
-		return true
+		return seed%4 == 0 || !slices.ContainsFunc(only, func(kind string) bool { return kind == AllOfControllers || IsOfController(kind) })
 	case !g.IsAboutServices():
 		return seed%8 == 4
 	case len(g.Services.Clients) == 0 && !g.Services.HasAssertions: // Only availability is judged, which operations matter for.
@@ -89,7 +89,10 @@ func (g *Ground) servicePlan(seed uint64, b Budget, d Draws) *Plan {
 	turn := g.turnOf(seed)
 	runs := append([]*surveys.Services{g.Services}, g.otherRuns...)
 	round, place := turn/uint64(len(g.serviceKinds)), turn%uint64(len(g.serviceKinds))
-	aimed := g.aimedAtRun(runs[(round+place)%uint64(len(runs))]) // So each kind meets each run.
+	aimed := g.withServices(runs[(round+place)%uint64(len(runs))]) // So each kind meets each run.
+	if aimed.Services.Failed {                                     // A trial must report that, and no fault may excuse it.
+		return aimed.planOfMoves(nil, b)
+	}
 	p := aimed.planOfMoves(aimed.drawServiceMoves(turn, d), b)
 	if round >= uint64(len(runs)) && d.Chance("new seed", newSeedPercent) {
 		p.Seed = seed
@@ -139,19 +142,20 @@ func (g *Ground) Continue(earlier *Plan, b Budget, d Draws) *Plan {
 	if len(earlier.Moves) > 0 {
 		from = earlier.Moves[0].At
 	}
-	aimed := g.aimedAtRun(earlier.services)
+	aimed := g.withServices(earlier.services)
+	kept := slices.DeleteFunc(slices.Clone(earlier.Moves), func(m Move) bool { return m.program == nil })
 	added := aimed.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, from)
-	p := aimed.planOfMoves(slices.Concat(earlier.Moves, added), b)
+	p := aimed.planOfMoves(append(kept, added...), b)
 	p.Seed = earlier.Seed
+	p.AddNamed(g, b, d.Of("named"))
 	return p
 }
 
 // planOfMoves repeats the run without faults until the first move, so that leaders and syncs are where the survey saw them.
 func (g *Ground) planOfMoves(moves []Move, b Budget) *Plan {
-	unlimited := Budget{Nodes: math.MaxInt, Hosts: math.MaxInt, Zones: math.MaxInt}
-	p := (&Outline{Luck: Luck{Seed: g.Services.Seed, LikeSurvey: true}, Moves: moves}).Build(g, unlimited)
+	p := (&Outline{Luck: Luck{Seed: g.Services.Seed, LikeSurvey: true}, Moves: moves}).Build(g, unlimitedBudget)
 	p.services = g.Services
-	l := NewLedger(g, unlimited)
+	l := NewLedger(g, unlimitedBudget)
 	for _, i := range p.Items {
 		l.Take(i.Class, i.Who, i.When)
 	}

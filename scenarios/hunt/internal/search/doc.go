@@ -10,4 +10,6 @@
 //
 // More episodes follow after the recovery, as long as an expectation applies. A plan depends only on the earlier seeds of its block,
 // without the last few, so that several trials can run at once.
+//
+// With built services, some plans add a fault to one that has satisfied a rare Sometimes assertion (services.go).
 package search

@@ -59,6 +59,7 @@ type lesson struct {
 	expectation string
 }
 
+// New begins a search. If isOff is set, all plans are random.
 func New(g *plans.Ground, b plans.Budget, isOff bool) *Search {
 	cautious := *g
 	cautious.Busy = slices.Clone(g.Busy)
@@ -129,7 +130,7 @@ func (s *Search) Learn(which trials.ID, r *trials.Result) {
 	if *slot != nil {
 		return
 	}
-	l := &lesson{Record: r.Feedback, states: r.States, satisfied: r.Programs.Satisfied, failed: r.Finding != nil || r.Invalid != ""}
+	l := &lesson{Record: r.Feedback, states: r.States, satisfied: r.Services.Satisfied, failed: r.Finding != nil || r.Invalid != ""}
 	if l.Record == nil {
 		l.Record = new(feedback.Record)
 	}
@@ -195,7 +196,7 @@ func (s *Search) fits(o *plans.Outline) bool {
 	return p != nil && (!s.ground.IsAboutWorkloads() || s.ground.ExceedsInEffect(p, p.Items, s.budget) == "")
 }
 
-// HasLostHealthyNodes reports whether the control plane has failed in the run of an outline, which then says nothing about workloads.
+// hasLostHealthyNodes reports whether the control plane has failed in the run of an outline, which then says nothing about workloads.
 func (s *Search) hasLostHealthyNodes(o *plans.Outline, l *lesson) bool {
 	g := s.ground
 	return len(l.LostNodes) > 1 && g.IsAboutWorkloads() && g.HasLostHealthyNodes(o.Build(g, s.budget).Items, l.LostUntil(feedback.Open))

@@ -230,18 +230,25 @@ func (s *Shrinker) first(candidates []string) (int, *trials.Result, error) {
 		}
 		return t
 	}, func(t *trials.Trial, r *trials.Result) {
-		results[t], found = r, found || s.IsWanted(r.Finding)
+		results[t], found = r, found || s.accepts(r)
 	})
 	if err != nil {
 		return -1, nil, err
 	}
 	for _, t := range started {
-		if s.runs++; s.IsWanted(results[t].Finding) {
+		if s.runs++; s.accepts(results[t]) {
 			return slices.Index(candidates, t.Scenario), results[t], nil
 		}
 		s.passed[t.Scenario] = true
 	}
 	return -1, nil, nil
+}
+
+// accepts reports whether a candidate has the finding, and gives a client no more reason to give up than the best trial does.
+func (s *Shrinker) accepts(r *trials.Result) bool {
+	before := &s.best.Origin.Services
+	isHarsher := r.Services.LeastDown() > max(before.LeastDown(), 1) || r.Services.LostSyncedData && !before.LostSyncedData
+	return s.IsWanted(r.Finding) && (s.finding == nil || !isHarsher)
 }
 
 // IsWanted reports whether a finding, which may be nil, is the one that is being shrunk. That of an application must also keep its cause,
@@ -297,6 +304,7 @@ func (s *Shrinker) aboutApplication() bool {
 func (s *Shrinker) keep(t *trials.Trial, r *trials.Result) {
 	s.best, s.Scenario, s.finding, s.waiting = t, trials.MustDecode(t), r.Finding, r.Waiting
 	t.Origin.Recording = r.Recording
+	t.Origin.Services = r.Services
 	if at := timeline.Seconds(r.FailedAt); at > 0 && !s.whole {
 		t.Until = at + at/4 + time.Minute // Candidates that do not fail by then need not go on.
 	}
@@ -341,7 +349,7 @@ func (s *Shrinker) each(change func(text string, n int) (string, bool)) error {
 	}
 }
 
-// DropSteps leaves out steps: large parts first, then smaller ones, as delta debugging does.
+// dropSteps leaves out steps: large parts first, then smaller ones, as delta debugging does.
 func (s *Shrinker) dropSteps() error {
 	for size := max(len(s.Scenario.Spec.Steps)/2, 1); size > 0; size /= 2 {
 		for end := len(s.Scenario.Spec.Steps); end > 0; {

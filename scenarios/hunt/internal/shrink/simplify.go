@@ -85,7 +85,7 @@ func (r *remover) in(n *yaml.Node) {
 			i += width
 			continue
 		}
-		isEnd := fieldOf(n.Content[i], "disturbance") == "true" && fieldOf(n.Content[i], "undoes") != "" // See endsOperation.
+		isEnd := fieldOf(n.Content[i], "disturbance") == "true" && fieldOf(n.Content[i], "undoes") != "" // See timeline.EndsOperation.
 		isEntry := n.Kind == yaml.SequenceNode && !isEnd || n.Kind == yaml.MappingNode && !slices.Contains(needed, n.Content[i].Value)
 		if isEntry && r.takes() {
 			n.Content = slices.Delete(n.Content, i, i+width)
@@ -184,7 +184,7 @@ func (s *Shrinker) withinBudget(before, field string, simpler []string, was stri
 		return nil
 	}
 	return slices.DeleteFunc(simpler, func(value string) bool {
-		from, _ := time.ParseDuration(was) // simplerValues has read it.
+		from, _ := time.ParseDuration(was) // SimplerValues has read it.
 		to, _ := time.ParseDuration(value)
 		return field != "after" && field != "duration" && (field != "at" || (to-from).Abs() > mostShift)
 	})

@@ -152,7 +152,7 @@ func (g *Facts) findControllers(c *Controllers, run *scenarios.Execution, report
 			w.HasRealData = w.HasRealData || cluster.IsBuilt(run.Cluster(), container.Image)
 		}
 	}
-	g.findPrograms(run, report)
+	g.findBuiltServices(run, report)
 	g.ExcuseKills()
 	if len(c.Writes) > 0 { // Faults are to cover the controller's work, which can go on long after the last step.
 		g.Steps = max(g.Steps, c.Writes[len(c.Writes)-1].At)

@@ -22,7 +22,7 @@ func (g *Facts) IsMomentary(f *findings.Finding) bool {
 	})
 }
 
-// Rechecks returns the value of Trial.Rechecks, which is never nil.
+// Rechecks returns the names of the steps that check expectations again, which is never nil.
 func (g *Facts) Rechecks() []string {
 	names := []string{}
 	for _, step := range g.AtEnd {

@@ -67,7 +67,7 @@ type Facts struct {
 	// did not work in it.
 	Imported, ExternalHosts bool
 	broken                  map[reports.Ref]bool
-	// ClusterFile is Trial.Cluster.
+	// ClusterFile is the path of the dump that spec.cluster.from names.
 	ClusterFile string
 	// Replaced are the components of the control plane that are real programs.
 	Replaced []foreign.Component
@@ -78,7 +78,7 @@ type Facts struct {
 	OfPrograms *EndStates
 	// Services is nil unless built servers or clients run.
 	Services *Services
-	// Controllers is nil unless a registered controller runs. Commands is then EndStateCheck.Commands.
+	// Controllers is nil unless a registered controller runs. Commands then has the times of the scenario's kubectl steps.
 	Controllers *Controllers
 	Commands    []Command
 }

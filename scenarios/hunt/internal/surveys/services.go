@@ -17,8 +17,11 @@ import (
 
 // Services is what the run without faults shows of built servers and their clients.
 type Services struct {
-	// Seed is that of the run.
-	Seed uint64
+	// Seed is that of the run. If the run has failed, the other fields are those of the first run.
+	Seed   uint64
+	Failed bool
+	// Unfinished says that a client gave no verdict even without faults.
+	Unfinished bool
 	// Servers are sorted by the messages that they sent to their peers. The first is probably a leader.
 	Servers []Program
 	// Clients are meant to finish.
@@ -59,9 +62,9 @@ var wordWithDigit = regexp.MustCompile(`\w*\d\w*`)
 // shortestWork is the time in which servers get faults if nothing calls them.
 const shortestWork = 30 * time.Second
 
-// findPrograms sets Services if the run has built servers or clients. A controller counts as a server only if it has failpoints.
-func (g *Facts) findPrograms(run *scenarios.Execution, report *reports.Report) {
-	s := &Services{Seed: report.Seed, Work: timesOfRequests(report)}
+// findBuiltServices sets Services if the run has built servers or clients. A controller counts as a server only if it has failpoints.
+func (g *Facts) findBuiltServices(run *scenarios.Execution, report *reports.Report) {
+	s := &Services{Seed: report.Seed, Unfinished: HasUnfinishedClient(report), Work: timesOfRequests(report)}
 	starts := cluster.ProgramStarts(run.Cluster())
 	for i := range starts {
 		switch start := &starts[i]; {
@@ -165,4 +168,9 @@ func (s *Services) HasClientOn(node string, during timeline.Span) bool {
 // Has reports whether an image is that of a server or a client. s may be nil.
 func (s *Services) Has(image string) bool {
 	return s != nil && slices.ContainsFunc(slices.Concat(s.Servers, s.Clients), func(p Program) bool { return p.Image == image })
+}
+
+// HasUnfinishedClient reports whether a client was stopped, or still ran at the end.
+func HasUnfinishedClient(report *reports.Report) bool {
+	return slices.ContainsFunc(report.NoteValues, func(n reports.Note) bool { return n.Code == reports.CodeProgramUnfinished })
 }

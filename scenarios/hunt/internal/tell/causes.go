@@ -121,7 +121,7 @@ func (t *teller) add(l runlog.Line, key bool) {
 //wording:allow It only finds the copy of a line that was told already.
 func isLine(e story.Event, l runlog.Line) bool { return e.At == l.At && e.Text == l.Text }
 
-// AddFault tells of a fault and of its first effects.
+// addFault tells of a fault and of its first effects.
 func (t *teller) addFault(e *story.Event) {
 	if start, ok := t.log.Start(e.Step); ok {
 		t.told = slices.DeleteFunc(t.told, func(other story.Event) bool { return isLine(other, start) })

@@ -49,14 +49,14 @@ func NameOf(e *format.Expectation) string { return cmp.Or(e.Name, e.ID) }
 // EndsOperation reports whether a step undoes an operation that a hunt has added.
 func EndsOperation(step *format.Step) bool { return step.Disturbance && step.Undoes != "" }
 
-// IsEndOf reports whether a name is one of those that undoing gives to the steps of an operation. UnusedName makes sure that no step
+// IsEndOf reports whether a name is one of those that plans.Undoing gives to the steps of an operation. UnusedName makes sure that no step
 // of the scenario has such a name.
 func IsEndOf(operation, step string) bool {
 	rest, found := strings.CutPrefix(step, operation+EndOf)
 	return found && strings.ReplaceAll(rest, EndOf, "") == ""
 }
 
-// AddedStep matches the names that plan.add gives, with the kind, and with the suffix of an item's later steps. Stored results have
+// AddedStep matches the names that plans.Plan.Add gives, with the kind, and with the suffix of an item's later steps. Stored results have
 // nothing else about their plans.
 var AddedStep = regexp.MustCompile(`^(?:hunt-)*(.+)-\d+((?:` + EndOf + `|` + ThenOf + `)*)$`)
 

@@ -9,12 +9,12 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
-// clusters has the files of keepCluster that this process has read.
+// clusters has the dumps that this process has read.
 var clusters memo.Cache
 
 type clusterPath string
 
-// ClusterAt returns the cache for scenarios that name a file of keepCluster.
+// ClusterAt returns the cache for scenarios that name a dump which a hunt has written beside its findings.
 func ClusterAt(path string) (*memo.Cache, error) {
 	return memo.Get(&clusters, clusterPath(path), func() (*memo.Cache, error) {
 		s, err := scenarios.FromCluster(filepath.Base(path), scenarios.ClusterOptions{Read: func(name string) ([]byte, error) {

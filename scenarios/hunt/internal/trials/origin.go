@@ -20,9 +20,9 @@ type ID struct {
 	Calm bool `json:"calm,omitempty"`
 	// Variation is 0, except in the results of earlier releases.
 	Variation uint64 `json:"variation,omitempty"`
-	// Part, if not 0, selects a part of a plan beyond the budget; see Ground.retries.
+	// Part, if not 0, selects a part of a plan beyond the budget; see plans.Ground.Retries.
 	Part int `json:"part,omitempty"`
-	// Alone, if not 0, selects an operation of the plan, counted from 1; see Ground.alone.
+	// Alone, if not 0, selects an operation of the plan, counted from 1; see plans.Ground.Alone.
 	Alone int `json:"alone,omitempty"`
 	// WithoutRare leaves out the rare events of the plan.
 	WithoutRare bool `json:"withoutRare,omitempty"`
@@ -51,8 +51,8 @@ type Origin struct {
 	// LostNodes were lost before it failed. BlamesControlPlane says that its finding is the control plane's doing.
 	LostNodes          []string
 	BlamesControlPlane bool
-	// Programs is that of its result.
-	Programs Programs
+	// Services is that of its result.
+	Services Services
 	// Uncompared may say why the end state is not compared.
 	Uncompared string
 	// Recording is that of a failed run of this trial, and Replay the one from which Tell takes the controllers.

@@ -28,7 +28,7 @@ type Result struct {
 	Pending bool `json:"pending,omitempty"`
 	// Flooded says that the run was ended because a known bug of Kubernetes had begun to create pods without end.
 	Flooded bool `json:"flooded,omitempty"`
-	// MetBugs are the known bugs whose circumstances the run has had.
+	// metBugs are the known bugs whose circumstances the run has had.
 	metBugs []string
 	// Waiting are the names of the steps that had not begun when the run ended.
 	Waiting []string `json:"waiting,omitempty"`
@@ -59,8 +59,8 @@ type Result struct {
 	// Outage is the longest outage of a workload, and Loss the loss of requests. The size is 0 if there was none.
 	Outage sheet.Harm `json:"outage,omitzero"`
 	Loss   sheet.Harm `json:"loss,omitzero"`
-	// Programs is what has happened to built servers and clients.
-	Programs Programs `json:"programs,omitzero"`
+	// Services is what has happened to built servers and clients.
+	Services Services `json:"services,omitzero"`
 	// Marks are the rare states that were reached.
 	Marks []string `json:"marks,omitempty"`
 	// States are those of the cluster that were reached.
@@ -97,10 +97,12 @@ func uncalledIn(report *reports.Report) []string {
 	return []string{}
 }
 
-// addIdleFailpoints counts the plan's failpoints that never fired among the faults that did not take place.
-func (r *Result) addIdleFailpoints(report *reports.Report) {
+// addIdleFaults counts the plan's failpoints and faults of services that hit nothing among those that did not take place.
+func (r *Result) addIdleFaults(report *reports.Report) {
 	for _, n := range report.AllNotes() {
-		if m := timeline.AddedStep.FindStringSubmatch(n.Subject); n.Code == reports.CodeFaultIdle && m != nil && m[1] == plans.Failpoint {
+		m := timeline.AddedStep.FindStringSubmatch(n.Subject)
+		isIt := func(k plans.FaultKind) bool { return timeline.InStepNames(k.Name) == m[1] }
+		if n.Code == reports.CodeFaultIdle && m != nil && (m[1] == plans.Failpoint || slices.ContainsFunc(plans.ServiceFaultKinds, isIt)) {
 			r.Failed[n.Subject] = "it never fired"
 		}
 	}
@@ -165,7 +167,7 @@ func Read(r *Result, report *reports.Report, only []findings.Class) {
 		r.FailedAt = failedAt(report, r.Finding, r.Simulated-r.Boot)
 	}
 	r.Convergence, r.Failed = map[string]float64{}, map[string]string{}
-	r.addIdleFailpoints(report)
+	r.addIdleFaults(report)
 	for i := range report.Timeline {
 		s := &report.Timeline[i]
 		if s.Tolerated != "" {
@@ -198,6 +200,10 @@ func ReadFindings(r *Result, all []reports.Finding, added findings.Checks) {
 		return findings.ClassOf(&f) == findings.Outage
 	})
 	all = append(all, outages...)
+	isExit := func(f reports.Finding) bool { return f.Code == reports.CodeProgramFailed }
+	if slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceController && !isExit(f) }) {
+		all = slices.DeleteFunc(all, isExit) // The fault limit may excuse a client's exit, which must not hide a crash or an assertion.
+	}
 	for i := range all {
 		f := added.FindingOf(&all[i])
 		switch {

@@ -148,7 +148,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	if flood != nil {
 		compared.Findings, result.Flooded = findings.WithFlood(compared.Findings, flood), true
 	} else if t.EndState != nil {
-		if compared, err = endstate.Compare(t.EndState, ctx, s, run, report, watch); err != nil {
+		if compared, err = endstate.Compare(ctx, t.EndState, s, run, report, watch); err != nil {
 			return err
 		}
 	}
@@ -159,8 +159,8 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 		ReadFindings(result, compared.Findings, findings.ChecksIn(s, t.Rechecks))
 	}
 	Read(result, report, t.Only)
-	result.Programs = programsOf(run, report)
-	result.Marks = append(result.Marks, result.Programs.Satisfied...)
+	result.Services = servicesOf(run, report)
+	result.Marks = append(result.Marks, result.Services.Satisfied...)
 	result.States = statesOf(run, report, result.Marks)
 	result.Uncompared, result.Vanished = compared.Uncompared, append(result.Vanished, compared.Warnings...)
 	t.record(run, result)
@@ -244,7 +244,7 @@ func (t *Trial) record(run *scenarios.Execution, result *Result) {
 	if t.Recordings == "" || result.Finding == nil {
 		return
 	}
-	// Without a recording the finding still counts, and keepRecording says what is missing.
+	// Without a recording the finding still counts, and the hunt says what is missing.
 	if file, err := os.CreateTemp(t.Recordings, "*.recording"); err == nil && file.Close() == nil && run.SaveRecording(file.Name()) == nil {
 		result.Recording = file.Name()
 	}

@@ -15,44 +15,69 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 )
 
-// Programs is what has happened to the built servers and clients of a run.
-type Programs struct {
+// Services is what has happened to the built servers and clients of a run.
+type Services struct {
 	// Satisfied and Unsatisfied name the assertions that need to be true only sometimes.
 	Satisfied   []string `json:"satisfied,omitempty"`
 	Unsatisfied []string `json:"unsatisfied,omitempty"`
-	// Down are the nodes whose servers had ended, and had not sent anything again, when the first client failed.
-	Down []string `json:"down,omitempty"`
+	// Nodes are those of the servers.
+	Nodes []string `json:"nodes,omitempty"`
+	// Failures are those of clients.
+	Failures []ClientFailure `json:"failures,omitempty"`
 	// LostClient says that a client of a server was ended, and that no later one took its place.
 	LostClient bool `json:"lostClient,omitempty"`
 	// Unfinished says that a client gave no verdict, for any reason.
 	Unfinished bool `json:"unfinished,omitempty"`
-	// LostSyncedData says that a pod was deleted with an emptyDir that had synced files.
+	// LostSyncedData says that a pod was deleted with an emptyDir that had synced files, before the first finding.
 	LostSyncedData bool `json:"lostSyncedData,omitempty"`
 }
 
-func programsOf(run *scenarios.Execution, report *reports.Report) (p Programs) {
+// ClientFailure is an exit of a client with a code other than 0.
+type ClientFailure struct {
+	At time.Duration `json:"at"`
+	// Down are the nodes whose servers had ended then, or had just restarted and not sent anything yet.
+	Down []string `json:"down,omitempty"`
+}
+
+// LeastDown returns the lowest number of servers that were down at a client's failure, or 0 if no client has failed.
+func (p *Services) LeastDown() int {
+	if len(p.Failures) == 0 {
+		return 0
+	}
+	return len(slices.MinFunc(p.Failures, func(a, b ClientFailure) int { return cmp.Compare(len(a.Down), len(b.Down)) }).Down)
+}
+
+// longestStart is for how long a server that is silent after its restart counts as down.
+const longestStart = 30 * time.Second
+
+func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 	var servers, clients []cluster.ProgramStart
 	for _, s := range cluster.ProgramStarts(run.Cluster()) {
 		if s.IsClient && !s.IsController {
 			clients = append(clients, s)
 		} else if !s.IsController {
 			servers = append(servers, s)
+			p.Nodes = append(p.Nodes, s.Node)
 		}
 	}
 	p.readAssertions(report)
-	p.Unfinished = slices.ContainsFunc(report.NoteValues, func(n reports.Note) bool { return n.Code == reports.CodeProgramUnfinished })
-	p.LostSyncedData = slices.ContainsFunc(servers, func(s cluster.ProgramStart) bool { return hasLostSyncedData(run.Cluster(), &s) })
+	p.Unfinished = surveys.HasUnfinishedClient(report)
+	if lead := report.Lead(); lead != nil && lead.At != nil {
+		p.LostSyncedData = slices.ContainsFunc(servers, func(s cluster.ProgramStart) bool {
+			return surveys.LifeOf(&s, run).To.Seconds() < *lead.At && hasLostSyncedData(run.Cluster(), &s)
+		})
+	}
 	wasEnded := func(s cluster.ProgramStart) bool { return !s.Running && (s.Exit == nil || s.Terminated) }
 	p.LostClient = p.Unfinished && len(servers) > 0 && slices.ContainsFunc(clients, wasEnded)
-	failed := slices.DeleteFunc(clients, func(s cluster.ProgramStart) bool { return s.ExitCode == 0 || wasEnded(s) })
-	if len(failed) > 0 {
-		first := slices.MinFunc(failed, func(a, b cluster.ProgramStart) int { return cmp.Compare(a.Ended, b.Ended) })
-		p.Down = nodesDownAt(run, servers, surveys.LifeOf(&first, run).To)
+	for _, s := range clients {
+		if at := surveys.LifeOf(&s, run).To; s.ExitCode != 0 && !wasEnded(s) {
+			p.Failures = append(p.Failures, ClientFailure{At: at, Down: nodesDownAt(run, servers, at)})
+		}
 	}
 	return p
 }
 
-func (p *Programs) readAssertions(report *reports.Report) {
+func (p *Services) readAssertions(report *reports.Report) {
 	for i := range report.Controllers {
 		c := &report.Controllers[i]
 		for _, a := range c.Assertions {
@@ -67,7 +92,7 @@ func (p *Programs) readAssertions(report *reports.Report) {
 	}
 }
 
-// nodesDownAt returns the value of Programs.Down.
+// nodesDownAt returns the value of ClientFailure.Down.
 func nodesDownAt(run *scenarios.Execution, servers []cluster.ProgramStart, at time.Duration) (nodes []string) {
 	var down []*cluster.ProgramStart
 	for i := range servers {
@@ -80,7 +105,7 @@ func nodesDownAt(run *scenarios.Execution, servers []cluster.ProgramStart, at ti
 		if before >= 0 {
 			down = slices.Delete(down, before, before+1)
 		}
-		if life.To <= at || before >= 0 && !hasSentWithin(s, at-life.From) {
+		if life.To <= at || before >= 0 && at-life.From < longestStart && !hasSentWithin(s, at-life.From) {
 			down = append(down, s)
 		}
 	}
