@@ -107,6 +107,8 @@ type testCase struct {
 	answer      string
 	failures    []string
 	hostSeconds float64
+	// follows names a failed client, whose case has findings that would otherwise be in this one.
+	follows string
 }
 
 func (c *testCase) summary() string {
@@ -203,12 +205,19 @@ func (g *group) cases() []*testCase {
 				message = f.String()
 			}
 			c := list.of(f.Source, f.Object)
+			if f.followsFromClient() {
+				c.follows = f.Cause.Text
+				c = list.of(SourceController, "")
+				message = f.String()
+			}
 			if len(c.failures) == 0 {
 				if a := r.AnswerTo(&f); !a.plain {
 					c.answer = fmt.Sprintf("%s. %s: %s. ", a.Text, a.Label(), a.Cause)
+				} else if f.isStatedByProgram() {
+					c.answer = a.Text + ". "
 				}
 			}
-			c.fail(r, message, f.Details)
+			c.fail(r, message, slices.Concat(f.Details, f.PowerLosses))
 			if !f.Undecided {
 				c.failing = append(c.failing, r.Seed)
 			}

@@ -44,6 +44,8 @@ type Finding struct {
 	Value *Value `json:"value,omitempty"`
 	// Missing is only set for the code missing. It has an entry for each of Objects.
 	Missing []Missing `json:"missing,omitempty"`
+	// PowerLosses says, for a built program that has failed, which nodes had lost power before, and what their volumes lost.
+	PowerLosses []string `json:"powerLosses,omitempty"`
 	// Cause is nil in reports of older versions, and for findings that a command makes outside of a run.
 	Cause *RootCause `json:"cause,omitempty"`
 	// Place is where the object is written that is to blame, or else the step, expectation or measure. Related are further places.

@@ -24,6 +24,8 @@ func WriteJUnit(w io.Writer, runs []*Report, checks ...Check) error {
 			test := junit.Testcase{Name: c.name, Time: fmt.Sprintf("%.3f", c.hostSeconds)}
 			if len(c.failures) > 0 {
 				test.Failure = &junit.Result{Message: layout.OneLine(c.answer + c.summary()), Data: strings.Join(c.failures, "\n")}
+			} else if c.follows != "" {
+				test.Skipped = &junit.Result{Message: layout.OneLine("not met or not decided, which follows from " + c.follows)}
 			}
 			suite.cases = append(suite.cases, test)
 		}

@@ -58,6 +58,15 @@ func (f *Finding) isStatedByProgram() bool {
 	return f.Code == CodeProgramFailed || f.Code == CodeAssertionFailed
 }
 
+// shownPowerLosses is enough for the members of a usual cluster.
+const shownPowerLosses = 3
+
+// followsFromClient reports whether the cause of a finding is another one, about the end of a client.
+func (f *Finding) followsFromClient() bool {
+	ends := []Code{CodeProgramFailed, CodeControllerPanic, CodeControllerFatal}
+	return f.Source != SourceController && f.Cause != nil && slices.Contains(ends, f.Cause.Code)
+}
+
 func (t *tables) assertions(r *Report) {
 	var rows [][]string
 	for i := range r.Controllers {

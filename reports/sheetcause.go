@@ -10,6 +10,9 @@ import (
 // if the finding says the cause itself.
 func (r *Report) SheetCause(f *Finding) sheet.Finding {
 	out := r.causeInWords(f)
+	for _, loss := range f.PowerLosses[:min(len(f.PowerLosses), shownPowerLosses)] {
+		out.Facts = append(out.Facts, sheet.Fact{Label: "before", Text: loss, Whole: true})
+	}
 	for _, fact := range f.Cause.Facts() {
 		fact.Text = r.NameSteps(fact.Text)
 		out.Facts = append(out.Facts, fact)

@@ -123,7 +123,9 @@ func (r *run) behaveAlike() func(a, b string) bool {
 // explanations returns what gives findings their causes now.
 func (r *run) explanations(findings []reports.Finding) explain.Run {
 	q := questions{run: r, tracer: r.tracer(findings)}
-	return explain.Run{Trace: q.trace, Redact: q.tracer.Redact, FailedBefore: units{r}.failedBefore()}
+	return explain.Run{
+		Trace: q.trace, Redact: q.tracer.Redact, FailedBefore: units{r}.failedBefore(), FailedClients: r.controllers.FailedClients(),
+	}
 }
 
 // reportCauses adds the histories of workloads, nodes and zones, and says why the run has failed.

@@ -78,12 +78,16 @@ func (p *panel) addFigures(r *run, report *reports.Report) {
 
 // ask adds the findings and notes of all judges to the report of a run.
 func (p *panel) ask(r *run, report *reports.Report) {
+	clients := p.controllers.FailedClients()
 	for _, row := range p.rows {
 		if row.skipped != nil && row.skipped(r) {
 			continue
 		}
 		findings, notes := row.judge.Report()
 		for _, f := range findings {
+			if clients.AreRepeatedBy(&f) {
+				continue
+			}
 			if !row.ownTimes {
 				f = seenNow(r, f)
 			}

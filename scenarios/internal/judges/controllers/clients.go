@@ -29,6 +29,31 @@ func (j *Judge) failedStarts() []cluster.ClientStart {
 	})
 }
 
+// FailedClients has the image for each pod and Job whose client has a finding about its exit code or its crash.
+type FailedClients map[reports.Ref]string
+
+// FailedClients returns those so far.
+func (j *Judge) FailedClients() FailedClients {
+	crashed := slices.DeleteFunc(cluster.ClientStarts(j.Cluster), func(s cluster.ClientStart) bool {
+		return s.Exit == nil || breakdownCodes[s.Exit.Failure] == "" || !j.isPlain(s.Controller)
+	})
+	all := FailedClients{}
+	for _, s := range append(crashed, j.failedStarts()...) {
+		all[refs.To(api.Pods, s.Pod)] = s.Controller
+		if owner := api.ControllerOf(&s.Object.ObjectMeta); owner != nil && owner.Kind == api.Jobs.Kind {
+			all[refs.To(api.Jobs, api.Key(s.Object.Namespace, owner.Name))] = s.Controller
+		}
+	}
+	return all
+}
+
+// AreRepeatedBy reports whether a finding only says that some of these pods or Jobs have not succeeded.
+func (c FailedClients) AreRepeatedBy(f *reports.Finding) bool {
+	isOther := func(ref reports.Ref) bool { return c[ref] == "" }
+	isAboutState := f.Code == reports.CodeNotReady || f.Code == reports.CodeFailedAndRemoved
+	return isAboutState && len(f.Objects) > 0 && !slices.ContainsFunc(f.Objects, isOther)
+}
+
 func isRetried(pod *corev1.Pod) bool {
 	return pod.Spec.RestartPolicy != corev1.RestartPolicyNever || len(pod.OwnerReferences) > 0
 }

@@ -135,6 +135,11 @@ func (j *Judge) Breakdowns() (all []reports.Finding) {
 		all = append(all, stated...)
 		sorting.Stable(all, func(a, b reports.Finding) int { return cmp.Compare(*a.At, *b.At) })
 	}
+	for i := range all {
+		if j.isPlain(all[i].Subject) {
+			all[i].PowerLosses = j.powerLossesBefore(&all[i])
+		}
+	}
 	return all
 }
 

@@ -16,6 +16,8 @@ type Run struct {
 	Trace func(*reports.Finding) *origins.Result
 	// FailedBefore, if not nil, returns the ID of a failed step from which a finding with a cause follows, or "".
 	FailedBefore func(*reports.Finding, *reports.RootCause) string
+	// FailedClients has the image for each pod and Job whose built program has ended with a finding.
+	FailedClients map[reports.Ref]string
 	// Refusal describes the first request for which a component lacked a permission, or is empty.
 	Refusal string
 	// Redact removes the values of Secrets. It only finds whole values, so it must see each text before that is shortened.
@@ -102,10 +104,10 @@ func (q *inquiry) trace(f *reports.Finding) *origins.Result {
 // causeOf returns the cause of a finding. That of a failed step is also the cause of all that follows from the failure.
 func (q *inquiry) causeOf(f *reports.Finding) reports.RootCause {
 	cause := q.ownCause(f)
-	if client := q.failedClientBehind(f, &cause); client != nil {
-		return q.ownCause(client)
-	}
 	for seen := map[*reports.Finding]bool{}; ; {
+		if client := q.failedClientBehind(f, &cause); client != nil {
+			return q.ownCause(client)
+		}
 		step := q.failedStepBefore(f, &cause)
 		if step == nil || seen[step] {
 			return cause
@@ -115,17 +117,28 @@ func (q *inquiry) causeOf(f *reports.Finding) reports.RootCause {
 	}
 }
 
-// failedClientBehind returns the finding about the exit code of a program, if another finding follows from the state of its pod.
+var endsOfClients = []reports.Code{reports.CodeProgramFailed, reports.CodeControllerPanic, reports.CodeControllerFatal}
+
+// failedClientBehind returns the finding about the end of a client, if another finding follows from the state of its pod.
 func (q *inquiry) failedClientBehind(f *reports.Finding, cause *reports.RootCause) *reports.Finding {
 	if f.Source == reports.SourceController || f.Source == reports.SourcePromise {
 		return nil
 	}
+	witness := cause.Witness
+	if q.FailedClients[witness] == "" && f.Reason == reports.ReasonTimedOut && len(f.Objects) == 1 { // A Job can delete its failed pod.
+		witness = f.Objects[0]
+	}
+	var ofImage *reports.Finding
 	for i := range q.findings {
-		if client := &q.findings[i]; client.Code == reports.CodeProgramFailed && slices.Contains(client.Objects, cause.Witness) {
+		switch client := &q.findings[i]; {
+		case !slices.Contains(endsOfClients, client.Code), client.Subject != q.FailedClients[witness]:
+		case slices.Contains(client.Objects, witness):
 			return client
+		default:
+			ofImage = cmp.Or(ofImage, client)
 		}
 	}
-	return nil
+	return ofImage
 }
 
 // failedStepBefore returns the finding of a failed step from which another one follows, or nil.
@@ -185,6 +198,9 @@ func (q *inquiry) untraced(f *reports.Finding) reports.RootCause {
 
 // explain returns the links that lead to a finding, or else its circumstances.
 func (q *inquiry) explain(f *reports.Finding) reports.Explanation {
+	if client := q.failedClientBehind(f, new(q.ownCause(f))); client != nil {
+		return reports.Explanation{Text: q.ownCause(client).Text, Established: true}
+	}
 	if cause, found := q.causeInSplit(f); found {
 		return reports.Explanation{Text: cause.Text, Established: true}
 	}

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -125,7 +126,7 @@ func (q *lossQuestions) failed(err error, at sim.Time) *trails.Trail {
 	}
 	switch name := decision.Of(pod); f.Moment {
 	case runtime.Interrupted:
-		return cmp.Or(q.outOfGrace(pod, at), q.services.stillListed(pod, at, at))
+		return cmp.Or(q.exitedEarly(pod, at), q.outOfGrace(pod, at), q.services.stillListed(pod, at, at))
 	case runtime.Terminating:
 		return q.services.stillListed(pod, at, at)
 	case runtime.Crashed:
@@ -144,6 +145,24 @@ func (q *lossQuestions) failed(err error, at sim.Time) *trails.Trail {
 		return q.wrongPort(pod, f.What, at)
 	}
 	return q.objects.unready(decision.Of(pod), at)
+}
+
+// exitedEarly is nil unless a built program of a deleted pod has ended by itself after SIGTERM, just before a time.
+func (q *lossQuestions) exitedEarly(pod *corev1.Pod, at sim.Time) *trails.Trail {
+	hasExited := func(s cluster.ProgramStart) bool {
+		return s.Object.UID == pod.UID && s.Listens && s.Terminated && s.Exit != nil && s.Ended <= at && at.Sub(s.Ended) < time.Second
+	}
+	if pod.DeletionTimestamp == nil || !slices.ContainsFunc(cluster.ProgramStarts(q.Cluster), hasExited) {
+		return nil
+	}
+	found := q.pods.deleted(pod, at)
+	if found == nil {
+		return nil
+	}
+	name := decision.Of(pod)
+	exit := trails.Link{At: at, About: name, Text: "has a program that exited after SIGTERM without answering its open requests"}
+	found = found.SuspectingFields(name, "lifecycle.preStop").RefusedBy(exit, false)
+	return found.Advising("let the program finish its requests after SIGTERM, for example with http.Server.Shutdown")
 }
 
 // outOfGrace says why a pod was killed with requests in progress. It is nil unless its grace period has ended at that time.

@@ -190,6 +190,12 @@ func TestAProgramsAnswersDecide(t *testing.T) {
 	for _, c := range answersToDrills {
 		t.Run("drill/"+c.name, func(t *testing.T) { requireTexts(t, drillRollOut(t, c.manifest(image)), c.want, c.never) })
 	}
+	t.Run("an early exit is an established cause", func(t *testing.T) {
+		c := answersCase{args: "-takes=8s, -abrupt"}
+		o := scenarios.Options{Seed: 1, Trail: true, NoExperiments: true}
+		r := runDiskScenario(t, fmt.Appendf(nil, answersScenario, "", c.manifest(image), "http://web.default/"), o)
+		requireTexts(t, fmt.Sprint(r.Sheet()), []string{"without answering its open requests"}, []string{"not established"})
+	})
 	t.Run("a hunt keeps its claims", func(t *testing.T) {
 		all, err := scenarios.Decode("hunt.yaml", fmt.Appendf(nil, answersHunt, image))
 		if err != nil {

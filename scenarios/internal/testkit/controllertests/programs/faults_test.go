@@ -48,7 +48,7 @@ func TestFaultsHitAProgram(t *testing.T) {
 	for _, c := range programFaults {
 		t.Run(c.fields, func(t *testing.T) {
 			never := strings.Split(strings.TrimSuffix("controller-differs|"+c.never, "|"), "|")
-			got := playPod(t, programFault(c.fields), scenarios.Options{Seed: 1, SecondRun: true})
+			got := playPod(t, programFault(c.fields), scenarios.Options{Seed: 1, SecondRun: strings.ContainsAny(c.fields, "%{")})
 			requireTexts(t, got, strings.Split(c.want, "|"), never)
 		})
 	}
@@ -56,15 +56,16 @@ func TestFaultsHitAProgram(t *testing.T) {
 		var during string
 		for seed := range uint64(4) {
 			requireTexts(t, playPod(t, programFault(darkAtSync+"after-sync}"), scenarios.Options{Seed: seed}), []string{"held true"}, nil)
-			during += playPod(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed})
+			during += fmt.Sprint(runDiskScenario(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed}).Sheet())
 		}
-		requireTexts(t, during, []string{"an announced write is lost"}, nil)
+		requireTexts(t, during, []string{"an announced write is lost", "worker-0 lost power at", "/data/log lost unsynced"}, nil)
 	})
 	t.Run("a replay has the same faults", func(t *testing.T) {
 		for _, fields := range []string{darkAtSync + "after-rename}", armed + "refuse, terms: 50%1*panic"} {
 			text := append(programFault(strings.Replace(fields, "log", "step", 1)), unmet...)
 			first := runDiskScenario(t, text, scenarios.Options{Seed: 1, RecordFailuresIn: t.TempDir()})
-			if again := runDiskScenario(t, text, scenarios.Options{Seed: 1, Replay: first.Repeating.Recording}); again.Digest != first.Digest {
+			again := runDiskScenario(t, text, scenarios.Options{Seed: 1, Replay: first.Repeating.Recording})
+			if again.Digest != first.Digest {
 				t.Errorf("%s: got the digest %v, want %v", fields, again.Digest, first.Digest)
 			}
 		}

@@ -116,6 +116,7 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 		}
 		requireTexts(t, fmt.Sprint(sent), []string{"default/client[{default/server 1 6 [0 0 0 0 0 1]}]", "default/server[]"}, nil)
 	})
+	t.Run("a failed Job is one failure", func(t *testing.T) { checkFailedJobs(t, image) })
 	t.Run("a long busy wait is a hang", func(t *testing.T) {
 		t.Setenv("FAUXKUBE_CONTROLLER_PATIENCE", "1s")
 		c := processCase{actions: "hang"}
@@ -136,6 +137,42 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 		text := fmt.Appendf(nil, processScenario, image, "race", "Never", "wait: 'true'", "")
 		wantFound(t, text, "delays at locks", reports.CodeProgramFailed)
 	})
+}
+
+const jobScenario = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: job}
+spec:
+  cluster: {controlPlane: {apiservers: 1, etcd: 1}, nodePools: [{name: worker, count: 1}]}
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: batch/v1, kind: Job, metadata: {name: client},
+       spec: {backoffLimit: 1, template: {spec: {restartPolicy: %s, containers: [{name: main, image: %s, args: [%s]}]}}}}
+  - %s
+  expect:
+  - finally: has(get('Job', 'default/client').status.completionTime)
+`
+
+func checkFailedJobs(t *testing.T, image string) {
+	o := scenarios.Options{Seed: 1, Trail: true, NoExperiments: true}
+	const wait = "kubectl: wait --for=condition=complete job/client --timeout=60s"
+	for _, c := range []processCase{
+		{policy: "Never", actions: "fail", step: wait},
+		{policy: "OnFailure", actions: "fail", step: wait},
+		{policy: "Never", actions: "panic", step: wait},
+		{policy: "Never", actions: "fail", step: "{at: 60s, wait: 'true'}"},
+	} {
+		r := runDiskScenario(t, fmt.Appendf(nil, jobScenario, c.policy, image, c.actions, c.step), o)
+		var xml strings.Builder
+		if err := reports.WriteJUnit(&xml, []*reports.Report{r}); err != nil {
+			t.Fatal(err)
+		}
+		requireTexts(t, xml.String(), []string{"which follows from program"}, []string{"not established", "BackoffLimitExceeded"})
+		if strings.Count(xml.String(), "<failure") != 1 || len(r.Sheet().Findings) != 1 {
+			t.Errorf("%v: got %s", c, &xml)
+		}
+	}
 }
 
 func (c processCase) run(t *testing.T, image string, o scenarios.Options) *reports.Report {
