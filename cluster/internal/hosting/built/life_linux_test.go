@@ -41,6 +41,36 @@ func (p program) testLastOutputs(t *testing.T) {
 	}
 }
 
+func (p program) testOrder(t *testing.T) {
+	for _, action := range []string{"allocate", "collect"} {
+		if _, kept := p.finish(t, action, nil); kept != "true" {
+			t.Errorf("%s: the goroutine keeps its turn: %s", action, kept)
+		}
+	}
+	_, lowest := p.finish(t, "lowest", nil)
+	_, highest := p.finish(t, "highest", nil)
+	if lowest != highest || !strings.Contains(lowest, "ab") {
+		t.Errorf("selects choose %s, and with other addresses %s", lowest, highest)
+	}
+}
+
+// testSlowEnd lets the program's time slice end while it waits for the simulation.
+func (p program) testSlowEnd(t *testing.T) {
+	for range 10 {
+		var log strings.Builder
+		start := &turns.Start{Controller: "server", Seed: 1, Time: startTime, Args: []string{"server", "race", "assert"}}
+		process, err := child.Start(start, child.Options{Executable: string(p), Log: &log})
+		must(t, err)
+		_, err = process.Step(&turns.Turn{})
+		time.Sleep(20 * time.Millisecond)
+		process.Close()
+		must(t, err)
+		if strings.Contains(log.String(), `"after"`) {
+			t.Fatal("a goroutine ran after the end")
+		}
+	}
+}
+
 func (p program) testDelays(t *testing.T) {
 	begin, end := turns.LockDelay{ID: 1, Percent: 50, Longest: time.Millisecond}.Input(), turns.LockDelay{ID: 1}.Input()
 	_, delayed := p.finish(t, "race", nil, begin)

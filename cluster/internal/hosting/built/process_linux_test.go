@@ -25,6 +25,8 @@ func TestABuiltProgram(t *testing.T) {
 	t.Run("shows the behaviour of each edit", p.testEdits)
 	t.Run("ends as a process does", p.testEnds)
 	t.Run("is heard up to its end, and no longer", p.testLastOutputs)
+	t.Run("runs nothing after its end if the simulation is slow", p.testSlowEnd)
+	t.Run("runs its goroutines in an order that the host does not change", p.testOrder)
 	t.Run("signals only itself", p.testSignals)
 	t.Run("is delayed at its locks", p.testDelays)
 	t.Run("is blamed for a hang in the goroutine that has the turn", p.testHangs)

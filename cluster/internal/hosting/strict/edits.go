@@ -62,6 +62,11 @@ var edits = []edit{
 	first("runtime/debug.go", "SetDefaultGOMAXPROCS", "if strict.on { return }"),
 	first("runtime/sema.go", "internal_sync_nanotime", "if strict.on { return 1 }"), // A mutex changes its order after a wait of 1 ms on the host.
 
+	// The runtime yields at moments that depend on the host, such as the end of a time slice in a large allocation. That ends no turn.
+	{procFile, "goschedguarded_m", "goschedImpl(gp, false)", "goschedImpl(gp, strict.on)", 1},
+	{"runtime/mgc.go", "GC", "Gosched()", "strictPause()", 2},
+	{"runtime/sigqueue.go", "signalWaitUntilIdle", "Gosched()", "strictPause()", 2},
+
 	// Selects, timers and random numbers.
 	{"runtime/select.go", "selectgo", "cheaprandn(", "strictChoose(", 1},
 	{"runtime/time.go", "", "t.rand = cheaprand()", "t.rand = strictTimerOrder()", 1},
@@ -69,6 +74,7 @@ var edits = []edit{
 	{"runtime/select.go", "selectgo", "\tblockTimerChan(c)", "", 1},
 	before("runtime/select.go", "selectgo", "nextp = &gp.waiting",
 		"for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }"),
+	before("runtime/select.go", "selectgo", "nextp = &gp.waiting", "if strict.on { strictOrderCases(scases, pollorder, lockorder) }"),
 	randomSource("math/rand/rand.go", "strictRand"),
 	randomSource("math/rand/v2/rand.go", "strictRand"),
 	randomSource("os/tempfile.go", "strictHostRand"), // Other processes use the same folder.

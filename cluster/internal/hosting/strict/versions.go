@@ -19,7 +19,7 @@ type goVersion struct {
 }
 
 // versions are in ascending order. That all places are found does not make a new version supported: compare its sources with those of
-// the previous one, and look for new hashes, random numbers, wait reasons, system calls and handlers of panics.
+// the previous one, and look for new hashes, random numbers, wait reasons, yields, system calls and handlers of panics.
 //
 // The keys of the hash functions are chosen before the environment is read, so they are constant in every process.
 var versions = []goVersion{

@@ -1,10 +1,7 @@
-//sim:allow goroutine a wait for the other process lets the runtime run
-
 package turns
 
 import (
 	"os"
-	"runtime"
 	"syscall"
 	"time"
 	"unsafe"
@@ -24,8 +21,8 @@ const shortWait = 10 * time.Millisecond
 
 func (f End) Read(to []byte) (int, error) {
 	wanted, timeout := unix.PollFd{Fd: int32(f.File.Fd()), Events: unix.POLLIN}, unix.NsecToTimespec(int64(shortWait))
-	for interrupted(&wanted, &timeout) {
-		runtime.Gosched() // The runtime sends a signal at the end of each time slice.
+	for again := true; again; {
+		again = interrupted(&wanted, &timeout)
 	}
 	if n := f.withoutWaiting(unix.SYS_PREADV2, to); n > 0 {
 		return n, nil
@@ -34,6 +31,11 @@ func (f End) Read(to []byte) (int, error) {
 }
 
 // interrupted waits for a file, and reports whether a signal came first. It subtracts the time from timeout.
+//
+// The runtime sends a signal at the end of each time slice, and preempts the goroutine at the next call of this function. Unlike
+// runtime.Gosched, that lets no other goroutine of a built program run.
+//
+//go:noinline
 func interrupted(wanted *unix.PollFd, timeout *unix.Timespec) bool {
 	_, _, failure := syscall.RawSyscall6(unix.SYS_PPOLL, uintptr(unsafe.Pointer(wanted)), 1, uintptr(unsafe.Pointer(timeout)), 0, 0, 0)
 	return failure == syscall.EINTR

@@ -46,6 +46,10 @@ var actions = map[string]func(){
 			}
 		}()
 	},
+	"allocate": func() { keepsTurn(allocate) },
+	"collect":  func() { keepsTurn(collect) },
+	"lowest":   func() { selectTwice(0) },
+	"highest":  func() { selectTwice(2) },
 	"spin":     func() { besideRunnable(spin) },
 	"stall":    func() { besideRunnable(stall) },
 	"deadlock": func() { mutex.Lock(); go func() { mutex.Lock() }() },
