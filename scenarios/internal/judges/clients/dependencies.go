@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -99,25 +100,33 @@ func (s *surveyor) findWebhooks(dumped []twin.PodWebhook) {
 			if to == nil || h.FailsOpen() {
 				continue
 			}
-			selects := s.selector(h.NamespaceSelector, h.ObjectSelector)
+			isCalled := CalledFor(s.store, &h)
 			s.depend(Dependency{Webhook, h.Name, s.behind(api.Key(to.Namespace, to.Name)), s.where(func(w *workload) bool {
-				return covers(h.Rules, api.Pods, admissionv1.Create) && selects(w.pod) ||
-					w.Object != nil && covers(h.Rules, api.ResourceOf(w.Object), admissionv1.Create, admissionv1.Update) && selects(w.Object)
+				return isCalled(w.pod, w.Object)
 			})})
 		}
 	}
 	for _, h := range dumped {
-		selects := s.selector(h.NamespaceSelector, h.ObjectSelector)
+		selects := selectorOf(s.store, h.NamespaceSelector, h.ObjectSelector)
 		s.depend(Dependency{Webhook, h.Name, s.behind(h.Service), s.where(func(w *workload) bool { return selects(w.pod) })})
 	}
 }
 
-// selector combines those of a webhook. One that is missing matches everything.
-func (s *surveyor) selector(namespaces, objects *metav1.LabelSelector) func(api.Object) bool {
+// CalledFor returns a function that reports whether a webhook sees the creation of a pod, or changes of its owner, which may be nil.
+func CalledFor(store *cluster.Store, h *webhook.Configured) func(pod *corev1.Pod, owner api.Object) bool {
+	selects := selectorOf(store, h.NamespaceSelector, h.ObjectSelector)
+	return func(pod *corev1.Pod, owner api.Object) bool {
+		return covers(h.Rules, api.Pods, admissionv1.Create) && selects(pod) ||
+			owner != nil && covers(h.Rules, api.ResourceOf(owner), admissionv1.Create, admissionv1.Update) && selects(owner)
+	}
+}
+
+// selectorOf combines those of a webhook. One that is missing matches everything.
+func selectorOf(store *cluster.Store, namespaces, objects *metav1.LabelSelector) func(api.Object) bool {
 	all := &metav1.LabelSelector{}
 	byNamespace, byObject := api.Selector(cmp.Or(namespaces, all)), api.Selector(cmp.Or(objects, all))
 	return func(o api.Object) bool {
-		namespace, exists := s.store.Get(api.Namespaces, o.GetNamespace())
+		namespace, exists := store.Get(api.Namespaces, o.GetNamespace())
 		return exists && byNamespace.Matches(labels.Set(namespace.GetLabels())) && byObject.Matches(labels.Set(o.GetLabels()))
 	}
 }

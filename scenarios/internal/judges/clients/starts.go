@@ -66,7 +66,7 @@ func (m *Meter) isStarting(s *service, b *backend, port int32) bool {
 
 // isDescribed reports whether the simulation knows when a container listens.
 func (m *Meter) isDescribed(pod *corev1.Pod, c *corev1.Container) bool {
-	i := slices.IndexFunc(m.starts.Applications, func(a format.Application) bool { return describes(&a, pod, c) })
+	i := slices.IndexFunc(m.starts.Applications, func(a format.Application) bool { return Describes(&a, pod, c) })
 	if i >= 0 && m.starts.Applications[i].ReadyAfter > 0 {
 		return true
 	}
@@ -74,8 +74,8 @@ func (m *Meter) isDescribed(pod *corev1.Pod, c *corev1.Container) bool {
 	return image.Program != nil || image.ReadyIn > 0 || image.Work.Start > 0 || image.Idle
 }
 
-// describes reports whether an application selects a container.
-func describes(a *format.Application, pod *corev1.Pod, c *corev1.Container) bool {
+// Describes reports whether an application selects a container.
+func Describes(a *format.Application, pod *corev1.Pod, c *corev1.Container) bool {
 	wanted, image := runtime.Plain(strings.TrimSuffix(a.Image, ":*")), runtime.Plain(c.Image)
 	selector, err := labels.Parse(a.Pods)
 	switch {
