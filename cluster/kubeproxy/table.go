@@ -63,7 +63,11 @@ type nodePort struct {
 }
 
 // ServiceAt returns the namespace/name of a Service that has an address, whatever its ports are; "" if there is none.
+// The table may be nil, as it is after a reboot until the proxy has written its rules.
 func (t *Table) ServiceAt(ip string) (service string) {
+	if t == nil {
+		return ""
+	}
 	for a, port := range t.addresses { //sim:unordered it takes the greatest
 		if a.ip == ip {
 			service = max(service, port.Service)

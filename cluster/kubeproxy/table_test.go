@@ -194,3 +194,10 @@ func TestTablesAreSharedAndForgotten(t *testing.T) {
 		t.Errorf("%d tables are kept", len(c.byState))
 	}
 }
+
+func TestNodeWithoutRulesKnowsNoService(t *testing.T) {
+	var none *Table
+	if service := none.ServiceAt("10.96.0.10"); service != "" {
+		t.Errorf("got %q", service)
+	}
+}
