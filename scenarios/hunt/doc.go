@@ -13,6 +13,7 @@
 //
 //	timeline  names and times of steps
 //	findings  classes of findings, and which belong together
+//	uses      what workloads depend on
 //	surveys   what the run without faults shows
 //	endstate  the comparison of controllers' end states
 //	plans     faults and operations, and the random plan of a seed

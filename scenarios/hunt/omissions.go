@@ -182,7 +182,7 @@ func (h *Hunt) untried() (names []string) {
 			names = append(names, k.Name)
 		}
 	}
-	for _, k := range slices.Concat(g.FaultKinds(), plans.ExtraFaultKinds, plans.ControllerFaultKinds) {
+	for _, k := range slices.Concat(g.FaultKinds(), plans.ExtraFaultKinds, plans.OutageKinds, plans.ControllerFaultKinds) {
 		tookPlace := h.kinds[k.Name] != nil && h.kinds[k.Name].Count > 0
 		if !tookPlace && g.Has(&k) && plans.NewLedger(g, h.budget).Take(k.Takes, "",
 			timeline.Span{From: -plans.Recovery, To: -plans.Recovery}) && g.Applies(&k) {

@@ -72,6 +72,9 @@ func (e *impact) addFault(spec fault.Spec) {
 		e.room, e.When.To = false, e.When.To+backOff
 	case *fault.NetworkChaos:
 		e.room = e.room && len(f.Selector.Namespaces) == 0
+		if len(f.ExternalTargets) > 0 {
+			e.When.To += backOff
+		}
 	case *fault.ControlPlaneChaos:
 		missesHeartbeats := f.Action == "stale-cache" || f.Action == "pause" && f.Component == "controller-manager"
 		if missesHeartbeats && lasts >= heartbeatSlack { // All nodes look dead.

@@ -16,7 +16,7 @@ const (
 
 // AllFaultKinds returns every kind of fault that any hunt can draw.
 func AllFaultKinds() []FaultKind {
-	return slices.Concat(FaultKinds, podFaultKinds, ExtraFaultKinds, ControllerFaultKinds, ServiceFaultKinds, failpointKinds)
+	return slices.Concat(FaultKinds, podFaultKinds, ExtraFaultKinds, OutageKinds, ControllerFaultKinds, ServiceFaultKinds, failpointKinds)
 }
 
 // FaultKinds returns the common kinds of faults that the scenario can notice.

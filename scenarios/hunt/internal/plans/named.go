@@ -22,7 +22,7 @@ func (g *Ground) NamedKinds() []string {
 
 // FaultNamed returns a kind of fault if it can occur, or else nil.
 func (g *Ground) FaultNamed(name string) *FaultKind {
-	for _, k := range slices.Concat(g.FaultKinds(), ExtraFaultKinds) {
+	for _, k := range slices.Concat(g.FaultKinds(), ExtraFaultKinds, OutageKinds) {
 		if k.Name == name && g.Has(&k) {
 			return &k
 		}

@@ -5,6 +5,7 @@
 // states that it reached. Seeds form blocks, which learn separately (search.go). A block begins with a run without faults.
 // Some of its seeds get random plans. The others get one of these (planner.go):
 //
+//   - A denial: it takes away something that a workload uses, while pods of that workload start or run (uses.go, denial.go).
 //   - An episode: several moves, which are faults and operations, at a moment of the run without faults (episode.go, victims.go).
 //   - A change of one of the best earlier plans (leads.go, mutate.go). It keeps the seed of that run, so it repeats it up to the change.
 //

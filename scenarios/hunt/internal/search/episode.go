@@ -30,7 +30,11 @@ func (pl *planner) withLaterEpisodes(o *plans.Outline, d plans.Draws) *plans.Out
 	later.rotation = pl.laterTurns
 	for i := 0; i < laterEpisodes && pl.ground.IsAboutWorkloads(); i++ {
 		own := d.Of(fmt.Sprint("episode ", i))
-		moves := pl.afterRecovery(o, later.episode(later.nextAim(recoveredAt(o), own), own), pl.calm.Record)
+		moves := later.deny(recoveredAt(o), own)
+		if len(moves) == 0 {
+			moves = later.episode(later.nextAim(recoveredAt(o), own), own)
+		}
+		moves = pl.afterRecovery(o, moves, pl.calm.Record)
 		if len(o.Moves)+len(moves) <= mostMoves {
 			o.Moves = append(o.Moves, moves...)
 		}
@@ -217,7 +221,7 @@ func (pl *planner) afterRecovery(o *plans.Outline, moves []plans.Move, r *feedba
 		return nil
 	}
 	start := slices.MinFunc(moves, func(a, b plans.Move) int { return cmp.Compare(a.At, b.At) }).At
-	for delay := max(recoveredAt(before)-start, 0); start+delay < plans.LongestWindow+pl.ground.Steps; delay += 30 * time.Second {
+	for delay := max(pl.dependentsRecoveredAt(before)-start, 0); start+delay < plans.LongestWindow+pl.ground.Steps; delay += 30 * time.Second {
 		later := shifted(moves, delay)
 		if len(r.Judged) > 0 && r.JudgedAt(start+delay) == 0 {
 			return nil

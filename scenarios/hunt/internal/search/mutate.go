@@ -46,10 +46,7 @@ func (pl *planner) mutate(from *lead, d plans.Draws) *plans.Outline {
 	if pl.ground.IsAboutWorkloads() {
 		m.Moves = from.causes()
 	}
-	isPressed, _ := takeTurn(pl.rotation, d, fmt.Sprint("press ", isMargin(&from.gauge)), []option[bool]{
-		{value: true, name: "yes", weight: pressPercent},
-		{value: false, name: "no", weight: 100 - pressPercent},
-	})
+	isPressed := pl.isDue(d, fmt.Sprint("press ", isMargin(&from.gauge)), pressPercent)
 	if isPressed && pl.ground.IsAboutWorkloads() && (isMargin(&from.gauge) || from.gauge.IsLoad) {
 		own.prefersCommon = true
 		m.press(d)

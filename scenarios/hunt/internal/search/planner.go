@@ -69,6 +69,9 @@ func (pl *planner) choose(d plans.Draws) *plans.Outline {
 
 // propose returns an outline that need not fit.
 func (pl *planner) propose(d plans.Draws) *plans.Outline {
+	if moves := pl.deny(0, d); len(moves) > 0 {
+		return &plans.Outline{Luck: pl.search.Calm(pl.first).Luck, Moves: moves}
+	}
 	if pl.ground.IsAboutWorkloads() && pl.beginsAnew(d) {
 		return pl.fresh(d)
 	}
@@ -86,11 +89,7 @@ func (pl *planner) beginsAnew(d plans.Draws) bool {
 	if len(pl.closerGauges(isMargin)) > 0 {
 		percent = freshPercentWhenCloser
 	}
-	isFresh, _ := takeTurn(pl.rotation, d, fmt.Sprint("fresh ", percent), []option[bool]{
-		{value: true, name: "yes", weight: percent},
-		{value: false, name: "no", weight: 100 - percent},
-	})
-	return isFresh
+	return pl.isDue(d, fmt.Sprint("fresh ", percent), percent)
 }
 
 // fit leaves out the moves for which the earlier ones leave no room.

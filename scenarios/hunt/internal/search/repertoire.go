@@ -49,6 +49,7 @@ var common = map[string]int{
 	timeline.Drain: 48, "node crash": 48, "pod kill": 28, "zone outage": 28, "container kill": 12, "image pull error": 12, "new disk": 8,
 	"node partition": 6, "node shutdown": 6, "full disk": 6, "pod partition": 8, "pod latency": 8, "CPU stress": 8, "DNS error": 8,
 	"scheduler kill": 28, "controller manager kill": 28, "failing attachments": 28, "slow detachments": 12,
+	"registry outage": 28, "outside host outage": 28,
 }
 
 func RoleOf(k plans.Kind) role {
@@ -76,7 +77,7 @@ func repertoireOf(g *plans.Ground, b plans.Budget) (all []option[plans.Kind]) {
 			all = append(all, option[plans.Kind]{k, k.Name(), max(weights[k.Name()], 1)})
 		}
 	}
-	for _, k := range slices.Concat(g.FaultKinds(), plans.ExtraFaultKinds, plans.ControllerFaultKinds) {
+	for _, k := range slices.Concat(g.FaultKinds(), plans.ExtraFaultKinds, plans.OutageKinds, plans.ControllerFaultKinds) {
 		if g.Has(&k) && g.Applies(&k) {
 			add(plans.Kind{Fault: &k})
 		}

@@ -38,6 +38,8 @@ type Search struct {
 type block struct {
 	first   uint64
 	targets []targetWorkload
+	// dependencies are what the targets use.
+	dependencies []option[dependency]
 	// calm is the lesson of a run without faults, and lessons are those of the seeds. Each is nil until the run has ended.
 	calm    *lesson
 	lessons [BlockSize]*lesson
@@ -83,6 +85,7 @@ func (s *Search) BlockOf(seed uint64) *block {
 			first: n*BlockSize + 1, targets: targetsOf(s.ground, n), plans: map[uint64]bool{}, firstTurns: rotation{},
 			laterTurns: rotation{},
 		}
+		s.blocks[n].dependencies = dependenciesOf(s.ground, s.blocks[n])
 	}
 	return s.blocks[n]
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 )
@@ -43,6 +44,8 @@ type Facts struct {
 	JudgedRequests []string
 	// Owners are the other objects that had pods.
 	Owners []Workload
+	// Uses are what both depended on.
+	Uses []uses.Use
 	// Seed and Record are those of the run without faults.
 	Seed   uint64
 	Record *feedback.Record
@@ -149,6 +152,7 @@ func Observe(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenari
 	g.findServices(run.Cluster())
 	g.findWorkloads(run.Cluster(), run.Simulation().Start().Add(origin.Duration()))
 	g.addOwners(recorder.Owners())
+	g.Uses = uses.Find(run.Cluster(), g.Scenario.Spec.Cluster.Applications, recorder.Owners())
 	for i := range g.Workloads {
 		w := &g.Workloads[i]
 		w.SizedBy, w.SizedAt = g.firstStepAfter(report, resized[w.uid].Sub(origin))
