@@ -221,7 +221,8 @@ func (pl *planner) afterRecovery(o *plans.Outline, moves []plans.Move, r *feedba
 		return nil
 	}
 	start := slices.MinFunc(moves, func(a, b plans.Move) int { return cmp.Compare(a.At, b.At) }).At
-	for delay := max(pl.dependentsRecoveredAt(before)-start, 0); start+delay < plans.LongestWindow+pl.ground.Steps; delay += 30 * time.Second {
+	recovered := pl.dependentsRecoveredAt(before)
+	for delay := max(recovered-start, 0); start+delay < plans.LongestWindow+pl.ground.Steps; delay += 30 * time.Second {
 		later := shifted(moves, delay)
 		if len(r.Judged) > 0 && r.JudgedAt(start+delay) == 0 {
 			return nil
