@@ -69,8 +69,12 @@ func guide(t testing.TB) {
 				releases++
 				c.Kubectl("set image deployment/web web=web:%d", releases)
 			},
+			"stale cache": func(t *rapid.T) {
+				c.Inject(&fault.WatchChaos{Action: "freeze", Component: "controller-manager", Mode: "all",
+					Resources: []string{"replicasets"}, Duration: hunttest.Durations(time.Minute).Draw(t, "duration")})
+			},
 			"fault":     c.InjectAction(hunttest.Faults(pods, time.Minute)),
-			"failpoint": c.InjectAction(hunttest.Failpoints("apiserver/late-event")),
+			"failpoint": c.InjectAction(hunttest.Failpoints("scheduler/before-bind")),
 			"advance":   c.AdvanceAction(time.Minute),
 		})
 	}))

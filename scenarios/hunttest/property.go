@@ -10,7 +10,7 @@ import (
 // When test returns, the cluster runs until it has recovered. The case fails if a check in Go fails, or with anything that would fail
 // `fauxkube run`, such as an object that does not become ready or the panic of a built program.
 //
-// A single fault may have no effect. But t fails at its end if no fault had one, or if a kind of fault had none in ten or more tries.
+// A single fault may have no effect. But t fails at its end if no fault had one, or if a kind of fault had none in 30 or more tries.
 //
 // A failure lists the shrunk actions. They are saved as a scenario in the folder testdata/fauxkube.
 func Property(t testing.TB, test func(t *rapid.T, c *Cluster)) func(*rapid.T) {

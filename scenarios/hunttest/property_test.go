@@ -76,7 +76,7 @@ var failures = map[string]func(t *rapid.T, c *hunttest.Cluster){
 		c.Kubectl(createWeb)
 		c.Settle()
 		c.Inject(kill("web"))
-		for range 10 {
+		for range 30 {
 			c.Inject(kill("typo"))
 		}
 	},

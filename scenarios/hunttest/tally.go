@@ -24,8 +24,8 @@ type effects struct {
 	targeted bool
 }
 
-// enoughTries is the number of misses that bad luck does not explain: it has a chance of 0.1 % if half of the faults hit.
-const enoughTries = 10
+// enoughTries is the number of misses that bad luck does not explain: it has a chance of 0.4 % if one fault in six hits.
+const enoughTries = 30
 
 // add counts the faults of a case that has ended.
 func (all tally) add(c *Cluster) {
@@ -39,7 +39,8 @@ func (all tally) add(c *Cluster) {
 		fields := []string{"action", "failpoint", "component", "controller"}
 		kind := describe(format.Chaos(chaos), fields...)
 		all.count(kind, false, whyNot)
-		targeted := describe(format.Chaos(chaos), append(fields, "selector", "target", "zone", "containerNames", "path", "patterns")...)
+		fields = append(fields, "selector", "target", "zone", "containerNames", "path", "patterns", "resources", "at")
+		targeted := describe(format.Chaos(chaos), fields...)
 		if targeted != kind {
 			all.count(targeted, true, whyNot)
 		}
