@@ -230,7 +230,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 	}
 	h.repeatFailedOperations(t, r)
 	h.exploration.add(t, r)
-	h.services.add(&r.Services)
+	h.services.add(t, r)
 	h.countVanished(t, r)
 	h.countExcused(t, r)
 	h.countOmissions(r)

@@ -52,6 +52,8 @@ func (h *Hunt) judgeEffects(g *plans.Ground, t *Trial, f *Finding) {
 func (h *Hunt) judgeServices(t *Trial, f *Finding) {
 	seen := &t.Origin.Services
 	switch {
+	case seen.Crashing != "" && !seen.LostSyncedData && h.ground.IsAboutServices():
+		t.Beyond = ""
 	case !h.isWrongResult(f):
 		mayNeedClient := f.Class == Step || f.Class == Expectation || f.Class == Unsettled || f.Class == Undecided
 		if seen.LostClient && mayNeedClient && h.expectsVerdicts() {

@@ -196,6 +196,9 @@ func (o *Outcome) foundOf(g *Group) *Found {
 	if f.Whose == reports.OfApplication && g.Best.Origin.BlamesControlPlane {
 		f.Whose = reports.OfControlPlane
 	}
+	if crashing := g.Best.Origin.Services.Crashing; crashing != "" && g.Class != Unsettled {
+		f.Remarks = append(f.Remarks, crashing)
+	}
 	if g.Upstream != "" {
 		f.Title += " (a known bug of Kubernetes v1.36)"
 		f.Remarks = []string{fmt.Sprintf("see fauxkube show %s; --ignore %[1]s accepts it", g.Upstream)}

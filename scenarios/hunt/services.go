@@ -6,23 +6,29 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
-	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
 // serviceTally sums up what the trials have shown of built servers and clients.
 type serviceTally struct {
 	// satisfied says for each Sometimes assertion whether it was ever true.
 	satisfied map[string]bool
+	// fired has the names of the failpoints that a plan has triggered.
+	fired map[string]bool
 	// unfinished counts the trials in which a client gave no verdict.
 	unfinished int
 }
 
-func (p *serviceTally) add(seen *trials.Services) {
+func (p *serviceTally) add(t *Trial, r *Result) {
+	seen := &r.Services
 	if p.satisfied == nil {
 		p.satisfied = map[string]bool{}
+		p.fired = map[string]bool{}
 	}
 	for _, name := range slices.Concat(seen.Satisfied, seen.Unsatisfied) {
 		p.satisfied[name] = p.satisfied[name] || slices.Contains(seen.Satisfied, name)
@@ -30,6 +36,31 @@ func (p *serviceTally) add(seen *trials.Services) {
 	if seen.Unfinished {
 		p.unfinished++
 	}
+	if t.Origin.Plan == nil {
+		return
+	}
+	for _, i := range t.Origin.Items {
+		c, ok := t.Origin.Plan.Faults[i.Step].(*fault.ProgramChaos)
+		if ok && r.Failed[i.Step] == "" && !slices.Contains(r.Waiting, i.Step) {
+			p.fired[c.Failpoint] = true
+		}
+	}
+}
+
+// failpointNotes names the failpoints of built programs that no plan has triggered.
+func (p *serviceTally) failpointNotes(s *surveys.Services) []reports.Note {
+	var names []string
+	for _, program := range slices.Concat(s.Servers, s.Clients) {
+		for _, site := range program.Failpoints {
+			if site.Name != "" && !p.fired[site.Name] && !slices.Contains(names, site.Name) {
+				names = append(names, site.Name)
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []reports.Note{findings.Skipped("failpoints-untried", "", "these failpoints fired in no run: %s", format.Abridge(names))}
 }
 
 // serviceNotes says what a hunt has not reached, judged or tried in built servers and clients.
@@ -45,6 +76,9 @@ func (h *Hunt) serviceNotes() (notes []reports.Note) {
 	s := h.ground.Services
 	if s == nil {
 		return notes
+	}
+	if !h.ground.Excludes(plans.ProgramFailpoint) {
+		notes = append(notes, h.services.failpointNotes(s)...)
 	}
 	if h.ground.HitsOnlyWorkers() {
 		notes = append(notes, findings.Skipped("faults-untried", "control plane",

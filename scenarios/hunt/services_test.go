@@ -56,7 +56,7 @@ func TestServersAreHitWhileTheirClientWorks(t *testing.T) {
 		p := g.RandomPlan(seed, DefaultBudget)
 		for _, i := range p.Items {
 			early[i.Kind] = early[i.Kind] || seed <= 16
-			if i.When.From < 7*second || i.When.From > 31*second || i.Class == plans.AllServers && p.Beyond == "" {
+			if i.When.From < 7*second || i.When.From > 35*second || i.Class == plans.AllServers && p.Beyond == "" {
 				t.Errorf("seed %d has %+v, and exceeds the limit by %q", seed, i, p.Beyond)
 			}
 			c, _ := p.Faults[i.Step].(*fault.ProgramChaos)
@@ -92,6 +92,7 @@ func TestTheFaultLimitExcusesOnlyAvailability(t *testing.T) {
 		"an expectation":                       {Result{Finding: unavailable}, false},
 		"an assertion after a client gave up":  {both, true},
 		"a second client after the restarts":   {Result{Finding: exit, Services: alsoLater}, true},
+		"a server that no longer starts":       {Result{Finding: unavailable, Services: trials.Services{Crashing: "db"}}, true},
 		"an assertion":                         {Result{Finding: assertion, Services: twoDown}, true},
 		"an assertion after an expectation":    {Result{Finding: unavailable, Later: []*Finding{assertion}}, true},
 		"an assertion without the synced data": {Result{Finding: assertion, Services: trials.Services{LostSyncedData: true}}, false},
@@ -121,7 +122,7 @@ func TestPlansBuildOnARareSometimes(t *testing.T) {
 		h.Done(h.prepared(which), &Result{Services: seen})
 	}
 	parent, items := h.Plan(rareSeed).Origin.Items, h.Plan(laterSeed).Origin.Items
-	if len(items) != 2 || items[0] != parent[0] {
+	if len(items) != len(parent)+1 || items[0] != parent[0] {
 		t.Errorf("got %v, want one more fault than %v", items, parent)
 	}
 	if text := strings.Join(h.Omissions(), "\n"); !strings.Contains(text, "Sometimes \"never\"\n") {

@@ -87,7 +87,8 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt != nil && o.Hunt.Varied > 0 {
 		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
 	}
-	reports.AddNotesOfVerdict(s, tally.Findings, tally.Notes...)
+	hasOwnLine := func(n reports.Note) bool { return n.Code == codeWorstOutage || n.Code == codeWorstLoss }
+	reports.AddNotesOfVerdict(s, tally.Findings, slices.DeleteFunc(tally.Notes, hasOwnLine)...)
 	return s
 }
 

@@ -10,6 +10,11 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
+const (
+	codeWorstOutage reports.Code = "worst-outage"
+	codeWorstLoss   reports.Code = "worst-loss"
+)
+
 // worstHarm is the largest harm of one kind that the trials have had, whether or not it failed them.
 type worstHarm struct {
 	sheet.Harm
@@ -37,10 +42,7 @@ func (w *worstHarms) add(t *Trial, harm sheet.Harm, isBeyond bool) {
 // notes names a harm beyond the fault limit only if it is the worse one.
 func (w *worstHarms) notes(code reports.Code, subject string) (all []reports.Note) {
 	add := func(h worstHarm, subject string) {
-		message := fmt.Sprintf("%s (seed %d)", h.Text, h.trial.Seed)
-		if !h.trial.Original() {
-			message = fmt.Sprintf("%s (with a part of the faults of seed %d)", h.Text, h.trial.Seed)
-		}
+		message := fmt.Sprintf("%s (--seeds %d-%[2]d)", h.Text, h.trial.Seed)
 		all = append(all, reports.Note{Kind: reports.Remark, Code: code, Subject: subject, Message: message})
 	}
 	if w.within.Size > 0 {
@@ -54,7 +56,7 @@ func (w *worstHarms) notes(code reports.Code, subject string) (all []reports.Not
 
 // worstNotes names the longest outage and the largest loss of requests.
 func (h *Hunt) worstNotes() []reports.Note {
-	return append(h.outages.notes("worst-outage", "longest outage"), h.losses.notes("worst-loss", "largest loss")...)
+	return append(h.outages.notes(codeWorstOutage, "longest outage"), h.losses.notes(codeWorstLoss, "largest loss")...)
 }
 
 // isAboutWorst reports whether a line of a hunt's sheet is one of worstNotes.

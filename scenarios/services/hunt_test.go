@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,10 +18,10 @@ import (
 
 var bugName = flag.String("bug", "", "the `NAME` of the published bug to hunt for")
 
-// The symptom of a bug is in the client's last line.
+// The symptom of a bug is a regular expression for the client's last line.
 var publishedBugs = map[string]struct{ scenario, faulty, fixed, symptom string }{
 	"etcd-14370": {"etcd/hunt-single.yaml", "etcd-3.5.0", "etcd-3.5.5", "a member has lost a write"},
-	"etcd-13766": {"etcd/hunt.yaml", "etcd-3.5.0", "etcd-3.5.5", "a member has lost a write"},
+	"etcd-13766": {"etcd/hunt.yaml", "etcd-3.5.0", "etcd-3.5.5", "a member has lost a write|the members have diverged"},
 	"etcd-14685": {"etcd/hunt-single.yaml", "etcd-3.5.5", "etcd-3.5.7", "a member has applied a write twice"},
 	"etcd-15271": {"etcd/hunt.yaml", "etcd-3.5.7", "etcd-3.5.8", "a watch has gone back"},
 	"etcd-15247": {"etcd/hunt.yaml", "etcd-3.5.12", "etcd-3.5.15", "a lease that was kept alive is revoked"},
@@ -52,7 +53,7 @@ func TestAHuntFindsAPublishedBug(t *testing.T) {
 		switch r := control.run(t, 1+i); {
 		case r.Verdict == "held":
 			held++
-		case strings.Contains(r.clientText(), bug.symptom):
+		case regexp.MustCompile(bug.symptom).MatchString(r.clientText()):
 			t.Errorf("%s has the symptom too: %s", bug.fixed, r.clientText())
 		default:
 			t.Logf("%s fails in another way: %v", bug.fixed, r.Findings)
@@ -98,7 +99,7 @@ func fileWith(folder, symptom string) string {
 	files, _ := filepath.Glob(filepath.Join(folder, "*.yaml"))
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // The hunt may just have renamed it.
-		if title, _, _ := strings.Cut(string(text), "\n"); strings.Contains(title, symptom) {
+		if title, _, _ := strings.Cut(string(text), "\n"); regexp.MustCompile(symptom).MatchString(title) {
 			return file
 		}
 	}

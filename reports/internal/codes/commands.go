@@ -63,7 +63,11 @@ var hunts = []Row{
 	{Code: "worst-outage", Level: Detail, Meaning: "the longest time for which a workload did not serve in any run"},
 	{Code: "worst-loss", Level: Detail, Meaning: "the most requests that any run lost"},
 	{Code: "sometimes-never-true", Class: Assumption, Topic: Unjudged, Meaning: "a program's `Sometimes` assertion was true in no run"},
-	{Code: "client-beside-server", Class: Assumption, Topic: Unjudged, Meaning: "a server did not lose power while a client ran on its node"},
+	{Code: "failpoints-untried", Class: Assumption, Topic: Unjudged, Meaning: "some failpoints of a built program fired in no run"},
+	{
+		Code: "client-beside-server", Class: Assumption, Topic: Unjudged,
+			Meaning: "a server did not lose power while a client ran on its node",
+	},
 	{Code: "faults-untried", Level: Detail, Meaning: "some kinds of faults were not tried with these seeds"},
 	{Code: "faults-never-drawn", Level: Detail, Meaning: "faults that destroy data are never tried"},
 	{Code: "fault-not-injected", Meaning: "the fault of one of the scenario's steps could not be injected in some runs"},

@@ -25,17 +25,19 @@ var ServiceFaultKinds = []FaultKind{
 	lockDelays,
 	{"power loss of all servers", AllServers, onService, second, 8 * second, atOnce(fault.ProgramPowerLoss, allReplicas), nil},
 	{ProgramFailpoint, OneNode, onService, 2 * second, 32 * second, programFailpoint, nil},
-	{"slow sync", OneNode, onService, 2 * second, 32 * second, slowSync, nil},
+	{slowSyncs, OneNode, onService, 2 * second, 32 * second, slowSync, nil},
 	{"kill of all servers at a sync", AllServers, onService, 0, 0, atSync(fault.ProgramKill, allReplicas), nil},
-	{"server kill", OneNode, onService, 0, 0, atOnce(fault.ProgramKill, oneServer), nil},
+	{serverKill, OneNode, onService, 0, 0, atOnce(fault.ProgramKill, oneServer), nil},
 	{"power loss of all servers at a sync", AllServers, onService, second, 8 * second, atSync(fault.ProgramPowerLoss, allReplicas), nil},
-	{"power loss", OneNode, onService, second, 8 * second, atOnce(fault.ProgramPowerLoss, oneServer), nil},
+	{powerLoss, OneNode, onService, second, 8 * second, atOnce(fault.ProgramPowerLoss, oneServer), nil},
 }
 
 // ProgramFailpoint is the kind that arms a failpoint of a built program.
 const ProgramFailpoint = "program failpoint"
 
-var lockDelays = FaultKind{"delays at locks", Nothing, onService, 2 * second, 8 * second, delayLocks, nil}
+const serverKill, powerLoss, slowSyncs = "server kill", "power loss", "slow sync"
+
+var lockDelays = FaultKind{"delays at locks", Nothing, onService, 4 * second, 8 * second, delayLocks, nil}
 
 // IsOfService reports whether a kind is one of ServiceFaultKinds.
 func IsOfService(kind string) bool {
@@ -191,7 +193,7 @@ func delayLocks(f *DrawnFault) fault.Spec {
 	if f.program == nil {
 		return nil
 	}
-	percent := Pick(f.Draws, "percent", 25, 5, 1)
+	percent := Pick(f.Draws, "percent", 25, 25, 5)
 	delay := 400 * time.Millisecond / time.Duration(percent)
 	return &fault.ControllerChaos{
 		Action: "delay-locks", Image: f.program.Image, Percent: percent, Delay: format.Duration(delay), Duration: f.Lasts,
@@ -227,7 +229,7 @@ func drawTerms(f *DrawnFault, site *cluster.ProgramFailpoint) string {
 	}
 	isChecker := f.program.IsClient && len(f.Ground.Services.Servers) > 0 // Its own error would say nothing about the servers.
 	if value, known := exampleValues[string(site.Value)]; known && !isChecker {
-		terms = append(terms, "1*return("+value+")", "1*return("+value+")", "5*return("+value+")")
+		terms = append(terms, "1*return("+value+")", "return("+value+")", "return("+value+")")
 	}
 	return Pick(f.Draws, "terms", terms...)
 }

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// mostServiceFaults is how many faults a new plan for built services has at most, without the delays that accompany them.
-	mostServiceFaults = 4
+	// mostServiceFaults is how many faults the first plans have at most: one, and another for each timePerFault of work.
+	mostServiceFaults, timePerFault = 4, 15 * second
 	// overtakingPercent is the share of such plans in which locks are delayed around each fault, from overtakingLead before it.
 	overtakingPercent, overtakingLead = 40, 2 * second
 	// afterWork is for how long faults can begin after a client's end. The next client may check what they have done.
@@ -75,7 +75,7 @@ func (g *Ground) AimsAtServices(seed uint64) bool {
 // FindServiceKinds keeps those of ServiceFaultKinds that have something to hit.
 func (g *Ground) FindServiceKinds() {
 	for i := range ServiceFaultKinds {
-		if k := &ServiceFaultKinds[i]; g.Has(k) && len(g.serviceMoves(k, NewDraws(1, k.Name), NewDraws(1, "victim"), 0)) > 0 {
+		if k := &ServiceFaultKinds[i]; g.Has(k) && len(g.serviceMoves(k, NewDraws(1, k.Name), NewDraws(1, "victim"), slot{count: 1})) > 0 {
 			g.serviceKinds = append(g.serviceKinds, k)
 		}
 	}
@@ -104,9 +104,9 @@ func (g *Ground) servicePlan(seed uint64, b Budget, d Draws) *Plan {
 func (g *Ground) drawServiceMoves(turn uint64, d Draws) (moves []Move) {
 	kinds := uint64(len(g.serviceKinds))
 	first := g.serviceKinds[turn%kinds]
-	count := 1
+	count := min(1+int(g.Services.LongestWork()/timePerFault), mostServiceFaults)
 	if turn >= kinds {
-		count += d.Below("faults", mostServiceFaults)
+		count += d.Below("faults", mostServiceFaults-1)
 	}
 	overtakes := turn >= kinds && g.Has(&lockDelays) && d.Chance("overtaking", overtakingPercent)
 	for n := range count {
@@ -115,8 +115,9 @@ func (g *Ground) drawServiceMoves(turn uint64, d Draws) (moves []Move) {
 		if n > 0 && d.Chance("mixed", 50) {
 			k = Pick(own, "kind", g.serviceKinds...)
 		}
-		for _, m := range g.serviceMoves(k, own, Pick(d, "same victim", d, own), 0) {
+		for _, m := range g.serviceMoves(k, own, Pick(d, "same victim", d, own), slot{index: n, count: count}) {
 			moves = append(moves, m)
+			moves = append(moves, g.crashDuring(m)...)
 			if overtakes && k.Name != lockDelays.Name {
 				moves = append(moves, delaysAround(m))
 			}
@@ -144,7 +145,7 @@ func (g *Ground) Continue(earlier *Plan, b Budget, d Draws) *Plan {
 	}
 	aimed := g.withServices(earlier.services)
 	kept := slices.DeleteFunc(slices.Clone(earlier.Moves), func(m Move) bool { return m.program == nil })
-	added := aimed.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, from)
+	added := aimed.serviceMoves(Pick(d, "kind", g.serviceKinds...), d, d, slot{count: 1, earliest: from})
 	p := aimed.planOfMoves(append(kept, added...), b)
 	p.Seed = earlier.Seed
 	p.AddNamed(g, b, d.Of("named"))
@@ -163,19 +164,52 @@ func (g *Ground) planOfMoves(moves []Move, b Budget) *Plan {
 	return p
 }
 
-// serviceMoves returns one move of a kind that begins no earlier than from, or none if the kind finds nothing to hit.
-func (g *Ground) serviceMoves(k *FaultKind, d, victim Draws, from time.Duration) []Move {
+// slot is one of count equal parts of the work. A fault in each part leaves a server the time to start again.
+type slot struct {
+	index, count int
+	earliest     time.Duration
+}
+
+func (s slot) draw(d Draws, work timeline.Span) time.Duration {
+	length := (work.To - work.From + afterWork) / time.Duration(s.count)
+	offset := time.Duration(d.Of("at").Key % uint64(length))
+	return (work.From + time.Duration(s.index)*length + offset).Truncate(time.Millisecond)
+}
+
+// crashesDuring has the faults whose harm may show only after a crash, with the kind of that crash and its chance.
+var crashesDuring = map[string]struct {
+	kind    string
+	percent int
+}{ProgramFailpoint: {serverKill, 60}, slowSyncs: {powerLoss, 30}}
+
+// crashDuring returns a crash of a move's victim while the move lasts, or nothing.
+func (g *Ground) crashDuring(m Move) []Move {
+	crash := crashesDuring[m.Fault.Name]
+	i := slices.IndexFunc(g.serviceKinds, func(k *FaultKind) bool { return k.Name == crash.kind })
+	if i < 0 || !m.Draws.Chance("crash", crash.percent) {
+		return nil
+	}
+	m.Kind = Kind{Fault: g.serviceKinds[i]}
+	m.At += m.Draws.Between("crash at", second, min(m.Lasts, 4*second))
+	m.Lasts = m.Fault.shortest
+	if m.Fault.Draw(m.drawnIn(g)) == nil {
+		return nil
+	}
+	return []Move{m}
+}
+
+// serviceMoves returns one move of a kind, or none if the kind finds nothing to hit.
+func (g *Ground) serviceMoves(k *FaultKind, d, victim Draws, when slot) []Move {
 	for range maxAttempts {
-		work := g.drawWork(d)
 		m := Move{Kind: Kind{Fault: k}, Draws: d, Lasts: d.doubling("lasts", k.shortest, k.Longest)}
-		m.At = (work.From + time.Duration(d.Of("at").Key%uint64(work.To-work.From+afterWork))).Truncate(time.Millisecond)
+		m.At = when.draw(d, g.drawWork(d))
 		if m.program = g.drawProgram(victim, m.At); m.program != nil {
 			m.Who = m.program.Node
 			if ran := m.program.Ran; m.program.IsClient && ran.To-ran.From < m.Lasts { // It may do all its work in its first instant.
 				m.At = max(ran.From-10*time.Millisecond, 0).Truncate(time.Millisecond)
 			}
 		}
-		if m.At >= from && k.Draw(m.drawnIn(g)) != nil {
+		if m.At >= when.earliest && k.Draw(m.drawnIn(g)) != nil {
 			return []Move{m}
 		}
 		d = d.Of("again")

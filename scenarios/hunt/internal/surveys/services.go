@@ -174,3 +174,11 @@ func (s *Services) Has(image string) bool {
 func HasUnfinishedClient(report *reports.Report) bool {
 	return slices.ContainsFunc(report.NoteValues, func(n reports.Note) bool { return n.Code == reports.CodeProgramUnfinished })
 }
+
+// LongestWork returns the length of the longest span of Work.
+func (s *Services) LongestWork() (longest time.Duration) {
+	for _, w := range s.Work {
+		longest = max(longest, w.To-w.From)
+	}
+	return longest
+}

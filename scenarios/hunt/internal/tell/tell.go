@@ -187,12 +187,13 @@ func (q *Inquiry) AddChances(ctx context.Context, r trials.Runner) (err error) {
 	return err
 }
 
-// momentOf returns the moment at which the story of a finding ends. A run goes on after an outage, and fails only at its end.
+// momentOf returns the moment at which the story of a finding ends. A run goes on after an outage or a client's failure.
 func momentOf(run *scenarios.Execution, f *findings.Finding) (scenarios.Moment, error) {
 	if at, isFlood := findings.FloodAt(f); isFlood {
 		return scenarios.At(at + time.Millisecond), nil
 	}
-	if at := findings.Reported(f).At; f.Class == findings.Outage && at != nil {
+	goesOn := f.Class == findings.Outage || findings.Reported(f).Code == reports.CodeProgramFailed
+	if at := findings.Reported(f).At; goesOn && at != nil {
 		return scenarios.At(explain.JustAfter(timeline.Seconds(*at))), nil
 	}
 	return run.Moment("failure")

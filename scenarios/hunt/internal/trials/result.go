@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/serving"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
 // Result is what a trial came to.
@@ -192,14 +193,8 @@ func Read(r *Result, report *reports.Report, only []findings.Class) {
 func ReadFindings(r *Result, all []reports.Finding, added findings.Checks) {
 	endedEarly := slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceExpectation && !f.Undecided })
 	seen := map[findings.Class]bool{}
-	var outages []reports.Finding // They come last, so that they hide nothing.
-	all = slices.DeleteFunc(slices.Clone(all), func(f reports.Finding) bool {
-		if findings.ClassOf(&f) == findings.Outage {
-			outages = append(outages, f)
-		}
-		return findings.ClassOf(&f) == findings.Outage
-	})
-	all = append(all, outages...)
+	all = slices.Clone(all)
+	sorting.Stable(all, func(a, b reports.Finding) int { return rankOf(&a) - rankOf(&b) })
 	isExit := func(f reports.Finding) bool { return f.Code == reports.CodeProgramFailed }
 	if slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceController && !isExit(f) }) {
 		all = slices.DeleteFunc(all, isExit) // The fault limit may excuse a client's exit, which must not hide a crash or an assertion.
@@ -273,4 +268,15 @@ func (r *Result) readHarms(report *reports.Report) {
 		text := "a run lost " + layout.Grouped(lost) + " of " + layout.GroupedCount(decided, "request")
 		r.Loss = sheet.Harm{Severity: sheet.Loss, Size: float64(lost), Text: text}
 	}
+}
+
+// rankOf puts those findings last that must not hide others. An application is unused in a trial only because its pods could not start.
+func rankOf(f *reports.Finding) int {
+	switch {
+	case findings.ClassOf(f) == findings.Outage:
+		return 2
+	case f.Code == reports.CodeApplicationUnused:
+		return 1
+	}
+	return 0
 }

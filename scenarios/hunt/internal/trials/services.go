@@ -2,6 +2,7 @@ package trials
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,8 @@ type Services struct {
 	Failures []ClientFailure `json:"failures,omitempty"`
 	// LostClient says that a client of a server was ended, and that no later one took its place.
 	LostClient bool `json:"lostClient,omitempty"`
+	// Crashing describes a server that keeps exiting at the end of the run, or is empty.
+	Crashing string `json:"crashing,omitempty"`
 	// Unfinished says that a client gave no verdict, for any reason.
 	Unfinished bool `json:"unfinished,omitempty"`
 	// LostSyncedData says that a pod was deleted with an emptyDir that had synced files, before the first finding.
@@ -62,13 +65,18 @@ func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 	}
 	p.readAssertions(report)
 	p.Unfinished = surveys.HasUnfinishedClient(report)
-	if lead := report.Lead(); lead != nil && lead.At != nil {
+	if lead := report.Lead(); lead != nil {
 		p.LostSyncedData = slices.ContainsFunc(servers, func(s cluster.ProgramStart) bool {
-			return surveys.LifeOf(&s, run).To.Seconds() < *lead.At && hasLostSyncedData(run.Cluster(), &s)
+			return surveys.LifeOf(&s, run).To.Seconds() < api.Deref(lead.At, run.Now().Seconds()) && hasLostSyncedData(run.Cluster(), &s)
 		})
 	}
 	wasEnded := func(s cluster.ProgramStart) bool { return !s.Running && (s.Exit == nil || s.Terminated) }
-	p.LostClient = p.Unfinished && len(servers) > 0 && slices.ContainsFunc(clients, wasEnded)
+	isLost := func(s cluster.ProgramStart) bool { // The end of the run ends all programs, but leaves their pods as they are.
+		pod := currentPod(run.Cluster(), &s)
+		return wasEnded(s) && (pod == nil || pod.Status.Phase == corev1.PodFailed)
+	}
+	p.LostClient = p.Unfinished && len(servers) > 0 && slices.ContainsFunc(latestStarts(clients), isLost)
+	p.Crashing = crashingServer(run.Cluster(), servers)
 	for _, s := range clients {
 		if at := surveys.LifeOf(&s, run).To; s.ExitCode != 0 && !wasEnded(s) {
 			p.Failures = append(p.Failures, ClientFailure{At: at, Down: nodesDownAt(run, servers, at)})
@@ -129,7 +137,7 @@ func hasSentWithin(s *cluster.ProgramStart, age time.Duration) bool {
 }
 
 func hasLostSyncedData(c *cluster.Cluster, s *cluster.ProgramStart) bool {
-	if pod, exists := c.Store().Get(api.Pods, s.Pod); exists && pod.GetUID() == s.Object.UID {
+	if currentPod(c, s) != nil {
 		return false
 	}
 	spec := &s.Object.Spec
@@ -145,4 +153,46 @@ func hasLostSyncedData(c *cluster.Cluster, s *cluster.ProgramStart) bool {
 		}
 	}
 	return false
+}
+
+// currentPod returns nil if the pod of a start has been deleted.
+func currentPod(c *cluster.Cluster, s *cluster.ProgramStart) *corev1.Pod {
+	if pod, exists := c.Store().Get(api.Pods, s.Pod); exists && pod.GetUID() == s.Object.UID {
+		return pod.(*corev1.Pod)
+	}
+	return nil
+}
+
+// latestStarts leaves out the clients that their pod or their Job has started again.
+func latestStarts(clients []cluster.ProgramStart) (latest []cluster.ProgramStart) {
+	seen := map[[3]string]bool{}
+	for _, s := range slices.Backward(clients) {
+		key := [3]string{s.Object.Namespace, cmp.Or(s.Object.GenerateName, s.Object.Name), s.Container}
+		if !seen[key] {
+			seen[key] = true
+			latest = append(latest, s)
+		}
+	}
+	return latest
+}
+
+// crashLoop is the number of exits in a row after which the kubelet has waited for five minutes, which is longer than faults last.
+const crashLoop = 7
+
+// crashingServer returns the value of Services.Crashing.
+func crashingServer(c *cluster.Cluster, servers []cluster.ProgramStart) string {
+	exits := map[[2]string]int{}
+	for _, s := range servers {
+		key := [2]string{s.Pod, s.Container}
+		exits[key]++
+		if s.Exit == nil || s.Terminated {
+			exits[key] = 0
+		}
+	}
+	for _, s := range slices.Backward(servers) {
+		if exits[[2]string{s.Pod, s.Container}] >= crashLoop && s.Exit != nil && currentPod(c, &s) != nil {
+			return fmt.Sprintf("program %s in pod %s keeps exiting with code %d: %s", s.Controller, s.Pod, s.Exit.Code, s.Exit.Message)
+		}
+	}
+	return ""
 }

@@ -160,6 +160,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	}
 	Read(result, report, t.Only)
 	result.Services = servicesOf(run, report)
+	result.Services.Crashing = run.Redactor()(result.Services.Crashing)
 	result.Marks = append(result.Marks, result.Services.Satisfied...)
 	result.States = statesOf(run, report, result.Marks)
 	result.Uncompared, result.Vanished = compared.Uncompared, append(result.Vanished, compared.Warnings...)

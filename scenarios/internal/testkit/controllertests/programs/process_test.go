@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
 
 const processScenario = `apiVersion: fauxkube.dev/v1alpha1
@@ -131,6 +132,12 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 		requireTexts(t, fmt.Sprint(first.Notes, again.Notes), []string{"to run the current ones", "leave out --replay"}, nil)
 		if !reflect.DeepEqual(first.Findings(), again.Findings()) || again.Lead().Place.String() != "bank.go:7" {
 			t.Errorf("got %+v, and then %+v", first.Findings(), again.Findings())
+		}
+	})
+	t.Run("a client that still runs is not lost", func(t *testing.T) {
+		trial := hunt.Trial{Seed: 1, Scenario: fmt.Sprintf(processScenario, image, "serve", "Never", "wait: 'true'", "")}
+		if seen := trial.Run(t.Context()).Services; !seen.Unfinished || seen.LostClient {
+			t.Errorf("%+v", seen)
 		}
 	})
 	t.Run("a hunt finds the race", func(t *testing.T) {
