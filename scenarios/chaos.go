@@ -147,7 +147,7 @@ func (f faultRun) Note(text string) { f.step.later = append(f.step.later, text) 
 
 // Fail implements fault.Run.
 func (f faultRun) Fail(err error) {
-	if f.step.MayFail {
+	if f.step.tolerates(err) {
 		f.step.allowed = err.Error()
 		return
 	}

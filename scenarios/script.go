@@ -76,6 +76,7 @@ func awaitRecovery(r *run, t *sim.Task) error {
 			return nil
 		}
 	}
+	// Without a finding, the objects are ready or accepted. A controller may poll for ever; the judge of writes decides about that.
 	var problems []error
 	for _, f := range r.settling.Diagnose(convergence.NewTolerated(r.cluster.Store(), r.plan.tolerated), false) {
 		problems = append(problems, fmt.Errorf("the cluster did not settle: %v", f))

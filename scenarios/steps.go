@@ -75,7 +75,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 		err = awaitRecovery(r, t)
 	}
 	s.output = wording.Text(output)
-	if err != nil && (s.MayFail || s.disturbedSince(s.began)) {
+	if err != nil && (s.tolerates(err) || s.disturbedSince(s.began)) {
 		s.allowed, err = err.Error(), nil
 	}
 	if err != nil {
@@ -92,6 +92,11 @@ func (r *run) perform(t *sim.Task, s *step) {
 	r.stepEnds(s)
 	r.exhibits.AddStep(s.ID, r.endOf(s), s.touched)
 	s.done.Set()
+}
+
+// tolerates reports whether mayFail covers an error. A Go test sets it for all faults, but only because they may find no target.
+func (s *step) tolerates(err error) bool {
+	return s.MayFail && (!isScripted(s) || !fault.IsInvalid(err))
 }
 
 // title is how messages name the step: by what it does if it has no name.

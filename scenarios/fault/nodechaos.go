@@ -30,6 +30,7 @@ const RebootTakes = 30 * time.Second
 const defaultSlowPercent = 10
 
 // NodeChaos affects whole machines. Control-plane hosts must be selected explicitly.
+// The actions are crash, reboot, shutdown, pause, slow, kubelet-stop, disk-full, zone-outage and swizzle-clog.
 type NodeChaos struct {
 	Action   string          `json:"action"`
 	Mode     string          `json:"mode,omitempty" jsonschema:"enum=one,enum=all,enum=fixed,enum=fixed-percent,enum=random-max-percent"`

@@ -19,6 +19,7 @@ spec: {action: pod-kill, mode: fixed-percent, value: "34", selector: {labelSelec
 `
 
 // PodChaos deletes pods through the API, has them fail, or kills containers, as in Chaos Mesh.
+// The actions are pod-kill, pod-failure and container-kill.
 type PodChaos struct {
 	Action         string          `json:"action"`
 	Mode           string          `json:"mode" jsonschema:"enum=one,enum=all,enum=fixed,enum=fixed-percent,enum=random-max-percent"`

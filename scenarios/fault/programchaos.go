@@ -177,7 +177,7 @@ func (c *ProgramChaos) armFailpoint(i *injection, programs cluster.ProgramSelect
 		}
 	}
 	if err := f.Arm(i.Cluster); err != nil {
-		return err
+		return invalidError{err}
 	}
 	i.actsLater = true
 	fired := func() string {
@@ -186,7 +186,7 @@ func (c *ProgramChaos) armFailpoint(i *injection, programs cluster.ProgramSelect
 	i.hit(fmt.Sprintf("failpoint %s armed with %s", c.Failpoint, c.Terms), fired, func() {
 		f.Lift()
 		if err := f.Check(); err != nil { // The programs may have started since.
-			i.run().Fail(err)
+			i.run().Fail(invalidError{err})
 		}
 	})
 	return nil

@@ -26,7 +26,9 @@ func (c *Cluster) Apply(objects ...any) {
 	c.perform("apply", format.Step{Name: "apply", Do: command("apply -f -"), Manifest: manifest, Retry: true})
 }
 
-// Kubectl runs a command, such as "scale deployment/web --replicas=3", and returns its output. The line is formatted as by fmt.Sprintf.
+// Kubectl runs a command, such as "scale deployment/web --replicas=3", and returns its output. The line is formatted as by fmt.Sprintf,
+// so write %% for a percent sign.
+//
 // While the control plane does not answer, the command is repeated if that is safe. An error fails the case.
 func (c *Cluster) Kubectl(line string, args ...any) string {
 	c.t.Helper()
@@ -57,6 +59,9 @@ const victimChoices = 16
 func (c *Cluster) Inject(spec fault.Spec) {
 	c.t.Helper()
 	document := fault.Document(spec)
+	if _, err := fault.Parse(document.Kind, "", &document); err != nil {
+		c.t.Fatalf("hunttest: %v", err)
+	}
 	// The step's name decides the victims. It is drawn, so that they stay the same when rapid removes other actions.
 	name := fmt.Sprintf("%s-%d", strings.ToLower(document.Kind), rapid.IntRange(1, victimChoices).Draw(c.t, "choice of victims"))
 	c.perform(describe(document), format.Step{Name: name, Do: scenarios.Chaos(document), MayFail: true, Disturbance: true})
@@ -85,7 +90,10 @@ func (c *Cluster) Settle() {
 // InjectAction returns an action for t.Repeat that injects a drawn fault.
 func (c *Cluster) InjectAction(faults *rapid.Generator[fault.Spec]) func(*rapid.T) {
 	drawn := rapid.Map(faults, func(s fault.Spec) drawnFault { return drawnFault{s} })
-	return func(t *rapid.T) { c.Inject(drawn.Draw(t, "fault").spec) }
+	return func(t *rapid.T) {
+		t.Helper()
+		c.Inject(drawn.Draw(t, "fault").spec)
+	}
 }
 
 // drawnFault keeps a fault's empty fields out of rapid's log.

@@ -23,8 +23,9 @@ type Cluster struct {
 	source, own *history
 	memory      *memory
 
-	objects state
-	now     time.Duration
+	objects    state
+	namespaces namespaces
+	now        time.Duration
 
 	always, afterRecovery []check
 	// checking is true while one of these runs.
@@ -111,6 +112,7 @@ func (c *Cluster) move(m move) *outcome {
 	for _, w := range o.writes {
 		c.now = w.at
 		c.objects.apply(w.changes)
+		c.namespaces.observe(w.changes)
 		c.verify(c.always)
 	}
 	c.now = o.now

@@ -20,7 +20,7 @@ func Durations(longest time.Duration) *rapid.Generator[format.Duration] {
 }
 
 // Faults draws a fault for one of the selected pods, which lasts up to longest. The pod is killed or fails, or its node pauses or loses
-// power. No synced data is destroyed.
+// power. A killed pod loses its emptyDir volumes. Any number of faults can overlap, unless the test calls [Cluster.Settle] between them.
 func Faults(pods fault.Selector, longest time.Duration) *rapid.Generator[fault.Spec] {
 	return rapid.Custom(func(t *rapid.T) fault.Spec {
 		lasts := Durations(longest).Draw(t, "duration")
@@ -76,7 +76,7 @@ var crashOrDelay = []string{"panic", "sleep(1000)", "sleep(30000)"}
 // drawTerms draws terms of pingcap/failpoint that skip a few passes, and then have one of the effects a few times.
 func drawTerms(t *rapid.T, effects []string) string {
 	terms := fmt.Sprintf("%d*%s", rapid.IntRange(1, 3).Draw(t, "times"), rapid.SampledFrom(effects).Draw(t, "effect"))
-	if skips := rapid.IntRange(0, 8).Draw(t, "skips"); skips > 0 {
+	if skips := rapid.SampledFrom([]int{0, 0, 0, 0, 1, 1, 2, 3, 5, 8}).Draw(t, "skips"); skips > 0 {
 		return fmt.Sprintf("%d*off->%s", skips, terms)
 	}
 	return terms

@@ -26,6 +26,9 @@ func Get[O any](c *Cluster, resource, key string) *O {
 	if r.Namespaced != strings.Contains(key, "/") {
 		c.t.Fatalf("hunttest: %q is not a key of %s: want NAMESPACE/NAME, or NAME for a resource without namespaces", key, r.Name)
 	}
+	if namespace, _, found := strings.Cut(key, "/"); found {
+		c.namespaces.read[namespace] = true
+	}
 	o, exists := c.objects.of(r)[key]
 	if !exists {
 		return nil
@@ -39,6 +42,9 @@ func List[O any](c *Cluster, resource, namespace string) []*O {
 	r := c.resource(resource)
 	if !r.Namespaced && namespace != "" {
 		c.t.Fatalf("hunttest: %s have no namespace", r.Name)
+	}
+	if namespace != "" {
+		c.namespaces.read[namespace] = true
 	}
 	var all []*O
 	objects := c.objects.of(r)
@@ -67,6 +73,7 @@ func copyAs[O any](c *Cluster, r *api.Resource, o api.Object) *O {
 	if _, fits := any(o).(*O); fits {
 		return any(o.DeepCopyObject()).(*O)
 	}
+	c.t.Helper()
 	decoded := new(O)
 	if !r.Custom {
 		c.t.Fatalf("hunttest: %s have the type %T, not %T", r.Name, o, decoded)

@@ -11,12 +11,14 @@ import (
 // `fauxkube run`, such as an object that does not become ready or the panic of a built program.
 //
 // A single fault may have no effect. But t fails at its end if no fault had one, or if a kind of fault had none in 30 or more tries.
+// It also fails if a selector matched nothing in 10 or more tries, or if the test has read a namespace that never existed.
 //
 // A failure lists the shrunk actions. They are saved as a scenario in the folder testdata/fauxkube.
 func Property(t testing.TB, test func(t *rapid.T, c *Cluster)) func(*rapid.T) {
 	t.Helper()
 	var last *Cluster // After a failure, rapid runs the shrunk case last.
-	faults := tally{}
+	faults := tally{kinds: map[kind]effects{}, selectors: map[string]effects{}}
+	names := namespaces{read: map[string]bool{}, existed: map[string]bool{}}
 	recent := &memory{}
 	t.Cleanup(func() {
 		t.Helper()
@@ -26,13 +28,14 @@ func Property(t testing.TB, test func(t *rapid.T, c *Cluster)) func(*rapid.T) {
 			t.Errorf("hunttest: the property never ran: pass it to rapid.Check")
 		case !t.Failed():
 			faults.judge(t)
+			names.judge(t)
 		case last != nil && last.started() && !last.held:
 			t.Logf("%s", explain(t.Name(), last))
 		}
 	})
 	return func(t *rapid.T) {
 		t.Helper()
-		c := &Cluster{t: t, own: &history{}, memory: recent, objects: state{}}
+		c := &Cluster{t: t, own: &history{}, memory: recent, objects: state{}, namespaces: names}
 		last = c
 		defer c.close()
 		c.play(test)

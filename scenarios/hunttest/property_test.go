@@ -72,14 +72,21 @@ var failures = map[string]func(t *rapid.T, c *hunttest.Cluster){
 		c.Kubectl(createWeb)
 		c.Settle()
 	},
-	"{app: typo}}} never had an effect": func(_ *rapid.T, c *hunttest.Cluster) {
+	"{app: typo}}} could be injected": func(_ *rapid.T, c *hunttest.Cluster) {
 		c.Kubectl(createWeb)
 		c.Settle()
 		c.Inject(kill("web"))
-		for range 30 {
+		for range 10 {
 			c.Inject(kill("typo"))
 		}
 	},
+	"never had an effect (tries: 30)": func(t *rapid.T, c *hunttest.Cluster) {
+		c.Inject(&fault.NodeChaos{Action: "reboot"})
+		for range 30 {
+			c.InjectAction(hunttest.Failpoints("attachdetach/before-attach"))(t)
+		}
+	},
+	"never existed":        func(_ *rapid.T, c *hunttest.Cluster) { hunttest.List[corev1.Pod](c, "pods", "typo") },
 	"no selected process":  func(t *rapid.T, c *hunttest.Cluster) { c.InjectAction(hunttest.Failpoints("scheduler/before-bind"))(t) },
 	"unknown failpoint":    func(t *rapid.T, c *hunttest.Cluster) { c.InjectAction(hunttest.Failpoints("typo"))(t) },
 	"not found":            func(_ *rapid.T, c *hunttest.Cluster) { c.Kubectl("delete pod typo") },
@@ -107,6 +114,7 @@ func TestPropertyHoldsBeyondTheTimeout(t *testing.T) {
 		})
 		c.Inject(kill("web")) // One miss is no failure.
 		c.Kubectl(createWeb)
+		hunttest.List[corev1.Pod](c, "pods", "default")
 		c.Advance(time.Hour)
 		c.Inject(&fault.NodeChaos{Action: "crash", Selector: podsOf("web"), Duration: format.Duration(time.Hour)})
 		c.Settle()

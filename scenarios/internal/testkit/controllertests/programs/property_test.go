@@ -35,7 +35,7 @@ func testProperty(t *testing.T) {
 	if got := check("3", hunttest.ProgramFailpoints(pods, "refuse")); got.Failed() {
 		t.Error(got)
 	}
-	check("1", hunttest.ProgramFailpoints(pods, "typo")).RequireFailure("never had an effect")
+	check("1", hunttest.ProgramFailpoints(pods, "typo")).RequireFailure("unknown failpoint", "never had an effect")
 	lost := check("20", rapid.Just[fault.Spec](&fault.ProgramChaos{
 		Action: fault.ProgramPowerLoss, Selector: pods, Duration: format.Duration(time.Second),
 		At: &fault.Trigger{Moment: fault.DuringSync, Path: "log"},
