@@ -149,7 +149,7 @@ func drawTrigger(f *DrawnFault) *fault.Trigger {
 	site := Pick(f.Draws, "site", sites...)
 	t := &fault.Trigger{
 		Moment: Pick(f.Draws, "moment", fault.DuringSync, fault.DuringSync, fault.AfterSync), Path: site.Pattern,
-		Count: 1 + f.Below("count", min(counts[site], nearSyncs)), Within: format.Duration(within),
+		Count: 1 + f.Below("count", min(counts[site], nearSyncs)), Within: format.Duration(syncHorizon),
 	}
 	if site.Rename {
 		t.Moment = fault.AfterRename

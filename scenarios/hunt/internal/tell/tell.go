@@ -372,7 +372,7 @@ func eventsOf(s *scenarios.Scenario, report *reports.Report, until time.Duration
 		case isFault:
 			e.Fault, e.Lasts = true, row.FaultLasts
 			if row.Output != "" {
-				e.Text = strings.ReplaceAll(row.Output, "\n", ", ")
+				e.Text = strings.Join(slices.Compact(strings.Split(row.Output, "\n")), ", ") //wording:allow It only omits repeated lines.
 			}
 			if row.OneWay != "" {
 				e.Text += " (one-way: " + row.OneWay + ")"
