@@ -243,6 +243,7 @@ func (h *Hunt) count(t *Trial, r *Result) {
 
 func (h *Hunt) countFindings(t *Trial, r *Result) {
 	t.Origin.Services = r.Services
+	t.Origin.FailedAt = timeline.Seconds(r.FailedAt)
 	if r.Invalid != "" {
 		h.found(t, findings.InvalidTrial(r.InvalidField, r.Invalid))
 		return
@@ -340,8 +341,8 @@ func (h *Hunt) Idle() error {
 			return fmt.Errorf("no run could judge %q outside of faults: try more seeds, or a shorter recovery", n.Subject)
 		}
 	}
-	if h.Tried > 0 && h.services.unfinished == h.Tried && h.expectsVerdicts() && !h.Failed() {
-		return errors.New("no client finished in any run, so this shows nothing")
+	if h.services.unfinished > 0 && h.services.finished == 0 && h.expectsVerdicts() && !h.Failed() {
+		return errors.New("no client finished in any run with a fault, so this shows nothing")
 	}
 	if h.Tried > 0 && h.LeftOut+h.flooded == h.Tried && !h.Failed() {
 		return errors.New("no run came to its end, so this shows nothing")

@@ -52,11 +52,12 @@ func (h *Hunt) judgeEffects(g *plans.Ground, t *Trial, f *Finding) {
 func (h *Hunt) judgeServices(t *Trial, f *Finding) {
 	seen := &t.Origin.Services
 	switch {
-	case seen.Crashing != "" && !seen.LostSyncedData && h.ground.IsAboutServices():
+	case seen.Crashing != "" && !seen.LostSyncedData && h.ground.IsAboutServices() && !h.ground.JudgesDuringFaults(f):
 		t.Beyond = ""
 	case !h.isWrongResult(f):
 		mayNeedClient := f.Class == Step || f.Class == Expectation || f.Class == Unsettled || f.Class == Undecided
-		if seen.LostClient && mayNeedClient && h.expectsVerdicts() {
+		isAfterLoss := seen.ClientLostAt > 0 && (t.Origin.FailedAt == 0 || t.Origin.FailedAt >= seen.ClientLostAt)
+		if isAfterLoss && mayNeedClient && h.expectsVerdicts() {
 			t.Beyond = cmp.Or(t.Beyond, "the loss of a client")
 		}
 	case seen.LostSyncedData, h.hasGivenUp(t, findings.Reported(f)): // Within the limit, the other servers must make up for that.

@@ -21,7 +21,8 @@ type serviceTally struct {
 	// fired has the names of the failpoints that a plan has triggered.
 	fired map[string]bool
 	// unfinished counts the trials in which a client gave no verdict.
-	unfinished int
+	// finished counts the others that had a fault.
+	unfinished, finished int
 }
 
 func (p *serviceTally) add(t *Trial, r *Result) {
@@ -35,6 +36,8 @@ func (p *serviceTally) add(t *Trial, r *Result) {
 	}
 	if seen.Unfinished {
 		p.unfinished++
+	} else if len(t.Origin.Items) > 0 {
+		p.finished++
 	}
 	if t.Origin.Plan == nil {
 		return

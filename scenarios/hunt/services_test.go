@@ -89,10 +89,12 @@ func TestTheFaultLimitExcusesOnlyAvailability(t *testing.T) {
 		result Result
 		fails  bool
 	}{
-		"an expectation":                       {Result{Finding: unavailable}, false},
-		"an assertion after a client gave up":  {both, true},
-		"a second client after the restarts":   {Result{Finding: exit, Services: alsoLater}, true},
-		"a server that no longer starts":       {Result{Finding: unavailable, Services: trials.Services{Crashing: "db"}}, true},
+		"an expectation":                      {Result{Finding: unavailable}, false},
+		"an assertion after a client gave up": {both, true},
+		"a second client after the restarts":  {Result{Finding: exit, Services: alsoLater}, true},
+		"a server that no longer starts": {Result{
+			Finding: findings.Of(&reports.Finding{}), Services: trials.Services{Crashing: "db"},
+		}, true},
 		"an assertion":                         {Result{Finding: assertion, Services: twoDown}, true},
 		"an assertion after an expectation":    {Result{Finding: unavailable, Later: []*Finding{assertion}}, true},
 		"an assertion without the synced data": {Result{Finding: assertion, Services: trials.Services{LostSyncedData: true}}, false},
@@ -147,5 +149,16 @@ func TestFaultsThatHitNoServerShowNothing(t *testing.T) {
 	trials.Read(result, &reports.Report{NoteValues: []reports.Note{idle}, Notes: []string{""}}, nil)
 	if h.Done(trial, result); h.Idle() == nil {
 		t.Error("a hunt holds although its only fault never fired")
+	}
+}
+
+func TestALostClientExcusesOnlyLaterFailures(t *testing.T) {
+	unmet := findings.Of(&reports.Finding{Source: reports.SourceStep, Object: "wait"})
+	for failedAt, fails := range map[float64]bool{10: true, 30: false} {
+		h := newHunt(serviceField(t), Options{Budget: &Budget{Nodes: 9}})
+		h.Done(h.Plan(1), &Result{Finding: unmet, FailedAt: failedAt, Services: trials.Services{ClientLostAt: 20 * second}})
+		if h.Failed() != fails {
+			t.Errorf("at %v s: failed is %t", failedAt, h.Failed())
+		}
 	}
 }

@@ -187,3 +187,9 @@ func complaintOf(message string) string {
 	complaint, _, _ := strings.Cut(General(line), ": ")
 	return complaint
 }
+
+// IsOfProgram reports whether a finding is an assertion, a client's exit, or the crash of a built program that is no controller.
+func IsOfProgram(f *reports.Finding) bool {
+	isPlain := f.Object == (&reports.Controller{Image: f.Subject, Plain: true}).Name()
+	return f.Source == reports.SourceController && (isPlain || f.Code == reports.CodeAssertionFailed || f.Code == reports.CodeProgramFailed)
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -51,7 +52,8 @@ type Origin struct {
 	// LostNodes were lost before it failed. BlamesControlPlane says that its finding is the control plane's doing.
 	LostNodes          []string
 	BlamesControlPlane bool
-	// Services is that of its result.
+	// FailedAt and Services are those of its result.
+	FailedAt time.Duration
 	Services Services
 	// Uncompared may say why the end state is not compared.
 	Uncompared string

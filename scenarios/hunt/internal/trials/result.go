@@ -98,12 +98,13 @@ func uncalledIn(report *reports.Report) []string {
 	return []string{}
 }
 
-// addIdleFaults counts the plan's failpoints and faults of services that hit nothing among those that did not take place.
+// addIdleFaults counts the plan's failpoints, outages and faults of services that hit nothing among those that did not take place.
 func (r *Result) addIdleFaults(report *reports.Report) {
+	kinds := slices.Concat(plans.ServiceFaultKinds, plans.OutageKinds)
 	for _, n := range report.AllNotes() {
 		m := timeline.AddedStep.FindStringSubmatch(n.Subject)
 		isIt := func(k plans.FaultKind) bool { return timeline.InStepNames(k.Name) == m[1] }
-		if n.Code == reports.CodeFaultIdle && m != nil && (m[1] == plans.Failpoint || slices.ContainsFunc(plans.ServiceFaultKinds, isIt)) {
+		if n.Code == reports.CodeFaultIdle && m != nil && (m[1] == plans.Failpoint || slices.ContainsFunc(kinds, isIt)) {
 			r.Failed[n.Subject] = "it never fired"
 		}
 	}
@@ -193,10 +194,11 @@ func Read(r *Result, report *reports.Report, only []findings.Class) {
 func ReadFindings(r *Result, all []reports.Finding, added findings.Checks) {
 	endedEarly := slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceExpectation && !f.Undecided })
 	seen := map[findings.Class]bool{}
-	all = slices.Clone(all)
-	sorting.Stable(all, func(a, b reports.Finding) int { return rankOf(&a) - rankOf(&b) })
 	isExit := func(f reports.Finding) bool { return f.Code == reports.CodeProgramFailed }
-	if slices.ContainsFunc(all, func(f reports.Finding) bool { return f.Source == reports.SourceController && !isExit(f) }) {
+	hasExit := slices.ContainsFunc(all, isExit)
+	all = slices.Clone(all)
+	sorting.Stable(all, func(a, b reports.Finding) int { return rankOf(&a, hasExit) - rankOf(&b, hasExit) })
+	if slices.ContainsFunc(all, func(f reports.Finding) bool { return findings.IsOfProgram(&f) && !isExit(f) }) {
 		all = slices.DeleteFunc(all, isExit) // The fault limit may excuse a client's exit, which must not hide a crash or an assertion.
 	}
 	for i := range all {
@@ -271,11 +273,12 @@ func (r *Result) readHarms(report *reports.Report) {
 }
 
 // rankOf puts those findings last that must not hide others. An application is unused in a trial only because its pods could not start.
-func rankOf(f *reports.Finding) int {
+// With hasExit, a real controller's finding must not hide a client's exit.
+func rankOf(f *reports.Finding, hasExit bool) int {
 	switch {
 	case findings.ClassOf(f) == findings.Outage:
 		return 2
-	case f.Code == reports.CodeApplicationUnused:
+	case findings.ClassOf(f) == findings.Controller && !findings.IsOfProgram(f) && hasExit, f.Code == reports.CodeApplicationUnused:
 		return 1
 	}
 	return 0

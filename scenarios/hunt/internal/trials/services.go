@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
 // Services is what has happened to the built servers and clients of a run.
@@ -25,8 +26,8 @@ type Services struct {
 	Nodes []string `json:"nodes,omitempty"`
 	// Failures are those of clients.
 	Failures []ClientFailure `json:"failures,omitempty"`
-	// LostClient says that a client of a server was ended, and that no later one took its place.
-	LostClient bool `json:"lostClient,omitempty"`
+	// ClientLostAt is when a client of a server was ended without a later one taking its place, or 0.
+	ClientLostAt time.Duration `json:"clientLostAt,omitempty"`
 	// Crashing describes a server that keeps exiting at the end of the run, or is empty.
 	Crashing string `json:"crashing,omitempty"`
 	// Unfinished says that a client gave no verdict, for any reason.
@@ -75,7 +76,11 @@ func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 		pod := currentPod(run.Cluster(), &s)
 		return wasEnded(s) && (pod == nil || pod.Status.Phase == corev1.PodFailed)
 	}
-	p.LostClient = p.Unfinished && len(servers) > 0 && slices.ContainsFunc(latestStarts(clients), isLost)
+	for _, s := range latestStarts(clients) {
+		if p.Unfinished && len(servers) > 0 && isLost(s) {
+			p.ClientLostAt = min(cmp.Or(p.ClientLostAt, timeline.Never), surveys.LifeOf(&s, run).To)
+		}
+	}
 	p.Crashing = crashingServer(run.Cluster(), servers)
 	for _, s := range clients {
 		if at := surveys.LifeOf(&s, run).To; s.ExitCode != 0 && !wasEnded(s) {

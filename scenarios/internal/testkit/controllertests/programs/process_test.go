@@ -136,7 +136,7 @@ func TestAProgramStatesItsOwnProperties(t *testing.T) {
 	})
 	t.Run("a client that still runs is not lost", func(t *testing.T) {
 		trial := hunt.Trial{Seed: 1, Scenario: fmt.Sprintf(processScenario, image, "serve", "Never", "wait: 'true'", "")}
-		if seen := trial.Run(t.Context()).Services; !seen.Unfinished || seen.LostClient {
+		if seen := trial.Run(t.Context()).Services; !seen.Unfinished || seen.ClientLostAt > 0 {
 			t.Errorf("%+v", seen)
 		}
 	})
