@@ -76,7 +76,8 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	}
 	if r := findings.Reported(small.Finding); findings.IsComparative(r) {
 		f.Remarks = append(f.Remarks, "if this may differ after a fault, write spec.hunt.acceptDifferences: ["+r.Subject+"]")
-	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" {
+	} else if kinds := small.Unbudgeted(); len(kinds) > 0 && small.AboutApplication() && !small.Unsure && f.Beyond == "" &&
+		!findings.IsOfProgram(r) {
 		f.Remarks = append(f.Remarks,
 			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 )
 
-// OutageKinds take something outside of the cluster away from all pods of a workload. They hit only what pods that run can do without,
+// OutageKinds take something outside of the cluster away from all pods of a workload. They hit only what no request needs,
 // and last no longer than a stop of the scheduler. Like that, they take nothing from the budget. Random plans have them only if named.
 var OutageKinds = []FaultKind{
 	{"registry outage", Nothing, onApplication, 10 * second, longestStop, registryOutage, nil},
