@@ -64,6 +64,8 @@ func TestRequestsNeedAClient(t *testing.T) {
 		{"gone for good", up("1") + "  - {name: gone, after: ready+15s, kubectl: scale deployment client --replicas=0}\n" + all, "step ask: no pod was left to send its requests from "},
 		{"gone for most of the time", up("1") + "  - {name: gone, after: ready+5s, kubectl: scale deployment client --replicas=0}\n" +
 			"  - {name: back, after: ready+50s, kubectl: scale deployment client --replicas=1}\n" + all, "step ask: most of its requests were never sent"},
+		{"the first of two is gone at the end", up("2") + "  - {after: ready+55s, nodes: {crash: [n-0]}}\n", ""},
+		{"the second of two is gone at the end", up("2") + "  - {after: ready+55s, nodes: {crash: [n-1]}}\n", ""},
 		{"gone for a moment", up("1") + "  - {name: gone, after: ready+15s, kubectl: delete pod -l app=client}\n" + all, ""},
 		{"gone as expected", up("1") + "  - {name: gone, after: ready+15s, kubectl: scale deployment client --replicas=0}\n" +
 			"  expect: [{name: quiet, finally: \"requests('ask').unsent > 400 && requests('ask').failed <= 1\"}]\n", ""},

@@ -254,11 +254,11 @@ func (c *Client) finish() {
 func (c *Client) send(visitor int) bool {
 	r, l := c.free.take(), c.nextLink()
 	r.client, r.began, r.tallies = c, c.traffic.simulation.Now(), len(c.tallies)
-	if l == nil || l.host == nil || !l.host.Machine.Up() {
+	if !l.canSend() {
 		unsent := func(t *tally) { t.unsent++ }
 		r.each(unsent)
 		c.countSelected(r.began, 1, unsent)
-		if c.unreported = true; c.idle == 0 {
+		if c.unreported = true; c.idle == 0 && !slices.ContainsFunc(c.links, (*link).canSend) {
 			c.idle = r.began
 		}
 		c.traffic.Disturb()
@@ -272,6 +272,8 @@ func (c *Client) send(visitor int) bool {
 	r.call.start(l, r)
 	return true
 }
+
+func (l *link) canSend() bool { return l != nil && l.host != nil && l.host.Machine.Up() }
 
 // nextLink returns the link of the sender whose turn it is, nil if none runs.
 func (c *Client) nextLink() *link {
