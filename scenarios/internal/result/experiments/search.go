@@ -92,9 +92,17 @@ func (s *search) tryEach(all group) {
 			s.lab.exhausted = true
 			return
 		}
-		s.cures = append(s.cures, s.withoutBreakers(s.needed(all[:n]))...)
+		found := s.withoutBreakers(s.needed(all[:n]))
+		s.cures = append(s.cures, slices.DeleteFunc(found, s.blocksNeededStep)...)
 		all = all[n:]
 	}
+}
+
+// blocksNeededStep reports whether a change only makes a step fail that the failure needs, as a stricter disruption budget does to a drain.
+func (s *search) blocksNeededStep(g group) bool {
+	return slices.ContainsFunc(s.cures, func(cure group) bool {
+		return cure[0].Step != nil && s.breaksStep(s.resultOf(g), cure[0].Step.ID)
+	})
 }
 
 // hasMistake reports whether a change, a field or a setting of the user is confirmed.
