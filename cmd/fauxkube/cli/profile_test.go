@@ -14,7 +14,7 @@ import (
 // The runs of hunt and verify happen in other processes. The functions are those that only these processes call.
 func TestCPUProfileCoversWorkers(t *testing.T) {
 	for _, c := range []struct{ line, function string }{
-		{"hunt quickstart --seeds 1-2 --jobs 2", "hunt.(*Trial).Run"},
+		{"hunt quickstart --seeds 1-2 --jobs 2", "trials.(*Trial).Run"},
 		{"verify quickstart --seeds 1-2", "cli.(*app).simulate"},
 	} {
 		t.Run(c.line, func(t *testing.T) {
