@@ -197,7 +197,8 @@ func TestDocumentedTargetsExist(t *testing.T) {
 func TestDocumentedPathsExist(t *testing.T) {
 	all := documents(t)
 	for path, text := range all {
-		for _, m := range regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`).FindAllStringSubmatch(text, -1) {
+		prose := regexp.MustCompile("(?ms)^```go\n.*?^```").ReplaceAllString(text, "") // A generic call looks like a link.
+		for _, m := range regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`).FindAllStringSubmatch(prose, -1) {
 			target := filepath.ToSlash(filepath.Join(filepath.Dir(path), m[1]))
 			if m[1] == "" {
 				target = path
