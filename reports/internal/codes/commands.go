@@ -66,7 +66,7 @@ var hunts = []Row{
 	{Code: "failpoints-untried", Class: Assumption, Topic: Unjudged, Meaning: "some failpoints of a built program fired in no run"},
 	{
 		Code: "client-beside-server", Class: Assumption, Topic: Unjudged,
-			Meaning: "a server did not lose power while a client ran on its node",
+		Meaning: "a server did not lose power while a client ran on its node",
 	},
 	{Code: "faults-untried", Level: Detail, Meaning: "some kinds of faults were not tried with these seeds"},
 	{Code: "faults-never-drawn", Level: Detail, Meaning: "faults that destroy data are never tried"},
