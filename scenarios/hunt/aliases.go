@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/shrink"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/tell"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
@@ -21,6 +22,10 @@ type (
 	Trial = trials.Trial
 	// EndStateCheck is what a trial needs to compare its end state with that of runs without faults.
 	EndStateCheck = endstate.EndStateCheck
+	// CommandTimes is an element of EndStateCheck.Commands.
+	CommandTimes = command
+	// command is its name in the list of the released API.
+	command = surveys.Command
 	// Result is what a trial came to.
 	Result = trials.Result
 	// State is the hash of something that a run has reached.

@@ -29,6 +29,9 @@ func (a *api) describe() released.Present {
 			if alias, ok := object.(*types.TypeName); ok && alias.IsAlias() {
 				if target := renamed(alias); target != nil {
 					a.actual[a.qualified(alias)] = a.qualified(target)
+					if !alias.Exported() && a.owns(target) { // A hidden type can move too, and must keep its members.
+						a.hidden = append(a.hidden, alias)
+					}
 				}
 			}
 			if isPublic(object) {

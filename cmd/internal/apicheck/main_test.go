@@ -62,6 +62,7 @@ func TestChanges(t *testing.T) {
 		{"comparability lost", "type T struct{ A int }", "type T struct{ A int; b []int }", "type T is comparable"},
 		{"alias becomes a type", "type T int; type A = T", "type T int; type A int", "type A = p.T"},
 		{"field lost in a move", "type T struct{ A int }", "type U struct{}\n---\ntype T = q.U", "field T.A int"},
+		{"hidden field lost in a move", "type t struct{ A int }; var V t", "type U struct{}\n---\ntype t = q.U; var V t", "field t.A int"},
 		{"copied instead of moved", "type T int; func F(T) {}", "type T int\n---\ntype T int; func F(q.T) {}", "func F(p.T)"},
 
 		{"additions", "type T struct{ A int }", "type T struct{ A, B int }; func (T) M() {}; func F() {}", ""},
@@ -73,6 +74,7 @@ func TestChanges(t *testing.T) {
 			"moved behind an alias", "type T struct{ Next *T }; func (T) M(map[string]T) {}; func F(T) {}",
 			"type U struct{ Next *U }; func (U) M(map[string]U) {}\n---\ntype T = q.U; func F(q.U) {}", "",
 		},
+		{"hidden type moved", "type t struct{ A int }; var V t", "type U struct{ A int }\n---\ntype t = q.U; var V t", ""},
 		{"moved again", "type U int\n---\ntype T = q.U; var V T", "type W int\n---\ntype T = q.W; var V T", ""},
 		{"generic type moved", "type T[E any] struct{ V E }; var V T[int]", "type U[X any] struct{ V X }\n---\ntype T[E any] = q.U[E]; var V T[int]", ""},
 	} {
