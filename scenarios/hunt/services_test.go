@@ -145,10 +145,14 @@ func TestEachCheckOfAClientIsAFinding(t *testing.T) {
 func TestFaultsThatHitNoServerShowNothing(t *testing.T) {
 	h := newHunt(serviceField(t), Options{})
 	trial, result := h.Plan(1), &Result{}
-	idle := reports.Note{Code: reports.CodeFaultIdle, Subject: trial.Origin.Items[0].Step}
-	trials.Read(result, &reports.Report{NoteValues: []reports.Note{idle}, Notes: []string{""}}, nil)
+	var report reports.Report
+	for _, i := range trial.Origin.Items {
+		report.NoteValues = append(report.NoteValues, reports.Note{Code: reports.CodeFaultIdle, Subject: i.Step})
+		report.Notes = append(report.Notes, "")
+	}
+	trials.Read(result, &report, nil)
 	if h.Done(trial, result); h.Idle() == nil {
-		t.Error("a hunt holds although its only fault never fired")
+		t.Error("a hunt holds although none of its faults fired")
 	}
 }
 
