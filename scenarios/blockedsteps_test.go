@@ -9,7 +9,7 @@ import (
 
 // Without maxUnavailable, the drain is blocked, so the replicas never share a node. That does not make the field a cause.
 func TestABudgetIsNoCauseForAllowingADrain(t *testing.T) {
-	r := run(t, `
+	s := decode(t, `
   cluster: {nodePools: [{name: n, count: 2}], controlPlane: {apiservers: 1, etcd: 1}}
   steps:
   - kubectl: create deployment web --image=web:1 --replicas=2
@@ -22,8 +22,12 @@ func TestABudgetIsNoCauseForAllowingADrain(t *testing.T) {
   - {kubectl: uncordon n-0}
   - {name: pause, at: 2m, chaos: {kind: NodeChaos, spec: {action: pause, duration: 10s, selector: {nodes: [n-1]}}}}
   expect: [{from: ready, always: "serving(get('Deployment', 'default/web')) >= 1"}]
-`, scenarios.Options{Seed: 1, Trail: true})
-	if cause := r.Lead().Cause; !strings.Contains(cause.Text, "drain") || strings.Contains(cause.Text, "maxUnavailable") {
-		t.Error(cause.Text)
+`)
+	r, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, Trail: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if cause := r.Lead().Cause.Evidence.Summary; !strings.Contains(cause, "drain") || strings.Contains(cause, "maxUnavailable") {
+		t.Error(cause)
 	}
 }
