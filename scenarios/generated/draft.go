@@ -94,6 +94,7 @@ func (d *draft) finish() Case {
 	c := Case{Seed: uint64(d.number(1, 1000)), Mode: pick(d, sim.Benchmark, sim.Hunt), Harm: d.harm}
 	d.imported()
 	d.needs()
+	d.stepOfGoTest()
 	s := &format.Scenario{APIVersion: format.APIVersion, Kind: format.Kind, Metadata: format.Metadata{Name: "generated"}, Spec: d.spec}
 	c.Source = string(format.Encode(s))
 	return c

@@ -289,3 +289,12 @@ func (d *draft) amounts(low, high string) *format.Amounts {
 	}
 	return &a
 }
+
+// stepOfGoTest sometimes adds a last step such as a property test saves.
+func (d *draft) stepOfGoTest() {
+	if d.store || !d.rarely() {
+		return
+	}
+	role := pick(d, format.GoTestAction, format.GoTestSettle)
+	d.spec.Steps = append(d.spec.Steps, format.Step{Name: d.unique("go-test"), Do: scenarios.Wait("true"), GoTest: role, MayFail: true})
+}
