@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -52,7 +53,7 @@ func (h *Hunt) judgeEffects(g *plans.Ground, t *Trial, f *Finding) {
 func (h *Hunt) judgeServices(t *Trial, f *Finding) {
 	seen := &t.Origin.Services
 	switch {
-	case seen.Crashing != "" && !seen.LostSyncedData && h.ground.IsAboutServices() && !h.ground.JudgesDuringFaults(f):
+	case h.hasNotRecovered(t) && !seen.LostSyncedData && h.ground.IsAboutServices() && !h.ground.JudgesDuringFaults(f):
 		t.Beyond = ""
 	case !h.isWrongResult(f):
 		mayNeedClient := f.Class == Step || f.Class == Expectation || f.Class == Unsettled || f.Class == Undecided
@@ -64,6 +65,22 @@ func (h *Hunt) judgeServices(t *Trial, f *Finding) {
 	default:
 		t.Beyond = ""
 	}
+}
+
+// timeToRecover is longer than the longest wait between two retransmissions of TCP.
+const timeToRecover = 3 * time.Minute
+
+// hasNotRecovered reports whether a server keeps exiting, or a client still waits long after all servers are back and all faults are over.
+func (h *Hunt) hasNotRecovered(t *Trial) bool {
+	seen := &t.Origin.Services
+	if seen.Crashing != "" {
+		return true
+	}
+	calmFrom := seen.Waiting.From
+	for _, i := range t.Origin.Items {
+		calmFrom = max(calmFrom, i.When.To)
+	}
+	return h.expectsVerdicts() && seen.ClientLostAt == 0 && seen.Waiting.To-calmFrom >= h.ground.Services.LongestWork()+timeToRecover
 }
 
 // isWrongResult reports whether a finding is a false assertion, or the failure of a built server or client.

@@ -13,11 +13,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 )
 
 // serviceField has three servers, and on the node of db-2 a client that works from 10 s to 30 s.
@@ -95,6 +97,12 @@ func TestTheFaultLimitExcusesOnlyAvailability(t *testing.T) {
 		"a server that no longer starts": {Result{
 			Finding: findings.Of(&reports.Finding{}), Services: trials.Services{Crashing: "db"},
 		}, true},
+		"a client that waits long after the restarts": {Result{
+			Finding: findings.Of(&reports.Finding{}), Services: trials.Services{Waiting: timeline.Span{From: minute, To: 10 * minute}},
+		}, true},
+		"a client that waits just after a restart": {Result{
+			Finding: findings.Of(&reports.Finding{}), Services: trials.Services{Waiting: timeline.Span{From: 9 * minute, To: 10 * minute}},
+		}, false},
 		"an assertion":                         {Result{Finding: assertion, Services: twoDown}, true},
 		"an assertion after an expectation":    {Result{Finding: unavailable, Later: []*Finding{assertion}}, true},
 		"an assertion without the synced data": {Result{Finding: assertion, Services: trials.Services{LostSyncedData: true}}, false},
@@ -164,5 +172,14 @@ func TestALostClientExcusesOnlyLaterFailures(t *testing.T) {
 		if h.Failed() != fails {
 			t.Errorf("at %v s: failed is %t", failedAt, h.Failed())
 		}
+	}
+}
+
+func TestACheckAfterTheFaultsGivesTimeToRecover(t *testing.T) {
+	g := serviceField(t)
+	const name = "it serves" + findings.AfterFaults
+	g.AtEnd = []format.Step{{Name: name, Role: roles.Recheck}}
+	if g.JudgesDuringFaults(&Finding{Class: Expectation, Object: name}) {
+		t.Error("the effects of faults that have ended excuse it")
 	}
 }

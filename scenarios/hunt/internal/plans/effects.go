@@ -134,6 +134,9 @@ func (g *Ground) JudgesDuringFaults(f *findings.Finding) bool {
 	if code := findings.Reported(f).Code; code == reports.CodeRequestsFailed || code == reports.CodeRequestsUnsent {
 		return true
 	}
+	if f.Class == findings.Expectation && slices.Contains(g.Rechecks(), f.Object) {
+		return false
+	}
 	isIt := func(e format.Expectation) bool { return f.Object == cmp.Or(e.Name, e.ID) }
 	waits := func(e format.Expectation) bool { return isIt(e) && (e.Eventually != "" || e.OutsideFaults != nil) }
 	return f.Class == findings.Outage || f.Class == findings.Expectation && !slices.ContainsFunc(g.Finally, isIt) &&

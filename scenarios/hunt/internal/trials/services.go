@@ -32,7 +32,9 @@ type Services struct {
 	Crashing string `json:"crashing,omitempty"`
 	// Unfinished says that a client gave no verdict, for any reason.
 	Unfinished bool `json:"unfinished,omitempty"`
-	// LostSyncedData says that a pod was deleted with an emptyDir that had synced files, before the first finding.
+	// Waiting is the last part of the run, in which a client and all servers were running. It is zero if the run ended otherwise.
+	Waiting timeline.Span `json:"waiting,omitzero"`
+	// LostSyncedData says that the pod of a server that keeps its data in an emptyDir was deleted before the first finding.
 	LostSyncedData bool `json:"lostSyncedData,omitempty"`
 }
 
@@ -68,7 +70,8 @@ func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 	p.Unfinished = surveys.HasUnfinishedClient(report)
 	if lead := report.Lead(); lead != nil {
 		p.LostSyncedData = slices.ContainsFunc(servers, func(s cluster.ProgramStart) bool {
-			return surveys.LifeOf(&s, run).To.Seconds() < api.Deref(lead.At, run.Now().Seconds()) && hasLostSyncedData(run.Cluster(), &s)
+			endedBefore := surveys.LifeOf(&s, run).To.Seconds() < api.Deref(lead.At, run.Now().Seconds())
+			return endedBefore && currentPod(run.Cluster(), &s) == nil && keepsDataInEmptyDir(&s)
 		})
 	}
 	wasEnded := func(s cluster.ProgramStart) bool { return !s.Running && (s.Exit == nil || s.Terminated) }
@@ -82,6 +85,7 @@ func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 		}
 	}
 	p.Crashing = crashingServer(run.Cluster(), servers)
+	p.Waiting = lastWait(run, servers, clients)
 	for _, s := range clients {
 		if at := surveys.LifeOf(&s, run).To; s.ExitCode != 0 && !wasEnded(s) {
 			p.Failures = append(p.Failures, ClientFailure{At: at, Down: nodesDownAt(run, servers, at)})
@@ -141,23 +145,41 @@ func hasSentWithin(s *cluster.ProgramStart, age time.Duration) bool {
 	})
 }
 
-func hasLostSyncedData(c *cluster.Cluster, s *cluster.ProgramStart) bool {
-	if currentPod(c, s) != nil {
-		return false
-	}
+// keepsDataInEmptyDir reports whether a start has synced files in an emptyDir, and cannot write to a claim.
+// Beside a claim, an emptyDir is for temporary files, whose loss a server must survive.
+func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
 	spec := &s.Object.Spec
+	volumes := map[string]corev1.Volume{}
+	for _, v := range spec.Volumes {
+		volumes[v.Name] = v
+	}
 	for _, container := range slices.Concat(spec.InitContainers, spec.Containers) {
 		for _, m := range container.VolumeMounts {
-			isEmptyDir := func(v corev1.Volume) bool { return v.Name == m.Name && v.EmptyDir != nil }
 			isInside := func(sync cluster.ProgramSync) bool {
-				return strings.HasPrefix(sync.Path, strings.TrimSuffix(m.MountPath, "/")+"/")
+				return !sync.Rename && strings.HasPrefix(sync.Path, strings.TrimSuffix(m.MountPath, "/")+"/")
 			}
-			if container.Name == s.Container && slices.ContainsFunc(spec.Volumes, isEmptyDir) && slices.ContainsFunc(s.Syncs, isInside) {
-				return true
+			switch v := volumes[m.Name]; {
+			case container.Name != s.Container || m.ReadOnly:
+			case v.PersistentVolumeClaim != nil:
+				return false
+			case v.EmptyDir != nil && slices.ContainsFunc(s.Syncs, isInside):
+				hasSynced = true
 			}
 		}
 	}
-	return false
+	return hasSynced
+}
+
+// lastWait returns the value of Services.Waiting.
+func lastWait(run *scenarios.Execution, servers, clients []cluster.ProgramStart) timeline.Span {
+	end := run.Now() - time.Second // The end of the run ends all programs.
+	i := slices.IndexFunc(clients, func(s cluster.ProgramStart) bool { return surveys.LifeOf(&s, run).To > end })
+	if i < 0 || len(servers) == 0 || len(nodesDownAt(run, servers, end)) > 0 {
+		return timeline.Span{}
+	}
+	client := surveys.LifeOf(&clients[i], run)
+	lastServer := surveys.LifeOf(&servers[len(servers)-1], run)
+	return timeline.Span{From: max(client.From, lastServer.From), To: end}
 }
 
 // currentPod returns nil if the pod of a start has been deleted.
