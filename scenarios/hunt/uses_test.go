@@ -62,6 +62,7 @@ func TestPlansTakeAwayWhatWorkloadsUse(t *testing.T) {
 		{Kind: uses.OutsideHost, User: web, Name: "bank.example.com", Need: uses.ToServe},
 		{Kind: uses.DNS, User: report, Need: uses.ToStart},
 		{Kind: uses.Call, User: report, Provider: db, Need: uses.ToStart},
+		{Kind: uses.ControlPlane, User: report, Need: uses.ToCreate},
 		{Kind: uses.Webhook, User: web, Provider: db, Need: uses.ToCreate},
 	}
 	if !slices.Equal(h.ground.Uses, want) {
@@ -100,4 +101,28 @@ func overlapsOf(moves []plans.Move) (pairs []string) {
 		}
 	}
 	return pairs
+}
+
+func TestPlansStallALateRelease(t *testing.T) {
+	const release = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: release}
+spec:
+  cluster:
+    controlPlane: {apiservers: 1, etcd: 1, external: true}
+  steps:
+  - {at: 100s, kubectl: "create deployment green --image=green:1"}
+`
+	h := newHunt(groundOf(t, release), Options{Seeds: seedsUpTo(search.BlockSize)})
+	stalls := func(m plans.Move) bool {
+		kinds := []string{"controller manager kill", "controller manager pause", "scheduler kill", "scheduler pause"}
+		return slices.Contains(kinds, m.Name()) && m.Workload != nil && m.At < 100*second && m.At+m.Lasts > 130*second
+	}
+	all := h.searchWith(t, 1, func(_ *Trial, r *feedback.Record) *Result { return &Result{Digest: "1", Feedback: r} })
+	for _, trial := range all {
+		if slices.ContainsFunc(trial.Origin.Plan.Moves, stalls) {
+			return
+		}
+	}
+	t.Error("no plan keeps the first pod from starting")
 }

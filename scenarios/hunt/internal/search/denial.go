@@ -71,7 +71,7 @@ func (n *denial) chooseTime(earliest time.Duration, d plans.Draws) bool {
 	moment := pl.nextMoment("moment of a denial", d)
 	n.aim.At = max(timeIn(moment.Span, d), earliest, n.firstJudged()+longestHeadStart+time.Second)
 	percent := 50
-	if n.user.Operated || n.Kind == uses.Metrics {
+	if n.user.Operated || n.Kind == uses.Metrics || n.Kind == uses.ControlPlane {
 		percent = 90
 	}
 	starts := n.ownStarts(earliest)
@@ -93,9 +93,9 @@ func (n *denial) firstJudged() (at time.Duration) {
 }
 
 // ownStarts returns the times at which the run without faults creates pods of the user. Those before anything is judged count only
-// for a user that no operation can restart.
+// for a user that no operation can restart, or that begins late.
 func (n *denial) ownStarts(earliest time.Duration) (all []option[time.Duration]) {
-	if !n.user.Operated {
+	if !n.user.Operated && n.user.Created < uses.LateStart {
 		earliest = max(earliest, n.firstJudged()+2*time.Second)
 	}
 	for _, s := range n.aim.Record.Stays[n.User] {

@@ -25,15 +25,16 @@ var removals = map[uses.Kind]struct {
 	weight int
 	kinds  weights
 }{
-	uses.Call:        {6, ofProviders},
-	uses.Webhook:     {6, ofProviders},
-	uses.Peers:       {6, ofProviders},
-	uses.Connections: {3, weights{"scale": 3, "node crash": 2, "node partition": 1}},
-	uses.OutsideHost: {4, weights{"outside host outage": 4, "pod partition": 1, "pod latency": 1}},
-	uses.DNS:         {1, weights{"DNS error": 4, "wrong DNS answers": 1}},
-	uses.Registry:    {4, weights{"registry outage": 3, "image pull error": 4, "slow image pulls": 1}},
-	uses.Files:       {4, weights{"slow volume": 1, "failing volume": 1}},
-	uses.Metrics:     {1, weights{"node partition": 1, "kubelet stop": 1, "controller manager kill": 1}},
+	uses.Call:         {6, ofProviders},
+	uses.Webhook:      {6, ofProviders},
+	uses.Peers:        {6, ofProviders},
+	uses.Connections:  {3, weights{"scale": 3, "node crash": 2, "node partition": 1}},
+	uses.OutsideHost:  {4, weights{"outside host outage": 4, "pod partition": 1, "pod latency": 1}},
+	uses.DNS:          {1, weights{"DNS error": 4, "wrong DNS answers": 1}},
+	uses.Registry:     {4, weights{"registry outage": 3, "image pull error": 4, "slow image pulls": 1}},
+	uses.Files:        {4, weights{"slow volume": 1, "failing volume": 1}},
+	uses.Metrics:      {1, weights{"node partition": 1, "kubelet stop": 1, "controller manager kill": 1}},
+	uses.ControlPlane: {2, weights{"controller manager kill": 2, "controller manager pause": 2, "scheduler kill": 1, "scheduler pause": 1}},
 	uses.Volume: {4, weights{
 		"failing attachments": 4, "slow attachments": 2, "failing detachments": 2, "slow detachments": 2, "cordon": 2,
 	}},

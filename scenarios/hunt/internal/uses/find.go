@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -27,6 +28,9 @@ type finder struct {
 	places map[Use]int
 }
 
+// LateStart is the time from which a new workload is no longer taken for a part of the scenario's set-up.
+const LateStart = time.Minute
+
 // Find returns the uses of the workloads of a run that has ended.
 func Find(c *cluster.Cluster, applications []format.Application, owners []*feedback.Owner) []Use {
 	f := &finder{cluster: c, owners: owners, places: map[Use]int{}}
@@ -37,6 +41,9 @@ func Find(c *cluster.Cluster, applications []format.Application, owners []*feedb
 		}
 		if f.isAutoscaled(o) {
 			f.add(o, Use{Kind: Metrics}, ToCreate)
+		}
+		if !o.IsOld && o.Created >= LateStart {
+			f.add(o, Use{Kind: ControlPlane}, ToCreate)
 		}
 	}
 	f.addWebhooks()

@@ -1,5 +1,5 @@
 // Package uses finds out what the workloads of a run depended on: other workloads, outside hosts, DNS, webhooks, registries, volumes,
-// peers and metrics.
+// peers, metrics and the control plane.
 //
 // It reads the pods that the run had, the applications that describe them, and the objects at its end. It does not follow single
 // requests, so it costs the run nothing. A feedback.Record says when the pods started and where they ran.
@@ -20,6 +20,9 @@ const (
 	Files       Kind = "files"
 	Peers       Kind = "peers"
 	Metrics     Kind = "metrics" // for an autoscaler
+
+	// ControlPlane is used by a workload that begins late, such as a CronJob or a release. Something may count on its being on time.
+	ControlPlane Kind = "control plane"
 )
 
 // Need is a set of things that fail without what is used. It is empty for an optional call.
