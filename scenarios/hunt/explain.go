@@ -49,7 +49,7 @@ func (o *Outcome) explain(ctx context.Context) error {
 			}
 		}
 		if reasons[key] > 1 {
-			f.Title += ", for another reason"
+			f.Title += ", with other faults"
 		}
 		if err := o.writeFinding(ctx, f, number); err != nil {
 			return err
@@ -70,6 +70,7 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 	if g.Upstream == "" {
 		f.Title = small.Finding.String()
 	}
+	f.withdrawExcuse()
 	f.Whose = o.Hunt.whoseAfterShrinking(f.Whose, small)
 	if explained, others := g.Split(small); others != nil {
 		f.Runs, f.Seeds, o.Findings = explained.Runs, explained.Seeds, append(o.Findings, o.foundOf(others))

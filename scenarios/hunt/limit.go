@@ -140,7 +140,16 @@ func rareEventsMayExplain(g *plans.Ground, t *Trial, f *Finding) bool {
 func (h *Hunt) retryWithoutRareEvents(t *Trial) {
 	t.Beyond = "rare events of Kubernetes that the hunt turned on (" + strings.Join(t.Origin.Plan.Rare, ", ") + ")"
 	t.Origin.BlamesControlPlane = true
+	t.Origin.BlamesRareEvents = true
 	which := t.Origin.ID
 	which.WithoutRare = true
 	h.retry(which)
+}
+
+// withdrawExcuse makes a finding count if rare events have excused it, and shrinking has shown that it needs none.
+func (f *Found) withdrawExcuse() {
+	if f.group.Best.Origin.BlamesRareEvents && len(trials.RareEvents(f.Shrunk.Trial)) == 0 {
+		f.Excuse, f.Beyond = "", ""
+		f.group.Beyond = ""
+	}
 }

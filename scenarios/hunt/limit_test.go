@@ -38,6 +38,14 @@ func TestRareEventsAloneDoNotFailAnApplication(t *testing.T) {
 		if h.Failed() != failsWithout || isNamed == failsWithout {
 			t.Errorf("fails without rare events: %t; the hunt fails: %t, beyond %q", failsWithout, h.Failed(), h.Groups()[0].Beyond)
 		}
+		found := (&Outcome{Hunt: h}).foundOf(h.Groups()[0])
+		for _, shrunk := range []*Trial{trial, again} {
+			found.Shrunk = &Shrunk{Trial: shrunk}
+			found.withdrawExcuse()
+			if want := failsWithout || shrunk == again; found.fails() != want || h.Failed() != want {
+				t.Errorf("shrunk to the rare events %v, the excuse is %q", trials.RareEvents(shrunk), found.Excuse)
+			}
+		}
 	}
 }
 

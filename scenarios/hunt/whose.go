@@ -11,7 +11,7 @@ import (
 var whoseTexts = map[reports.Whose]string{
 	reports.OfApplication:         "the application's",
 	reports.OfController:          "a controller's",
-	reports.OfControlPlane:        "the control plane's, which no manifest can make up for",
+	reports.OfControlPlane:        "the control plane's",
 	reports.OfKubernetesKnown:     "Kubernetes' (known)",
 	reports.OfKubernetesPlanted:   "Kubernetes' (planted)",
 	reports.OfKubernetesGuarantee: "Kubernetes' (a violated guarantee)",

@@ -52,6 +52,8 @@ type Origin struct {
 	// LostNodes were lost before it failed. BlamesControlPlane says that its finding is the control plane's doing.
 	LostNodes          []string
 	BlamesControlPlane bool
+	// BlamesRareEvents says that the faults are within the limit, and only rare events excuse its finding.
+	BlamesRareEvents bool
 	// FailedAt and Services are those of its result.
 	FailedAt time.Duration
 	Services Services
