@@ -53,30 +53,30 @@ func blocks(text, language string) []string {
 	return found
 }
 
-// The README lists every page of the manual with its title.
+// The index lists every other page of the manual with its title.
 func TestEveryPageIsIndexed(t *testing.T) {
 	pages, err := manual.Read(docs.Pages)
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("%d pages: %v", len(pages), err)
 	}
-	readme := string(read(t, repository+"/README.md"))
+	index, _ := pages.Find("index")
 	for _, p := range pages {
 		if !strings.HasPrefix(p.Text, "# ") {
 			t.Errorf("%s.md does not begin with a title", p.Topic)
 		}
-		if row := fmt.Sprintf("| [%s](cmd/fauxkube/docs/%[1]s.md) | %s |\n", p.Topic, p.Title); !strings.Contains(readme, row) {
-			t.Errorf("README.md lacks this row in its table of the manual:\n%s", row)
+		if row := fmt.Sprintf("| [%s](%[1]s.md) | %s |\n", p.Topic, p.Title); p != index && !strings.Contains(index.Text, row) {
+			t.Errorf("index.md lacks this row:\n%s", row)
 		}
-		if rows := strings.Count(readme, "\n| ["+p.Topic+"]("); rows > 1 {
-			t.Errorf("README.md has %d rows for %s", rows, p.Topic)
+		if rows := strings.Count(index.Text, "\n| ["+p.Topic+"]("); rows > 1 {
+			t.Errorf("index.md has %d rows for %s", rows, p.Topic)
 		}
 	}
 }
 
 // A written page begins with a command and its output, which other tests run and compare.
 func TestEveryPageBeginsWithASample(t *testing.T) {
-	// The first three are generated. The command of serve.md does not end, and the last two need a module of the reader's.
-	exempt := []string{"codes.md", "fields.md", "flags.md", "serve.md", "go.md", "properties.md"}
+	// The first four are lists. The command of serve.md does not end, and the last two need a module of the reader's.
+	exempt := []string{"codes.md", "fields.md", "flags.md", "index.md", "serve.md", "go.md", "properties.md"}
 	paths, err := filepath.Glob(repository + "/cmd/fauxkube/docs/*.md")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no pages: %v", err)

@@ -46,7 +46,7 @@ type gap struct {
 }
 
 var gaps = []gap{
-	{"workloads", "programs in containers", "chaos: {kind: JVMChaos}", "programs inside of containers are not simulated"},
+	{"workloads", "programs that are not written in Go", "chaos: {kind: JVMChaos}", "programs inside of containers are not simulated"},
 	{
 		"workloads", "restart rules for all containers of a pod",
 		"{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: a, restartPolicy: Never, " +

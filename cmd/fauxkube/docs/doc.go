@@ -1,5 +1,5 @@
 // Package docs embeds the manual, which `fauxkube help TOPIC` prints. Each Markdown file in this folder is a page. Its name is the
-// topic, and its first line is the title. The README of the repository lists all pages.
+// topic, and its first line is the title. index.md lists all pages.
 package docs
 
 import "embed"

@@ -73,9 +73,9 @@ var parts = []struct{ title, topics string }{
 	{"Schedulers and autoscalers", "compare jobs schedulers gpu kueue autoscaling"},
 	{"Performance", "reports benchmarks"},
 	{"Your cluster", "twin fit"},
-	{"Clients and operators", "operators serve go"},
+	{"Your code", "services operators serve go properties"},
 	{"How close it is to Kubernetes", "control-plane simulated accuracy"},
-	{"Reference", "fields flags codes upgrading"},
+	{"Reference", "fields flags codes upgrading index"},
 }
 
 // Contents lists the pages by part. Those that belong to no part have the exact rules, and come last.
