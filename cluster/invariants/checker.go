@@ -97,6 +97,8 @@ type Checker struct {
 	kubelets   heldWatches
 	managers   leadership
 	schedulers leadership
+	nodeLag    lagProbe
+	podLag     lagProbe
 	// Data used by several checks.
 	rollouts *rollouts
 	// lost contains, by user, when a client last got no response to a write.

@@ -124,6 +124,7 @@ const steadyAfter = time.Minute
 
 // followLeaders tracks the leaders of all components, for the exceptions of other checks.
 func (c *Checker) followLeaders() {
+	followUpdates(c)
 	managerNamespace, managerName, _ := strings.Cut(cmp.Or(c.config.ManagerLease, "kube-system/kube-controller-manager"), "/")
 	schedulerNamespace, schedulerName, _ := strings.Cut(cmp.Or(c.config.SchedulerLease, "kube-system/kube-scheduler"), "/")
 	on(c, api.Leases, func(_, l *coordinationv1.Lease) {
@@ -166,10 +167,13 @@ func (c *Checker) followFormerLeaders(r *api.Resource) {
 
 // outdated reports whether an API server's watch cache lags behind etcd. If the disk of an etcd member stalls, its
 // watches return no new events. Components that use the affected API server then do nothing, although they renew their
-// Leases. This is detected with the leader's own Lease, which changes every 2 s.
+// Leases. This is detected with the leader's own Lease, which changes every 2 s, and with updates of nodes and pods.
 func (c *Checker) outdated(l *coordinationv1.Lease) bool {
 	if c.config.Served == nil || c.now < sim.Time(staleness) {
 		return false
+	}
+	if c.nodeLag.lags(c, api.Nodes) || c.podLag.lags(c, api.Pods) {
+		return true
 	}
 	return slices.ContainsFunc(c.config.Served(api.Leases, api.KeyOf(l)), func(served api.Object) bool {
 		return !c.writes.writtenAfter(served, c.now.Add(-staleness))
