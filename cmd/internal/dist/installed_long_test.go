@@ -74,7 +74,7 @@ var (
 	// needsMore matches the commands that need a cluster or other files of the reader, or run until they are interrupted.
 	needsMore = regexp.MustCompile(`^fauxkube (import|serve|perf) |overlays/|--on[ =]kubernetes`)
 	// findsSomething matches the commands that show how a weakness is reported.
-	findsSomething = regexp.MustCompile(`^fauxkube (drill --cluster|drill .*--from|hunt .*--plant) `)
+	findsSomething = regexp.MustCompile(`^fauxkube (drill --cluster|drill .*--from|hunt) `)
 )
 
 // useAsTheReadmeSays runs the README's commands in order. An example stands for the reader's own cluster.
