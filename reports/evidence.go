@@ -112,7 +112,7 @@ func (c *RootCause) Facts() (all []sheet.Fact) {
 		ways = append(ways, confirmed.Text)
 	}
 	if len(ways) > 0 {
-		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(ways, ", and also ")})
+		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(slices.Compact(ways), ", and also ")})
 	}
 	if len(e.Cleared) > 0 && !c.IsEstablished() {
 		text := "the failure remains without step " + strings.Join(e.Cleared, ", or without ")

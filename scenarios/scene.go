@@ -26,7 +26,7 @@ func sceneOf(r *run, s *Scenario, report *reports.Report) (scene suspects.Scene,
 		lines, _ := step.operation.(commands)
 		scene.Steps = append(scene.Steps, &suspects.Step{
 			ID: step.ID, Title: described.Title, What: step.operation.String(), Kind: kindOfStep(step), IsFault: described.Fault,
-			Began: *r.seconds(step.began), Commands: lines, Deeds: tracer.Deeds(step.ID),
+			Began: *r.seconds(step.began), Commands: lines, Deeds: tracer.Deeds(step.ID), IsDisturbance: step.Disturbance,
 		})
 	}
 	sorting.Stable(scene.Steps, func(a, b *suspects.Step) int { return cmp.Compare(a.Began, b.Began) })

@@ -83,6 +83,9 @@ func (o *Outcome) shrink(ctx context.Context, f *Found) error {
 			"the fault limit does not apply to this; to leave it out, write spec.hunt.without: ["+strings.Join(kinds, ", ")+"]")
 	}
 	f.Remarks = append(f.Remarks, serviceRemarks(small)...)
+	if rare := trials.RareEvents(small.Trial); len(rare) > 0 && !f.fails() && !g.Best.Origin.BlamesRareEvents { // It gets no story.
+		f.Remarks = append(f.Remarks, "it needs rare events of Kubernetes that the hunt turned on: "+strings.Join(rare, ", "))
+	}
 	if f.Beyond == "" && small.Faults() == 1 && o.Hunt.ground.CountsRequests(small.Finding) {
 		f.Remarks = append(f.Remarks, "if requests may fail during a fault, give the expectation outsideFaults")
 	}

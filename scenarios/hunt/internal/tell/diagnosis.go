@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/findings"
+	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 )
 
 // diagnosis is the cause that a report gives a finding, together with the faults and operations of the trial.
@@ -21,6 +23,8 @@ type diagnosis struct {
 	needed, unproven []story.Event
 	// rare are the rare events that the hunt has turned on, and that shrinking could not leave out.
 	rare []string
+	// added are the names of the steps that the hunt has added.
+	added []string
 }
 
 // NewDiagnosis looks a finding up in a report. triggers are the faults and operations, and needed the IDs of those that it needs.
@@ -171,8 +175,26 @@ func (d *diagnosis) Sheet() sheet.Finding {
 	for i, fact := range out.Facts { // A terminal must not cut the list of needed steps.
 		out.Facts[i].Whole = fact.Label != sheet.Try && slices.Contains(evidence, fact)
 	}
-	out.Facts = append(out.Facts, sheet.Fact{Label: "when", Text: d.circumstances()})
+	out.Facts = append(out.Facts, sheet.Fact{Label: "when", Text: d.circumstances()}, sheet.Fact{Label: "just before", Text: d.recentStep()})
 	return out
+}
+
+// recentStep names the scenario's last step if that began shortly before the failure, and no experiment has confirmed or cleared it.
+func (d *diagnosis) recentStep() string {
+	const shortly = 30 // seconds
+	known := slices.Clone(d.evidence().Cleared)
+	for _, c := range d.evidence().Confirmed {
+		known = append(known, c.Steps...)
+	}
+	at := api.Deref(d.finding.At, 0)
+	for _, s := range slices.Backward(d.report.Timeline) {
+		began := api.Deref(s.Started, 0)
+		isOwn := !s.Waits && !slices.Contains(d.added, s.ID) && began >= uses.LateStart.Seconds()
+		if isOwn && began < at && at-began <= shortly && !slices.Contains(known, s.ID) {
+			return fmt.Sprintf("step %s began %s before the failure", d.report.NameSteps(s.ID), layout.Moment(at-began))
+		}
+	}
+	return ""
 }
 
 // belowTitle turns the sentence and the chain of a cause into facts, so that the title of the finding stays the headline.

@@ -108,6 +108,7 @@ func (q *Inquiry) follow(ctx context.Context) error {
 	moveToWrites(told.Timeline, q.scenario, report)
 	d := NewDiagnosis(cmp.Or(q.wholeReport(ctx), report), f, triggersIn(t, told.Timeline), q.Needed)
 	d.rare = trials.RareEvents(t)
+	d.added = t.Origin.Added
 	q.setCause(d)
 	events := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, deeds: deeds}
 	if f.Class != findings.Promise && len(*changed) == 0 { // Otherwise the run ended at once.

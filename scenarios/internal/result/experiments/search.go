@@ -25,6 +25,8 @@ type conclusion struct {
 	fixes  []group
 	// cleared are the suspects without which the failure has remained.
 	cleared group
+	// failedWrite is a sentence about the step that the causes have made fail, or empty.
+	failedWrite string
 }
 
 func (s *search) conclude() conclusion {
@@ -36,8 +38,11 @@ func (s *search) conclude() conclusion {
 	if len(s.cures) == 0 && !s.finding.Cause.IsEstablished() {
 		s.control(controlsIfNot + 1)
 	}
+	failedWrite := s.explainByFailedWrite()
 	causes := s.causes()
-	return conclusion{causes: causes, fixes: s.fixes(causes), cleared: s.with(remains, slices.Concat(s.steps, s.standing))}
+	return conclusion{
+		causes: causes, fixes: s.fixes(causes), cleared: s.with(remains, slices.Concat(s.steps, s.standing)), failedWrite: failedWrite,
+	}
 }
 
 func (s *search) trySteps() {

@@ -135,6 +135,9 @@ func (t telling) sentences() (summary string, chain []string) {
 		chain = append(chain, redact(g.facts()))
 	}
 	summary = redact(origin.facts())
+	if t.failedWrite != "" {
+		return t.failedWrite, append([]string{summary}, chain...)
+	}
 	switch steps, areLater := t.otherSteps(); {
 	case len(steps) > 0 && areLater && origin[0].Role != suspects.Occasion:
 		summary += "; " + strings.Join(steps, " and ") + " revealed it"

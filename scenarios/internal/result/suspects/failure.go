@@ -80,12 +80,24 @@ func (q *Inquiry) findSubjects() {
 	}
 }
 
+// WritersOfSubjects returns the steps with the last manifests of the objects that the failure is about.
+func (q *Inquiry) WritersOfSubjects() (all []*Step) {
+	for _, d := range q.latest() {
+		if q.subjects[d.ref] {
+			all = append(all, d.step)
+		}
+	}
+	return all
+}
+
 // isSelected reports whether a list names an object or its pods by their labels.
 func isSelected(d *document, list expressions.Lookup) bool {
 	selector, err := labels.Parse(list.Selector)
 	switch {
-	case err != nil, selector.Empty(), list.Namespace != "" && list.Namespace != d.ref.Namespace:
+	case err != nil, list.Namespace != "" && list.Namespace != d.ref.Namespace:
 		return false
+	case selector.Empty():
+		return list.Resource == api.Jobs && d.Resource() == api.CronJobs
 	case list.Resource == api.Pods:
 		return isWorkload(d.ref) && selector.Matches(labels.Set(d.podLabels()))
 	}

@@ -21,10 +21,14 @@ import (
 // Remedies returns the changes that suit the symptoms of a failure. steps are those that the failure needs.
 func Remedies(q *Inquiry, steps []*Step) (all []*Suspect) {
 	for _, d := range q.latest() {
-		if !q.isInvolved(d.ref) || !d.Resource().HasPodTemplate() {
+		if !q.isInvolved(d.ref) {
 			continue
 		}
 		w := workload{document: d, inquiry: q, steps: steps}
+		all = append(all, w.forOverlaps()...)
+		if !d.Resource().HasPodTemplate() {
+			continue
+		}
 		all = slices.Concat(all, w.forStopping(), w.forStarting(), w.forRollOuts(), w.forDrains(), w.forLostNodes())
 		all = slices.Concat(all, w.earlierEviction(), w.moreReplicas(), w.wantedReplicas())
 	}

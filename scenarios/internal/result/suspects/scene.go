@@ -30,6 +30,8 @@ type Step struct {
 	Kind            StepKind
 	// IsFault says that it is a chaos step.
 	IsFault bool
+	// IsDisturbance says that the scenario must survive the step, as with the operations of a hunt. What it changes is no mistake.
+	IsDisturbance bool
 	// Began is in seconds since the first step.
 	Began    float64
 	Commands []*kubectl.Command

@@ -36,10 +36,10 @@ func isPremise(q *Inquiry, s *Step) bool {
 	case q.Source == reports.SourceMeasure && isMeasured(q, s):
 		return true
 	case s.Kind == Arrives:
-		return q.subjects[reports.Ref{}] || slices.ContainsFunc(created, q.isSubject)
+		return q.subjects[reports.Ref{}] || slices.ContainsFunc(created, q.IsAbout)
 	case len(created) == 0 || s.Kind != Writes:
 		return false
-	case slices.ContainsFunc(created, q.isSubject):
+	case slices.ContainsFunc(created, q.IsAbout):
 		return true
 	case s.did(origins.Changed) || s.did(origins.Deleted) || s.did(origins.Routine):
 		return false
@@ -47,7 +47,8 @@ func isPremise(q *Inquiry, s *Step) bool {
 	return setsUp(q, s) && slices.ContainsFunc(created, isWorkload) || !slices.ContainsFunc(created, isNoSupport)
 }
 
-func (q *Inquiry) isSubject(object reports.Ref) bool { return q.subjects[object] }
+// IsAbout reports whether the failure is about an object.
+func (q *Inquiry) IsAbout(object reports.Ref) bool { return q.subjects[object] }
 
 func isNoSupport(object reports.Ref) bool { return !isSupport(object) }
 
@@ -78,8 +79,13 @@ func roleOf(s *Step) Role {
 }
 
 func roleOfDeed(s *Step, d origins.Deed) Role {
+	isChange := d.Kind != origins.Routine || d.Field == "unschedulable" && !s.runs("drain")
 	switch {
-	case d.Kind != origins.Routine, d.Field == "unschedulable" && !s.runs("drain"):
+	case isChange && s.IsDisturbance && d.Field == "replicas":
+		return Demand
+	case isChange && s.IsDisturbance:
+		return Fault
+	case isChange:
 		return Change
 	case d.Field == "" && s.runs("delete"):
 		return Fault

@@ -8,6 +8,7 @@
 //	fields.go    objects, and fields that an object has always had
 //	settings.go  the scenario's description of the cluster and of the applications
 //	remedies.go  what an object lacks, mostly from the drill's catalogue of patches
+//	jobs.go      the defaults that let Jobs overlap
 //	replicas.go  other numbers of replicas
 //	amounts.go   larger or smaller values, which are better advice than to remove a field
 //	words.go     fields and values in sentences
