@@ -175,7 +175,8 @@ func (d *diagnosis) Sheet() sheet.Finding {
 	for i, fact := range out.Facts { // A terminal must not cut the list of needed steps.
 		out.Facts[i].Whole = fact.Label != sheet.Try && slices.Contains(evidence, fact)
 	}
-	out.Facts = append(out.Facts, sheet.Fact{Label: "when", Text: d.circumstances()}, sheet.Fact{Label: "just before", Text: d.recentStep()})
+	out.Facts = append(out.Facts, sheet.Fact{Label: "when", Text: d.circumstances()})
+	out.Facts = append(out.Facts, sheet.Fact{Label: "just before", Text: d.recentStep()})
 	return out
 }
 
