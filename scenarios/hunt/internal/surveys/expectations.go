@@ -70,6 +70,7 @@ func (g *Facts) findPassing(ctx context.Context, run *scenarios.Execution) {
 		case err != nil:
 		case run.RunUntil(ctx, m) != nil:
 			g.Passing[e.Eventually] = true
+		case !g.Immediate[e.ID] && syntax.Parse(e.Eventually).AwaitsSucceededPods(): // A drain removes such a pod, but not its work.
 		case !g.Ignores(e.Name):
 			name := g.UnusedName(timeline.NameOf(e) + findings.AfterFaults)
 			g.AtEnd = append(g.AtEnd, format.Step{
