@@ -116,13 +116,17 @@ spec:
 	h := newHunt(groundOf(t, release), Options{Seeds: seedsUpTo(search.BlockSize)})
 	stalls := func(m plans.Move) bool {
 		kinds := []string{"controller manager kill", "controller manager pause", "scheduler kill", "scheduler pause"}
-		return slices.Contains(kinds, m.Name()) && m.Workload != nil && m.At < 100*second && m.At+m.Lasts > 130*second
+		return slices.Contains(kinds, m.Name()) && m.Workload != nil && m.At >= 88*second && m.At < 100*second
 	}
 	all := h.searchWith(t, 1, func(_ *Trial, r *feedback.Record) *Result { return &Result{Digest: "1", Feedback: r} })
+	stalled := 0
 	for _, trial := range all {
 		if slices.ContainsFunc(trial.Origin.Plan.Moves, stalls) {
-			return
+			stalled++
 		}
 	}
-	t.Error("no plan keeps the first pod from starting")
+	const least = 5 // Two or three plans do that by chance.
+	if stalled < least {
+		t.Errorf("%d plans keep the first pod from starting, want %d", stalled, least)
+	}
 }
