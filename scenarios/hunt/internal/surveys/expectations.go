@@ -66,15 +66,18 @@ func (g *Facts) findPassing(ctx context.Context, run *scenarios.Execution) {
 		if e.Eventually == "" || e.OutsideFaults != nil {
 			continue
 		}
+		lasting := e.Eventually
+		if !g.Immediate[e.ID] { // A drain removes a succeeded pod, but not its work.
+			lasting = syntax.Parse(lasting).WithoutSucceededPods()
+		}
 		switch m, err := run.Moment(e.Eventually); {
 		case err != nil:
 		case run.RunUntil(ctx, m) != nil:
 			g.Passing[e.Eventually] = true
-		case !g.Immediate[e.ID] && syntax.Parse(e.Eventually).AwaitsSucceededPods(): // A drain removes such a pod, but not its work.
-		case !g.Ignores(e.Name):
+		case lasting != "" && !g.Ignores(e.Name):
 			name := g.UnusedName(timeline.NameOf(e) + findings.AfterFaults)
 			g.AtEnd = append(g.AtEnd, format.Step{
-				Name: name, Role: roles.Recheck, HasAt: true, Within: format.Duration(time.Second), Do: scenarios.Wait(e.Eventually),
+				Name: name, Role: roles.Recheck, HasAt: true, Within: format.Duration(time.Second), Do: scenarios.Wait(lasting),
 			})
 		}
 	}
