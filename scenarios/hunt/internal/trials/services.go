@@ -3,6 +3,7 @@ package trials
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -145,8 +146,11 @@ func hasSentWithin(s *cluster.ProgramStart, age time.Duration) bool {
 	})
 }
 
+// temporaryFolders are those whose files a program must not expect to find again.
+var temporaryFolders = []string{"/tmp", "/var/tmp", "/run", "/var/run", "/var/cache"}
+
 // keepsDataInEmptyDir reports whether a start has synced files in an emptyDir, and cannot write to a claim.
-// Beside a claim, an emptyDir is for temporary files, whose loss a server must survive.
+// Beside a claim, or as a temporary folder, an emptyDir is for temporary files, whose loss a server must survive.
 func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
 	spec := &s.Object.Spec
 	volumes := map[string]corev1.Volume{}
@@ -162,6 +166,7 @@ func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
 			case container.Name != s.Container || m.ReadOnly:
 			case v.PersistentVolumeClaim != nil:
 				return false
+			case slices.Contains(temporaryFolders, path.Clean(m.MountPath)):
 			case v.EmptyDir != nil && slices.ContainsFunc(s.Syncs, isInside):
 				hasSynced = true
 			}

@@ -13,15 +13,16 @@ func TestAnEmptyDirBesideAClaimHoldsNoData(t *testing.T) {
 		{Name: "tmp", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
 		{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}}},
 	}
-	tmp := corev1.VolumeMount{Name: "tmp", MountPath: "/tmp"}
-	sync := cluster.ProgramSync{Path: "/tmp/file"}
+	tmp := corev1.VolumeMount{Name: "tmp", MountPath: "/scratch"}
+	sync := cluster.ProgramSync{Path: "/scratch/file"}
 	for name, c := range map[string]struct {
 		mounts []corev1.VolumeMount
 		sync   cluster.ProgramSync
 		want   bool
 	}{
 		"alone":                    {[]corev1.VolumeMount{tmp}, sync, true},
-		"only renamed":             {[]corev1.VolumeMount{tmp}, cluster.ProgramSync{Path: "/tmp/file", Rename: true}, false},
+		"only renamed":             {[]corev1.VolumeMount{tmp}, cluster.ProgramSync{Path: "/scratch/file", Rename: true}, false},
+		"a temporary folder":       {[]corev1.VolumeMount{{Name: "tmp", MountPath: "/run/"}}, cluster.ProgramSync{Path: "/run/pid"}, false},
 		"beside a claim":           {[]corev1.VolumeMount{tmp, {Name: "data", MountPath: "/data"}}, sync, false},
 		"beside a read-only claim": {[]corev1.VolumeMount{tmp, {Name: "data", MountPath: "/data", ReadOnly: true}}, sync, true},
 	} {
