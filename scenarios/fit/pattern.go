@@ -39,11 +39,28 @@ func newPattern(w *workload) *pattern {
 	spec := &p.template.Spec
 	p.gated, spec.SchedulingGates = len(spec.SchedulingGates) > 0, nil
 	// A replica that ended would leave its room to the next one. A deadline stays, because the scopes of quotas depend on it.
-	spec.RestartPolicy, spec.TerminationGracePeriodSeconds = corev1.RestartPolicyAlways, api.Ptr[int64](1)
+	spec.RestartPolicy = corev1.RestartPolicyAlways
 	if spec.ActiveDeadlineSeconds != nil {
 		spec.ActiveDeadlineSeconds = api.Ptr[int64](math.MaxInt32)
 	}
+	shortenGracePeriod(spec)
 	return p
+}
+
+// shortenGracePeriod lets a deleted replica go at once. The API server refuses a hook that sleeps for longer than the grace period.
+func shortenGracePeriod(spec *corev1.PodSpec) {
+	const seconds = 1
+	spec.TerminationGracePeriodSeconds = api.Ptr[int64](seconds)
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		if c.Lifecycle == nil {
+			continue
+		}
+		for _, hook := range []*corev1.LifecycleHandler{c.Lifecycle.PostStart, c.Lifecycle.PreStop} {
+			if hook != nil && hook.Sleep != nil {
+				hook.Sleep.Seconds = min(hook.Sleep.Seconds, seconds)
+			}
+		}
+	}
 }
 
 // addRevisionLabel adds the label of the newest revision, which matchLabelKeys may refer to.
