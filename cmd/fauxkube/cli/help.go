@@ -12,7 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/manual"
 )
 
-const helpLong = `Print the help of a command, or a page of the manual. Without an argument, list the commands and the topics.
+const helpLong = `Print the help of a command, a page of the manual, or the meaning of a code in a result.
+Without an argument, list the commands and the topics.
 
 If a name is both a command and a topic, the command's help is followed by the page. "fauxkube NAME --help" prints
 only the command's help, and "fauxkube help NAME.md" only the page.`
@@ -20,10 +21,10 @@ only the command's help, and "fauxkube help NAME.md" only the page.`
 // helpCommand replaces cobra's own, which knows only commands.
 func helpCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:               "help [COMMAND | TOPIC]",
+		Use:               "help [COMMAND | TOPIC | CODE]",
 		Short:             "Print the help of a command, or a page of the manual",
 		Long:              helpLong,
-		Example:           "  fauxkube help faults\n  fauxkube help etcd snapshot",
+		Example:           "  fauxkube help faults\n  fauxkube help etcd snapshot\n  fauxkube help drill-lost-requests",
 		ValidArgsFunction: completeHelp,
 		RunE:              func(c *cobra.Command, args []string) error { return help(a.out, c.Root(), args) },
 	}
@@ -38,7 +39,11 @@ func help(w io.Writer, root *cobra.Command, args []string) error {
 	topic, isTopic := pages.Find(strings.Join(args, " "))
 	hasHelp := len(args) == 0 || command != root
 	if !hasHelp && !isTopic {
-		return fmt.Errorf("unknown command or topic %q; `fauxkube help` lists them", strings.Join(args, " "))
+		topic, isTopic = pages.Explain(strings.Join(args, " "))
+	}
+	if !hasHelp && !isTopic {
+		const format = "unknown command or topic %q; `fauxkube help` lists them, and `fauxkube help codes` the codes"
+		return fmt.Errorf(format, strings.Join(args, " "))
 	}
 	var text strings.Builder
 	if hasHelp {
