@@ -172,6 +172,8 @@ func (r *Report) AnswerTo(f *Finding) Answer {
 		if f.Source != SourceMeasure {
 			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.title, f.Object)), longestName))
 		}
+	case f.Source == SourceExpectation:
+		a.Text, a.When = "“"+name+"” was not met: "+reading.String(), reading.When
 	default:
 		a.Text, a.When = name+": "+reading.String(), reading.When
 	}
@@ -208,6 +210,8 @@ func (m *Measure) Reading() *Reading {
 	unit, isTime := m.unit()
 	if isTime {
 		write = layout.Seconds
+	} else if period, isMoney := strings.CutPrefix(unit, " $"); isMoney {
+		write, unit = layout.Dollars, period
 	}
 	for word := range strings.FieldsSeq(m.Bound) {
 		if number, err := strconv.ParseFloat(word, 64); err == nil {
@@ -251,9 +255,10 @@ var metricTitles = []struct {
 }{
 	{regexp.MustCompile(`^convergence_seconds\{fault="(.*)"\}$`), "the time to converge after step $1"},
 	{regexp.MustCompile(`^(?:\S+ )?pod_startup(?:_seconds)? (p[\d.]+)$`), "the $1 start-up time of pods"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Max$`), "the longest time to $2 of the pods of $1"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Avg$`), "the mean time to $2 of the pods of $1"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) P(\d+)$`), "the p$3 time to $2 of the pods of $1"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Max$`), "the longest time to $2 of the pods of “$1”"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Avg$`), "the mean time to $2 of the pods of “$1”"},
+	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) P(\d+)$`), "the p$3 time to $2 of the pods of “$1”"},
+	{regexp.MustCompile(`^(.+): elapsed_seconds$`), "the duration of “$1”"},
 }
 
 // Title returns what is measured: in words if it is a common metric, and otherwise its name.
@@ -263,32 +268,19 @@ func (m *Measure) Title() string {
 			return t.metric.ReplaceAllString(m.Metric, t.title)
 		}
 	}
-	if f, listed := catalogue.ParseFigure(m.Metric); listed && f.Percentile > 0 && catalogue.Get(f.Metric).Source != catalogue.Objective {
+	f, listed := catalogue.ParseFigure(m.Metric)
+	if !listed {
+		return m.Metric
+	}
+	if f.Percentile > 0 && catalogue.Get(f.Metric).Source != catalogue.Objective {
 		percentile := f.Percentile
 		f.Percentile = 0
 		return fmt.Sprintf("the p%v %s", percentile, f.Title())
 	}
-	return m.Metric
-}
-
-// StepTitle returns the title of the step with an ID, or the ID if there is no such step.
-func (r *Report) StepTitle(id string) string {
-	if i := slices.IndexFunc(r.Timeline, func(s Step) bool { return s.ID == id }); i >= 0 {
-		return r.Timeline[i].Title()
+	if metric := catalogue.Get(f.Metric); metric.Unit == "" && metric.Digits == 0 {
+		return "the number of " + f.Title()
 	}
-	return id
-}
-
-// NameSteps replaces the IDs of steps without a name, which are hashes, by what the steps do.
-func (r *Report) NameSteps(text string) string {
-	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
-		//wording:allow It only shows the step in place of its derived ID.
-		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
-			text = strings.ReplaceAll(text, "step "+s.ID+" begins: ", "a step begins: ") //wording:allow It only avoids saying the same twice.
-			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")
-		}
-	}
-	return text
+	return "the " + f.Title()
 }
 
 // answerHeight limits the lines of each sentence of an answer without Verbose.

@@ -48,7 +48,7 @@ func TestAnAssumptionIsShownInFullIfTheVerdictDependsOnIt(t *testing.T) {
 func TestAFigureDependsOnEveryAssumption(t *testing.T) {
 	r := sample(1, Held)
 	r.Cluster.AssumedExits = []string{"migrate:1"}
-	says(t, onTerminal(t, r), "assumed: exits-assumed")
+	says(t, onTerminal(t, r), "assumed", "(exits-assumed)")
 	r.Measures = []Measure{{Metric: "pod_startup p99", Bound: LowerIsBetter, Verdict: Held}}
 	says(t, onTerminal(t, r), "warning: assumed to exit", "migrate:1")
 	r.Measures, r.Traffic = nil, []Traffic{{Step: "load"}}
@@ -61,14 +61,14 @@ func TestTheFirstLineNamesTheWorstDefectThatIsNew(t *testing.T) {
 	r.AddNote(Note{Code: "undeclared-port", Message: "port 90 refuses requests, since web has 80; declare it"})
 	r.AddNote(Note{Code: "unknown-port", Message: "as before", Known: true})
 	r.AddNote(Note{Code: "undeclared-port", Subject: "metrics", Message: "only a doubt", Class: ClassRemark})
-	const worst = ", but there is a defect: port 90 refuses requests (1 of 2 defects)"
-	says(t, onTerminal(t, r), "1 expectation met"+worst,
-		"declare it warning: defect: it blocks drains warning: only a doubt", "1 known defect")
+	const worst = ": no container declares the target port of a Service - "
+	says(t, onTerminal(t, r), worst+"the run met its expectation warning: defect: port 90",
+		"declare it warning: defect: it blocks drains", "warning: only a doubt", "1 known defect")
 	var suite strings.Builder
 	if err := WriteRuns(&suite, []*Report{r}, Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	says(t, suite.String(), "1 of 1 run held"+worst)
+	says(t, suite.String(), worst+"1 of 1 run held")
 }
 
 func TestJSONHasTheClassOfEachNote(t *testing.T) {

@@ -159,6 +159,8 @@ func (c *RootCause) adviceForKind() string {
 		return "allow the time that it takes to replace pods"
 	case c.Kind == CauseQuota:
 		return fmt.Sprintf("compare what the pods request with spec.hard of %s", c.Object)
+	case c.Kind == CauseBudget && c.Object == Ref{}:
+		return "have more ready replicas than the disruption budget requires"
 	case c.Kind == CauseBudget:
 		return fmt.Sprintf("have more ready replicas than %s requires", c.Object)
 	case c.Kind == CauseWebhook:

@@ -106,7 +106,7 @@ func TestTerminalTellsTheSame(t *testing.T) {
 			t.Errorf("%d findings, and the first line is %s", wrong, lines[0])
 		}
 		for _, f := range r.Findings() {
-			if want := blanks.Replace(layout.Printable(f.String())); !strings.Contains(blanks.Replace(whole.String()), want) {
+			if want := blanks.Replace(layout.Printable(r.NameSteps(f.String()))); !strings.Contains(blanks.Replace(whole.String()), want) {
 				t.Errorf("%s is not in\n%s", want, whole.String())
 			}
 		}
@@ -208,7 +208,8 @@ func checkMarkdown(t *rapid.T, runs []*Report) {
 	}
 	for _, r := range runs {
 		for _, f := range r.Findings() {
-			if want := layout.OneLine(fmt.Sprintf("seed %d: %s %s", r.Seed, f, strings.Join(f.Details, " "))); !strings.Contains(blocks, want) {
+			want := layout.OneLine(fmt.Sprintf("seed %d: %s %s", r.Seed, r.NameSteps(f.String()), strings.Join(f.Details, " ")))
+			if !strings.Contains(blocks, want) {
 				t.Errorf("%q is not in\n%s", want, &out)
 			}
 		}

@@ -37,7 +37,7 @@ func (r *Report) Harms() []sheet.Harm {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
 	if len(r.Saturated()) > 0 {
-		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: "the control plane was saturated", InReason: true})
+		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: wasSaturated, InReason: true})
 	}
 	return all
 }
@@ -57,7 +57,7 @@ func (r *Report) lostRequests() []sheet.Harm {
 	}
 	text := layout.Grouped(worst.Lost()) + " of " + layout.GroupedCount(worst.Decided(), "request")
 	if len(r.Traffic) > 1 {
-		text += " of step " + r.NameSteps(worst.Step)
+		text += " of step " + r.quotedStep(worst.Step)
 	}
 	text += " " + wasOrWere(worst.Lost()) + " lost"
 	others := all.Lost() - worst.Lost()

@@ -15,64 +15,64 @@ var web = Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}
 
 func TestARunNamesItsWorstHarm(t *testing.T) {
 	for want, change := range map[string]func(*Report){
-		"1 expectation met, and no built-in check failed": func(r *Report) { r.Traffic = []Traffic{{Sent: 10, Succeeded: 10}} },
-		"1 expectation met, but 1,000 of 4,000 requests of step a were lost (and 200 of other steps)": func(r *Report) {
+		"the run met its expectation": func(r *Report) { r.Traffic = []Traffic{{Sent: 10, Succeeded: 10}} },
+		"1,000 of 4,000 requests of step “a” were lost (and 200 of other steps); the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "a", Succeeded: 3000, Failed: 1000}, {Step: "b", Succeeded: 600, Unsent: 200}}
 		},
-		"1 expectation met, but deployment/shop/web had no serving replica for 37s, and 1 of 10 requests was lost": func(r *Report) {
+		"deployment/shop/web had no serving replica for 37s; the run met its expectation; 1 of 10 requests was lost": func(r *Report) {
 			r.Outages, r.Traffic = []Outage{{Workload: web, Seconds: 37}}, []Traffic{{Succeeded: 9, Failed: 1}}
 		},
-		"1 expectation met, but 3 of 20 jobs did not finish": func(r *Report) {
+		"3 of 20 jobs did not finish; the run met its expectation": func(r *Report) {
 			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 20, "jobs_never_fit": 1, "jobs_unfinished": 2}}}
 		},
-		"1 expectation met, but 3 of 10 requests were lost": func(r *Report) {
+		"3 of 10 requests were lost; the run met its expectation": func(r *Report) {
 			r.StoreLoad = &StoreLoad{Answered: 7, Failed: 1, Refused: 2}
 		},
-		"1 expectation met, but 2 of 10 requests were lost": func(r *Report) {
+		"2 of 10 requests were lost; the run met its expectation": func(r *Report) {
 			r.StoreLoad = &StoreLoad{Answered: 5, Failed: 1, Refused: 4, AnsweredWithError: 3}
 		},
-		"1 expectation met, but the API servers failed most requests for about 20s": func(r *Report) {
+		"the API servers failed most requests for about 20s; the run met its expectation": func(r *Report) {
 			r.History = &History{From: -20, Width: 10, Lines: []Line{
 				{Name: LineRequests, High: Numbers{9, 9, 9, 9, 9, 0, 9, 9}}, {Name: LineErrors, High: Numbers{9, 9, 9, 1, 8, 0, 5, 4}},
 			}}
 		},
-		"1 expectation met, but no API server answered for the last 40s": func(r *Report) {
+		"no API server answered for the last 40s; the run met its expectation": func(r *Report) {
 			r.APISilence = &Silence{From: 10, Seconds: 40, Lasts: true}
 		},
-		"1 expectation met, but the median latency of requests ranged from 23 ms to 4 s": func(r *Report) {
+		"the median latency of requests ranged from 23 ms to 4 s; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Succeeded: 101}}
 			r.AnswerHistory = &History{Lines: []Line{
 				{Name: LineP50, High: Numbers{0, 23e3, 4e6, 9e6}}, {Name: LineSucceeded, High: Numbers{0, 50, 50, 1}},
 			}}
 		},
-		"1 expectation met, but deployment/shop/web was not ready at the end, which was accepted": func(r *Report) {
+		"deployment/shop/web was not ready at the end, which was accepted; the run met its expectation": func(r *Report) {
 			r.AddNote(Note{Kind: Accepted, Code: CodeNotReady, Objects: []Ref{web}, Message: "accepted"})
 		},
-		"1 expectation met, but 1 of 10 requests of step allowed was lost": func(r *Report) {
+		"1 of 10 requests of step “allowed” was lost; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "allowed", Succeeded: 9, Failed: 1}, {Step: "blocked", Failed: 78}}
 			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").successRate`}
 			r.AddNote(Note{Code: codePacketsDenied, Message: "dropped"})
 		},
-		"1 expectation met, but 77 of 77 requests were lost": func(r *Report) {
+		"77 of 77 requests were lost; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "blocked", Failed: 77, Losses: []Loss{{Moment: "handling", Count: 77}}}}
 			r.Expectations[0].Reading = &Reading{Subject: "blocked", Operand: `requests("blocked").succeeded`}
 			r.AddNote(Note{Code: codePacketsDenied, Message: "dropped"})
 		},
-		"1 expectation met, but the p99 latency of step b was 4 s, and its median 23 ms": func(r *Report) {
+		"the p99 latency of step “b” was 4 s, and its median 23 ms; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "a", Succeeded: 99, P50: 1.5, P99: 1.6}, {Step: "b", Succeeded: 99, P50: .023, P99: 4}}
 		},
-		"1 expectation met, but 78 of 78 requests were lost": func(r *Report) {
+		"78 of 78 requests were lost; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Step: "customers", Failed: 78}}
 			r.Expectations[0].Reading = &Reading{Subject: "customers", Operand: `requests("customers").p99`}
 		},
-		"1 expectation met, but a job waited for 59m23s, and the average job for 2m24s": func(r *Report) {
+		"a job waited for 59m23s, and the average job for 2m24s; the run met its expectation": func(r *Report) {
 			r.Jobs = []ReplayedJobs{{Metrics: map[string]float64{"jobs": 26, "waiting_seconds_max": 3563, "waiting_seconds_mean": 144}}}
 		},
 		"90 % succeeded; all were wanted": func(r *Report) {
 			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Step: "a", Succeeded: 9, Failed: 1}}
 			r.Expectations[0].Reading = &Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: TopicLost}
 		},
-		"p99 was 2s; 1s was wanted; also, 5 of 10 requests were lost": func(r *Report) {
+		"p99 was 2s; 1s was wanted; 5 of 10 requests were lost": func(r *Report) {
 			r.Expectations[0].Verdict, r.Traffic = Failed, []Traffic{{Succeeded: 5, Failed: 5}}
 			r.Expectations[0].Reading = &Reading{Seen: "p99 was 2s", Wanted: "1s was wanted", Subject: "a", Topic: TopicSlow}
 		},

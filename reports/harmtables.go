@@ -31,7 +31,7 @@ func (g *group) harms(lead *Report) []sheet.Harm {
 	return worst
 }
 
-// leadOf returns the run that suiteReason is about, or nil. That reason must name the first finding of the run.
+// leadOf returns the run that the summary of a suite is about, or nil. That summary must name the first finding of the run.
 func leadOf(all []*group) *Report {
 	if len(all) == 0 || countRuns(all[0].runs).verdict() == Held {
 		return nil
@@ -52,7 +52,7 @@ func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
 		for _, h := range g.harms(lead) {
 			cell = sheet.Cell{Text: strings.TrimPrefix(cell.Text+"; "+h.Text, "; "), Status: sheet.Harmed}
 			if len(all) > 1 {
-				h.Text = "in " + g.name + ", " + h.Text
+				h.Text = "in “" + g.name + "”, " + h.Text
 			}
 			s.Harms = append(s.Harms, h)
 		}

@@ -85,7 +85,7 @@ func (r *Report) unevenLatency(t *Traffic) []sheet.Harm {
 		return nil
 	}
 	const format = "the p99 latency of step %s was %s, and its median %s"
-	text := fmt.Sprintf(format, r.NameSteps(t.Step), layout.Seconds(t.P99), layout.Seconds(t.P50))
+	text := fmt.Sprintf(format, r.quotedStep(t.Step), layout.Seconds(t.P99), layout.Seconds(t.P50))
 	return []sheet.Harm{{Severity: sheet.Degradation, Size: t.P99, Text: text}}
 }
 
@@ -95,10 +95,10 @@ func (r *Report) slowThroughout(t *Traffic) []sheet.Harm {
 	if t.Succeeded < fewestAnswers || t.P50 < SlowSeconds {
 		return nil
 	}
-	text := fmt.Sprintf("the median latency of step %s was %s", r.NameSteps(t.Step), layout.Seconds(t.P50))
+	text := fmt.Sprintf("the median latency of step %s was %s", r.quotedStep(t.Step), layout.Seconds(t.P50))
 	switch fastest := r.fastestLike(t); {
 	case t.P50 >= MuchSlower*fastest.P50:
-		text += fmt.Sprintf(", and that of step %s %s", r.NameSteps(fastest.Step), layout.Seconds(fastest.P50))
+		text += fmt.Sprintf(", and that of step %s %s", r.quotedStep(fastest.Step), layout.Seconds(fastest.P50))
 	case t.NeededAtMost != nil && t.P50 >= MuchSlower*(*t.NeededAtMost):
 		text += ", mostly spent waiting"
 	default:

@@ -2,9 +2,9 @@ package reports
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/internal/codes"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
@@ -15,7 +15,7 @@ type Level string
 // Values of Level.
 const (
 	// Warning means that the user's objects have a defect, or that the verdict may be wrong for this input. It is always shown, though
-	// perhaps only by its code; see AddNotesOfVerdict.
+	// perhaps only in short; see AddNotesOfVerdict.
 	Warning Level = "warning"
 	// Advice says how to get past a finding. It is shown with what to do next.
 	Advice Level = "advice"
@@ -55,7 +55,7 @@ const CodeUnansweredCall Code = "controller-unanswered"
 // AddNotes adds notes to a sheet, each by its level and class. Advice goes with the first finding, so add the findings first.
 func AddNotes(s *sheet.Sheet, notes ...Note) { addNotes(s, basis{everything: true}, notes) }
 
-// AddNotesOfVerdict is like AddNotes, but the assumptions on which the verdict does not depend share one line.
+// AddNotesOfVerdict is like AddNotes, but the assumptions on which the verdict does not depend are shortened.
 func AddNotesOfVerdict(s *sheet.Sheet, findings []*Tallied, notes ...Note) {
 	var failing []Finding
 	for _, f := range findings {
@@ -88,14 +88,14 @@ func (n *Note) forSheet(b basis) sheet.Note {
 	switch class := n.class(); {
 	case n.IsDefect():
 		shown.Warning, shown.Role = true, sheet.Defect
-		shown.Brief, shown.Rank = "there is a defect: "+firstClause(n.Message), codes.Position(string(n.Code))
+		shown.Brief, shown.Rank = codes.Find(string(n.Code)).Sentence(), codes.Position(string(n.Code))
 	case class == ClassDefect && n.Known:
 		shown.Role, shown.Text = sheet.KnownDefect, "known defect: "+n.Message
 	case class == ClassDefect:
 		shown.Text = "accepted defect: " + n.Message
 	case n.Code.Level() == Detail:
 	case class == ClassAssumption && (n.Known || !b.includes(n)): // Even a known one can hide what a change breaks.
-		shown.Warning, shown.Role = true, sheet.Unchecked
+		shown.Warning, shown.Role, shown.Brief = true, sheet.Unchecked, n.brief()
 		if n.Kind == Assumed {
 			shown.Role = sheet.Assumed
 		}
@@ -106,12 +106,14 @@ func (n *Note) forSheet(b basis) sheet.Note {
 	return shown
 }
 
-// firstClause leaves out the reason and the advice of a message.
-func firstClause(message string) string {
-	for _, separator := range []string{"; ", ", since "} {
-		message, _, _ = strings.Cut(message, separator) //wording:allow It only shortens the message.
+// brief is the message if that is short, and otherwise the meaning of the code. It ends with the code, which help and levels take.
+func (n *Note) brief() string {
+	const longest = 120
+	text := codes.Find(string(n.Code)).Sentence()
+	if text == "" || layout.Width(n.Message) <= longest {
+		text = n.Message
 	}
-	return message
+	return text + " (" + string(n.Code) + ")"
 }
 
 // Defects returns the notes for which IsDefect is true, the worst first.

@@ -37,8 +37,8 @@ const (
 	CodeProgramMissing    Code = "program-missing"
 )
 
-// unjudgedClients continues the first line of runs that have held. It is empty if all clients have given a verdict.
-func unjudgedClients(runs ...*Report) string {
+// unjudgedClients returns a sentence for runs that have held, or none if all clients have given a verdict.
+func unjudgedClients(runs ...*Report) []string {
 	var images []string
 	for _, r := range runs {
 		for _, n := range r.NoteValues {
@@ -48,9 +48,9 @@ func unjudgedClients(runs ...*Report) string {
 		}
 	}
 	if len(images) == 0 {
-		return ""
+		return nil
 	}
-	return ", without judging the exit code of " + firstNames(images)
+	return []string{"the exit code of " + firstNames(images) + " was not judged"}
 }
 
 // isStatedByProgram reports whether a program has judged a property itself.

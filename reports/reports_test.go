@@ -157,8 +157,9 @@ func TestSeedsThatDidNotRunAreNotCalledFailed(t *testing.T) {
 	held := sample(1, Held)
 	rest := &Report{Scenario: held.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &Problem{Code: CodeNotRun}, MoreNotRun: 98}
 	s := SuiteSheet([]*Report{held, rest})
-	if want := "1 of 100 runs held, 99 seeds did not run"; s.Status != NotSeen.Status() || s.Reason != want {
-		t.Errorf("got %s, %q; want no verdict, %q", s.Status, s.Reason, want)
+	const want = "not all runs reached their end; 1 of 100 runs held; 99 seeds did not run"
+	if s.Status != NotSeen.Status() || s.Heading() != want {
+		t.Errorf("got %s, %q; want no verdict, %q", s.Status, s.Heading(), want)
 	}
 }
 

@@ -34,10 +34,8 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 	})
 	total := countRuns(runs)
 	findings, worstOf := suiteFindings(all)
-	s := &sheet.Sheet{Status: total.verdict().Status(), Reason: suiteReason(all, total), Findings: findings}
-	if total.verdict() == Held {
-		s.Reason += unjudgedClients(runs...)
-	}
+	s := &sheet.Sheet{Status: total.verdict().Status(), Findings: findings}
+	summarizeSuite(s, all, runs)
 	s.Extent = fmt.Sprintf("%s, %s simulated", layout.Count(total.all-total.notRun, "run"), layout.Seconds(total.simulated))
 	if len(all) == 1 {
 		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
@@ -135,35 +133,6 @@ func (n runCounts) share(noun string) string {
 		text += fmt.Sprintf(", %d not decided", n.undecided)
 	}
 	return text
-}
-
-// suiteReason counts the results, and says what went wrong in the first scenario, which is the worst.
-func suiteReason(all []*group, total runCounts) string {
-	scenarios, saturated := map[Verdict]int{}, ""
-	for _, g := range all {
-		scenarios[countRuns(g.runs).verdict()]++
-		if len(g.saturation()) > 0 {
-			saturated = whileSaturated
-		}
-	}
-	text := saturated + runCounts{all: len(all), held: scenarios[Held], failed: scenarios[Failed], undecided: scenarios[NotSeen]}.share("scenario")
-	if len(all) == 1 {
-		text = saturated + total.share("run")
-	}
-	if total.notRun > 0 {
-		text += fmt.Sprintf(", %s did not run", layout.Count(total.notRun, "seed"))
-	}
-	if scenarios[Held] == len(all) {
-		return text
-	}
-	switch c := all[0].causes()[0][0]; {
-	case c.findings[0].Source == SourceRun:
-		return text
-	case len(all) > 1:
-		return fmt.Sprintf("%s; in %s, %s", text, all[0].name, c.run.shortfall(&c.findings[0]))
-	default:
-		return text + "; " + c.run.shortfall(&c.findings[0])
-	}
 }
 
 // causes returns each cause of a scenario with all its occurrences, by harm and then by their number.

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -14,15 +13,11 @@ import (
 // Sheet returns the result of the run for people.
 func (r *Report) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{
-		Status: r.Verdict().Status(), Subject: fmt.Sprintf("%s, seed %d", r.Scenario.Name, r.Seed), Reason: r.reason(),
+		Status: r.Verdict().Status(), Subject: fmt.Sprintf("%s, seed %d", r.Scenario.Name, r.Seed),
 		Question: r.Scenario.Description, Findings: r.SheetFindings(r.Findings()), Extent: r.extent(), Digest: r.Digest,
 		Harms: r.Harms(),
 	}
-	if n := len(s.Findings); n > 2 { // Two are seen at a glance.
-		s.Reason = fmt.Sprintf("%d causes; %s", n, s.Reason)
-	} else if unmet := len(slices.DeleteFunc(slices.Clone(r.Expectations), func(e Expectation) bool { return e.Verdict != Failed })); unmet > 2 {
-		s.Reason = fmt.Sprintf("%d expectations failed; %s", unmet, s.Reason)
-	}
+	r.summarize(s)
 	g := &group{runs: []*Report{r}}
 	addNotesOfRuns(s, 0, g.basis(), g.sheetNotes())
 	var t tables
@@ -37,90 +32,6 @@ func (r *Report) Sheet() *sheet.Sheet {
 	t.details(r)
 	s.Sections = t.sections
 	return s
-}
-
-// reason says in a few words why the run has its verdict.
-func (r *Report) reason() string {
-	text := r.checked()
-	if lead := r.Lead(); lead != nil {
-		if text = r.shortfall(lead); lead.Code == CodeExpectationUndecided && r.Verdict() == Failed {
-			text = "the run ended before everything was ready"
-		}
-	}
-	if len(r.Saturated()) > 0 {
-		return whileSaturated + text
-	}
-	return text
-}
-
-// whileSaturated comes before a reason, because saturation may explain everything else.
-const whileSaturated = "with a saturated control plane, "
-
-// checked says what a run that held has shown.
-func (r *Report) checked() string {
-	var parts []string
-	if n := len(r.Expectations); n > 0 {
-		parts = append(parts, layout.Count(n, "expectation")+" met")
-	}
-	bounded, taken := r.countMeasures()
-	if bounded > 0 {
-		parts = append(parts, layout.Count(bounded, "measure")+" within bounds")
-	}
-	if taken > 0 {
-		parts = append(parts, layout.Count(taken, "measure")+" taken")
-	}
-	if len(parts) == 0 {
-		parts = append(parts, layout.Count(len(r.stepsAfterBoot()), "step")+" done")
-	}
-	if n := len(r.NotMeasured()); n > 0 {
-		parts = append(parts, fmt.Sprintf("%d not measured", n))
-	}
-	if gap := unjudgedClients(r); gap != "" {
-		return strings.Join(parts, ", ") + gap
-	}
-	if len(Defects(r.NoteValues))+len(r.Harms()) > 0 { // The sheet goes on with the worst of them.
-		return strings.Join(parts, ", ")
-	}
-	return strings.Join(parts, ", ") + ", and no built-in check failed"
-}
-
-// shortName is the width of a name that leaves room for a message in the same line.
-const shortName = 50
-
-// shortfall says what went wrong in a finding, without the cause.
-func (r *Report) shortfall(f *Finding) string {
-	name := layout.Shorten(layout.OneLine(r.NameSteps(f.name())), shortName)
-	switch {
-	case !f.Undecided && r.ReadingOf(f) != nil && r.unitOf(f) != "":
-		return r.unitOf(f) + " failed: " + r.AnswerTo(f).Text
-	case !f.Undecided && r.ReadingOf(f) != nil:
-		return r.AnswerTo(f).Text
-	case f.Code == CodeNotRun:
-		return "it did not run"
-	case f.Source == SourceRun:
-		return "the run did not reach its end"
-	case f.Code == CodeStepUnfinished:
-		return "the run ended during " + name
-	case f.Undecided:
-		return "no verdict on " + name
-	case f.Source == SourcePromise:
-		return strings.TrimSpace("the cluster violated its guarantee " + string(f.Guarantee))
-	case f.isStatedByProgram():
-		return name + " " + f.Message
-	case f.Source == SourceController:
-		return name + " broke down"
-	case f.Source == SourceStep:
-		return cmp.Or(r.unitOf(f), name) + " failed"
-	case f.Source == SourceExpectation:
-		return "“" + name + "” was not met"
-	case f.Source == SourceMeasure:
-		return "a measure could not be taken"
-	case f.Code == CodeNotReady:
-		return "not ready at the end: " + name
-	case f.Code == CodeInactive:
-		return "nothing simulated acts on " + name
-	}
-	return strings.TrimSpace(name + " fails the check " + string(f.Code))
 }
 
 // extent says how much was simulated.
@@ -195,9 +106,9 @@ func (t *tables) whatHeld(r *Report) {
 	}
 	for i := range r.Measures {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
-			measured = append(measured, []string{r.NameSteps(m.Metric), m.amount()})
+			measured = append(measured, []string{r.labelOf(m), m.amount()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
-			rows = append(rows, []string{r.NameSteps(m.Metric) + ", " + m.Bound, m.amount() + r.basisOfMeasure(m)})
+			rows = append(rows, []string{r.labelOf(m) + ", " + m.Bound, m.amount() + r.basisOfMeasure(m)})
 		}
 	}
 	header := []string{"what held", "result"}
@@ -213,12 +124,17 @@ func (t *tables) whatHeld(r *Report) {
 	t.add("", sheet.AsText, []string{"failpoints"}, r.firedFailpoints())
 }
 
+// labelOf names a measure in a table.
+func (r *Report) labelOf(m *Measure) string {
+	return strings.TrimPrefix(r.NameSteps(m.Title()), "the ")
+}
+
 // whenMet says how long an eventually took: since its step ended, or else since the start.
 func (r *Report) whenMet(e *Expectation) string {
 	if e.After == nil || e.At == nil {
 		return "after " + at(e.At)
 	}
-	return layout.Seconds(*e.At-e.After.At) + " after step " + r.NameSteps(e.After.Step)
+	return layout.Seconds(*e.At-e.After.At) + " after step " + r.quotedStep(e.After.Step)
 }
 
 // CodeFailpointFired is the code of the note that says how often a failpoint has fired.
@@ -259,18 +175,6 @@ func (m *Measure) amount() string {
 }
 
 func (m *Measure) isUnbounded() bool { return !IsThreshold(m.Bound) }
-
-// countMeasures returns the numbers of measures with a bound, and of the others that have a value.
-func (r *Report) countMeasures() (bounded, taken int) {
-	for i := range r.Measures {
-		if m := &r.Measures[i]; !m.isUnbounded() {
-			bounded++
-		} else if m.Value != nil {
-			taken++
-		}
-	}
-	return bounded, taken
-}
 
 // inSeconds matches a metric in seconds, or one of its statistics that has the same unit.
 var inSeconds = regexp.MustCompile(`_seconds(\{.*\})?(( \w+)? (?i:p[\d.]+|max|mean|avg))?( #\d+)?$`)

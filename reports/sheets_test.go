@@ -40,7 +40,8 @@ func TestOnlyChecksAreSaidToHold(t *testing.T) {
 	r.Host, r.Expectations[0].Kind = Host{}, "never"
 	r.Measures = []Measure{{Metric: "pods", Value: new(3.0), Bound: HigherIsBetter, Verdict: Held}}
 	s := r.Sheet()
-	if held := s.Sections[0].Table; len(held) != 2 || held[1][1].Text != "throughout" || s.Sections[1].Table[1][0].Text != "pods" {
+	held := s.Sections[0].Table
+	if len(held) != 2 || held[1][1].Text != "throughout" || s.Sections[1].Table[1][0].Text != "number of pods at the end" {
 		t.Errorf("the tables are %+v", s.Sections[:2])
 	}
 	if strings.Contains(s.Extent, " in ") {

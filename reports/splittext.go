@@ -134,11 +134,11 @@ func (r *Report) basisOfMeasure(m *Measure) string {
 	case s == nil || !s.RestsOnCosts():
 		return ""
 	case s.Share(BasisAssumed) > mostOf:
-		return ", mostly " + BasisAssumed.Title()
+		return ", from assumed times"
 	case s.Share(BasisMeasured) > mostOf:
-		return ", mostly " + BasisMeasured.Title()
+		return ", from measured times"
 	}
-	return ", mostly costs"
+	return ", estimated"
 }
 
 // splitFacts returns the cause of a time that was too long, and its basis if costs decide it.
@@ -237,12 +237,19 @@ func (r *Report) splitsOfLatencies(known []TitledSplit) (all []TitledSplit) {
 // whereTimeWent is the title of the sections with splits.
 const whereTimeWent = "Where the time went"
 
+// longestMeasured returns the split of the longest time that a measure has.
+func (r *Report) longestMeasured() (_ TitledSplit, found bool) {
+	all := slices.DeleteFunc(r.MainSplits(), func(s TitledSplit) bool { return s.Measure == "" })
+	if len(all) == 0 {
+		return TitledSplit{}, false
+	}
+	return slices.MaxFunc(all, func(a, b TitledSplit) int { return cmp.Compare(a.Seconds, b.Seconds) }), true
+}
+
 // longestMeasure adds a line for the longest time that was measured and held, if it is long enough to wonder about.
 func (t *tables) longestMeasure(r *Report) {
 	const long = 10 // seconds
-	held := slices.DeleteFunc(r.MainSplits(), func(s TitledSplit) bool { return s.Measure == "" || s.Seconds < long })
-	if len(held) > 0 && r.Held() {
-		s := slices.MaxFunc(held, func(a, b TitledSplit) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	if s, found := r.longestMeasured(); found && s.Seconds >= long && r.Held() {
 		t.sentences(whereTimeWent, sheet.AsText, s.Title+": "+s.String())
 	}
 }

@@ -159,7 +159,7 @@ func (g *group) traffic(prefix string) (lines []sheet.Line) {
 		}
 	}
 	for _, o := range all {
-		text := "step " + o.sum.String()
+		text := g.runs[0].quoteSteps("step " + o.sum.String())
 		if len(g.runs) > 1 {
 			text = "in " + layout.Count(o.runs, "run") + ", " + text
 		}

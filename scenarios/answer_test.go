@@ -28,7 +28,7 @@ func TestAnswers(t *testing.T) {
 			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one, duration: 70s}}}]
   expect: [{name: e, always: "` + web + `.status.availableReplicas >= 2", from: ready}]`,
 			`^1 replica of deployment default/web was available; at least 2 were wanted$`,
-			`^step crash injected NodeChaos crash into n-\d .* pod default/web-\S+ was on n-\d, .* 5m \(tolerationSeconds\)$`,
+			`^step “crash” injected NodeChaos crash into n-\d .* pod default/web-\S+ was on n-\d, .* 5m \(tolerationSeconds\)$`,
 		},
 		"the worst value": {
 			`steps: [` + up + `, {kubectl: scale deploy/web --replicas=5}, {kubectl: rollout status deploy/web}]
@@ -38,22 +38,22 @@ func TestAnswers(t *testing.T) {
 		"a deadline": {
 			`steps: [` + stuck + `]
   expect: [{name: e, eventually: "ready(` + other + `)", after: other, within: 10s}]`,
-			`^no replica of deployment default/other was available; 1 was wanted$`, `^step cordon .* fits on none`,
+			`^no replica of deployment default/other was available; 1 was wanted$`, `^step “cordon” .* fits on none`,
 		},
 		"a roll-out times out": {
 			`steps: [` + stuck + `, {kubectl: rollout status deploy/other, within: 10s}]`, `^no replica of .* 1 was wanted$`,
-			`^step cordon .* fits on none`,
+			`^step “cordon” .* fits on none`,
 		},
 		"an unready workload": {`steps: [` + stuck + `]
-  timeout: 20s`, `^pod default/other-\S+: cannot be scheduled`, `^step cordon .* fits on none`},
+  timeout: 20s`, `^pod default/other-\S+: cannot be scheduled`, `^step “cordon” .* fits on none`},
 		"the pod of another workload is no cause": {
 			`steps: [` + up + `, ` + stuck + `, {wait: "` + web + `.status.availableReplicas == 3", within: 10s}]`,
-			`^2 replicas .* 3 were wanted$`, `^not established.*; step up created deployment default/web with replicas: 2$`,
+			`^2 replicas .* 3 were wanted$`, `^not established.*; step “up” created deployment default/web with replicas: 2$`,
 		},
 		"an unready pod does not explain another field": {
 			`steps: [` + stuck + `, {wait: "` + other + `.spec.replicas == 3", within: 10s}]`,
 			`^spec.replicas of deployment default/other was 1; 3 was wanted$`,
-			`^not established.*; step other created .* with replicas: 1$`,
+			`^not established.*; step “other” created .* with replicas: 1$`,
 		},
 		"a measure": {
 			`steps: [` + up + `]
@@ -74,7 +74,7 @@ func TestAnswers(t *testing.T) {
 		"convergence": {
 			`steps: [` + up + `, {name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one}}}]
   measure: [{metric: convergence_seconds, fault: crash, max: 1m}]`,
-			`^the time to converge after step crash was 5m`, `^of 5m.*tolerationSeconds.*node-monitor-grace-period`,
+			`^the time to converge after step “crash” was 5m`, `^of 5m.*tolerationSeconds.*node-monitor-grace-period`,
 		},
 		"a drain": {
 			`steps: [` + up + `, {kubectl: apply -f -, manifest: "` + budget + `"}, {kubectl: drain n-0 --ignore-daemonsets, within: 20s}]`,
@@ -82,16 +82,19 @@ func TestAnswers(t *testing.T) {
 		},
 		"a count": {
 			finally("size(list('Pod', 'default', 'app=web')) < 2"),
-			`^e: 2 pods matched; fewer than 2 were wanted$`,
+			`^“e” was not met: 2 pods matched; fewer than 2 were wanted$`,
 			`with replicas: 2$`,
 		},
-		"all elements": {finally("list('Pod', 'default').all(p, p.spec.nodeName == 'x')"), `^e: 2 pods did not meet the condition; none was wanted$`, `^not established`},
+		"all elements": {
+			finally("list('Pod', 'default').all(p, p.spec.nodeName == 'x')"),
+			`^“e” was not met: 2 pods did not meet the condition; none was wanted$`, `^not established`,
+		},
 		"alternatives": {
 			finally(web + ".metadata.name == 'a' || " + web + ".spec.replicas == 7"),
 			`was “web”; “a” was wanted, or else another condition$`,
 			`with replicas: 2$`,
 		},
-		"no object": {finally("get('Pod', 'default/x').spec.nodeName == 'a'"), `^e: .*default/x`, `^not established`},
+		"no object": {finally("get('Pod', 'default/x').spec.nodeName == 'a'"), `^“e” was not met: .*default/x`, `^not established`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := run(t, small+"\n  "+c.spec, scenarios.Options{})

@@ -55,7 +55,7 @@ func TestAMeasureNeedsNoBound(t *testing.T) {
 	if err := r.Sheet().WriteMarkdown(&text); err != nil {
 		t.Fatal(err)
 	}
-	if !r.Held() || !strings.Contains(text.String(), "1 measure within bounds, 1 measure taken, 1 not measured") {
+	if !r.Held() || !strings.Contains(text.String(), "the run met its threshold\n\n- 1 measurement could not be made") {
 		t.Errorf("got %s", text.String())
 	}
 }

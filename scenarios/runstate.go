@@ -46,17 +46,21 @@ func describeRunningStep(r *run) string {
 	return fmt.Sprintf("%d of %s done", ended, layout.Count(len(r.steps), "step"))
 }
 
+// longestNamedLimit leaves out the limits that only guard against an endless run.
+const longestNamedLimit = 24 * time.Hour
+
 func describeTime(r *run) string {
 	now := r.now().Round(time.Second)
 	limit := r.options.Duration
 	if limit == 0 {
 		limit = r.since(r.limit).Round(time.Second)
 	}
+	limitMoves := now > limit || slices.ContainsFunc(r.steps, isReplaying) && hasDefaultTimeout(r.plan.scenario)
 	switch {
 	case !r.started:
 		return fmt.Sprintf("booting, %v simulated", now)
-	case now > limit || slices.ContainsFunc(r.steps, isReplaying) && hasDefaultTimeout(r.plan.scenario): // The limit moves.
+	case limitMoves, limit > longestNamedLimit:
 		return fmt.Sprintf("%v simulated", now)
 	}
-	return fmt.Sprintf("%v simulated (limit %v)", now, limit)
+	return fmt.Sprintf("%v of at most %s simulated", now, layout.ShortClock(limit))
 }

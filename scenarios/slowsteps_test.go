@@ -27,8 +27,8 @@ func TestLatencyThatIsHighForAWholeStep(t *testing.T) {
 `
 	const sends, idles = `requests: {url: "http://web.default:80", rate: 2, for: 10s}`, `wait: "true"`
 	for name, c := range map[string]struct{ serviceTime, before, delay, want string }{
-		"after a fast step":   {"20ms", sends, "1500ms", `of step users was 3.\d+ s, and that of step before 2\d.* ms$`},
-		"as the only step":    {"20ms", idles, "1500ms", `of step users was 3.\d+ s, mostly spent waiting$`},
+		"after a fast step":   {"20ms", sends, "1500ms", `of step “users” was 3.\d+ s, and that of step “before” 2\d.* ms$`},
+		"as the only step":    {"20ms", idles, "1500ms", `of step “users” was 3.\d+ s, mostly spent waiting$`},
 		"with a short delay":  {"20ms", sends, "200ms", `^$`},
 		"of slow work":        {"2s", sends, "1ms", `^$`},
 		"of slow work, alone": {"2s", idles, "1ms", `^$`},

@@ -24,7 +24,7 @@ func TestAnEventuallyShowsTheTimeSinceItsStep(t *testing.T) {
 	if err := r.Sheet().WriteTerminal(&text, sheet.Screen{Width: 100}); err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range []string{`grows +\d\.\d+ s after step grow\n`, `later +30 s after step grow\n`, `sometime +after 10m\ds\n`} {
+	for _, row := range []string{`grows +\d\.\d+ s after step “grow”\n`, `later +30 s after step “grow”\n`, `sometime +after 10m\ds\n`} {
 		if !regexp.MustCompile(row).MatchString(text.String()) {
 			t.Errorf("no row matches %q:\n%s", row, &text)
 		}

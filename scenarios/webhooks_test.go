@@ -121,7 +121,7 @@ func TestWebhookIsNamedAsTheCause(t *testing.T) {
 			fmt.Sprintf("  expect: [{eventually: \"ready(get('%s', 'default/web'))\", after: web, within: 20s}]", c.kind)
 		r := run(t, spec, scenarios.Options{Seed: 1})
 		scenarios.TraceCauses(t.Context(), decode(t, spec), scenarios.Options{Seed: 1}, r)
-		if a := r.Answer(); !strings.HasPrefix(a.Cause, "step stop set replicas") || !strings.Contains(a.Cause, c.want) {
+		if a := r.Answer(); !strings.HasPrefix(a.Cause, "step “stop” set replicas") || !strings.Contains(a.Cause, c.want) {
 			t.Errorf("%s, %s: %+v", c.kind, c.resource, a)
 		}
 	}

@@ -59,8 +59,9 @@ func TestRegressions(t *testing.T) {
 		{"the same", runs(8, nil), runs(8, nil), nil},
 		{"another digest", runs(8, nil), runs(8, func(r *reports.Report) { r.Digest = "b" }), nil},
 		{"a latency, since a step", runs(8, nil), runs(8, slower(1.5)), []string{
-			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %), since step rollout",
-			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %), since step rollout",
+			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %), since step “rollout”",
+			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %), " +
+				"since step “rollout”",
 		}},
 		{"a latency within the threshold", runs(8, nil), runs(8, slower(1.09)), nil},
 		{"a latency that is better", runs(8, slower(3)), runs(8, nil), nil},
@@ -68,15 +69,16 @@ func TestRegressions(t *testing.T) {
 			slower([]float64{.5, 1.25, .8, 1.2}[r.Seed%4])(r)
 		}), nil},
 		{"a latency with some seeds", runs(8, nil), runs(8, with(slower(5), 2, 4, 6)), []string{
-			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 3 of 8 seeds: 2 4 6), since step rollout",
-			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms (with 3 of 8 seeds: 2 4 6), since step rollout",
+			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 3 of 8 seeds: 2 4 6), since step “rollout”",
+			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms (with 3 of 8 seeds: 2 4 6), since step “rollout”",
 		}},
 		{"a latency with some seeds, and chance with the others", runs(20, nil), runs(20, func(r *reports.Report) {
 			slower([]float64{1, .9, 5, 1.1}[r.Seed%4])(r)
 		}), []string{
-			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
+			"shop: scheduling p50 is 400 % worse than in the baseline: 30 ms, was 6 ms (with 5 of 20 seeds: 2 6 10 14 18), " +
+				"since step “rollout”",
 			"shop: scheduling p99 is 400 % worse than in the baseline: 55 ms, was 11 ms " +
-				"(with 5 of 20 seeds: 2 6 10 14 18), since step rollout",
+				"(with 5 of 20 seeds: 2 6 10 14 18), since step “rollout”",
 		}},
 		{"one seed, and chance with the others", runs(20, nil), runs(20, func(r *reports.Report) {
 			slower(1.01)(r)
@@ -84,23 +86,26 @@ func TestRegressions(t *testing.T) {
 		}), nil},
 		{"milliseconds with one seed", runs(1, nil), runs(1, slower(5)), nil},
 		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), []string{
-			"shop: scheduling p50 is 500 times what it was in the baseline: 2.5 s, was 5 ms (1 seed), since step rollout",
-			"shop: scheduling p99 is 500 times what it was in the baseline: 5 s, was 10 ms (1 seed), since step rollout",
+			"shop: scheduling p50 is 500 times what it was in the baseline: 2.5 s, was 5 ms (1 seed), since step “rollout”",
+			"shop: scheduling p99 is 500 times what it was in the baseline: 5 s, was 10 ms (1 seed), since step “rollout”",
 		}},
 		{"a client", runs(1, nil), runs(1, func(r *reports.Report) {
 			r.Requests[0].Count, r.Requests[0].Client = 1300, "kubelet/v1.36.2"
 			r.StepTotals.Totals[1].Count = reports.Numbers{500, 800}
-		}), []string{"shop: API requests of kubelet is 30 % worse than in the baseline: 1300 requests, was 1000 requests (1 seed), since step boot"}},
+		}), []string{
+			"shop: API requests of kubelet is 30 % worse than in the baseline: 1300 requests, was 1000 requests (1 seed), " +
+				"since step “boot”",
+		}},
 		{"a client in a longer run", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[0].Count, r.SimulatedSeconds = 1300, 130 }), nil},
 		{"a client with few requests", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[1].Count = 10 }), nil},
 		{"a roll-out that never ends", runs(8, nil), runs(8, func(r *reports.Report) { r.Timeline[0].Convergence = nil }), []string{
-			`shop: convergence after rollout is worse than in the baseline: never, was 20.4 s (8 seeds), since step rollout`,
+			`shop: convergence after “rollout” is worse than in the baseline: never, was 20.4 s (8 seeds), since step “rollout”`,
 		}},
 		{"what takes longer since its step", runs(8, expected(40, 83)), runs(8, expected(40, 133)), []string{
-			"shop: time until: it is up is 116 % worse than in the baseline: 93 s, was 43 s (8 seeds)",
+			"shop: “it is up” took 116 % longer than in the baseline: 93 s, was 43 s (8 seeds)",
 		}},
 		{"what takes longer since the steps began", runs(8, expected(0, 10)), runs(8, expected(0, 20)), []string{
-			"shop: time until: it is up is 100 % worse than in the baseline: 20 s, was 10 s (8 seeds)",
+			"shop: “it is up” took 100 % longer than in the baseline: 20 s, was 10 s (8 seeds)",
 		}},
 		{"what takes as long since a later step", runs(8, expected(40, 83)), runs(8, expected(90, 133)), nil},
 		{"a later time is not worse by itself", runs(8, nil), runs(8, func(r *reports.Report) { *r.Expectations[0].At = 50 }), nil},
@@ -224,8 +229,9 @@ func TestMarkdownBeginsWithTheRegressions(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
-	const heading = "## failed: baseline: 22 regressions; the worst: for a, scheduling p50 rose from 6 ms to 12 ms (100 % more)"
-	if lines[0] != heading || !strings.HasPrefix(lines[2], "### 1. a: scheduling p50 is 100 % worse") {
+	const heading = "## failed: baseline: for a, scheduling p50 rose from 6 ms to 12 ms (100 % more)"
+	if lines[0] != heading || lines[2] != "- this is the worst of 22 regressions" ||
+		!strings.HasPrefix(lines[4], "### 1. a: scheduling p50 is 100 % worse") {
 		t.Errorf("the summary has %d lines:\n%s", len(lines), text.String())
 	}
 }
@@ -306,7 +312,10 @@ func TestLostMetrics(t *testing.T) {
 		{"a latency", false, func(r *reports.Report) { r.Latencies = nil }, true, "shop no longer has what the baseline measured: scheduling p50, scheduling p99"},
 		{"a latency, though the scenario has changed", true, func(r *reports.Report) { r.Latencies = nil }, true, "no longer has what the baseline measured: scheduling p50"},
 		{"a measure of a scenario that has changed", true, func(r *reports.Report) { r.Measures = nil }, true, "no longer in the scenario, and not compared: throughput"},
-		{"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true, `not compared: convergence after rollout`},
+		{
+			"a step of a scenario that has changed", true, func(r *reports.Report) { r.Timeline = nil }, true,
+			`not compared: convergence after “rollout”`,
+		},
 		{"with one seed only", false, with(func(r *reports.Report) { r.Latencies = nil }, 3), false, "nothing is worse in 8 runs; 10 figures changed"},
 		{"failed attempts", false, func(r *reports.Report) { r.Latencies = r.Latencies[:1] }, false, "nothing is worse in 8 runs; 5 figures changed"},
 	} {
@@ -352,7 +361,8 @@ func TestDoubtsAreMentioned(t *testing.T) {
 		{"all seeds but one", spread, func(r *reports.Report) {
 			spread(r)
 			with(func(r *reports.Report) { *r.Timeline[0].Convergence += 60 }, 1, 2, 3, 4, 5, 6, 7)(r)
-		}, `worse with most seeds, which may be chance: convergence after rollout is 67 % worse than in the baseline: 150 s, was 90 s (8 seeds`},
+		}, `worse with most seeds, which may be chance: ` +
+			`convergence after “rollout” is 67 % worse than in the baseline: 150 s, was 90 s (8 seeds`},
 	} {
 		result := Compare(runs(8, x.before), runs(8, x.after), DefaultThreshold)
 		if text := strings.Join(result.Lines(), "\n"); result.Regressed() || !strings.Contains(text, x.want) {
@@ -391,7 +401,7 @@ func TestSameInputsRequireEqualMetrics(t *testing.T) {
 func TestLateExpectationsNameTheirStep(t *testing.T) {
 	after := runs(8, func(r *reports.Report) { expected(40, 133)(r); r.Timeline[0].Ended = new(40.0) })
 	got := Compare(runs(8, expected(40, 83)), after, DefaultThreshold).Regressions()
-	if len(got) != 1 || !strings.HasSuffix(got[0], "since step rollout") {
+	if len(got) != 1 || !strings.HasSuffix(got[0], "since step “rollout”") {
 		t.Errorf("got %q", got)
 	}
 }

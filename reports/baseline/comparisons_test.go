@@ -40,7 +40,7 @@ func TestTwoComparisons(t *testing.T) {
 		{contest(20, 30), contest(20, 30), sheet.Held, "all simulated metrics of 16 runs are equal"},
 		{contest(20, 30), contest(20, 10), sheet.Held, "the winner on week is now pack, and was spread; nothing is worse"},
 		{contest(20, 21), contest(20, 20), sheet.Held, "spread no longer wins on week"},
-		{contest(20, 30), contest(20, 60), sheet.Failed, "1 regression: for pack, waiting time rose from 30.5 s to 60.5 s (98 % more)"},
+		{contest(20, 30), contest(20, 60), sheet.Failed, "for pack, waiting time rose from 30.5 s to 60.5 s (98 % more)"},
 		{contest(20, 30), contest(40, 30), sheet.Failed, "to 40.5 s (98 % more); the winner on week is now pack, and was spread"},
 		{contest(20, 30), contest(20, 30, "pack"), sheet.Failed, "pack on week now fails with 8 seeds"},
 		{contest(20, 30, "pack"), contest(20, 30, "pack"), sheet.Harmed, "8 of 8 runs did not hold (pack on week: "},

@@ -131,9 +131,6 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 
 func newCurve(m Metric) *Curve {
 	c := &Curve{Name: m.Name, Title: m.shownName(), Unit: m.Unit, Better: m.Better, Main: m.main, Family: m.Name, Points: []*Point{{}}, metric: m}
-	if expectation, found := strings.CutPrefix(c.Title, timeUntil); found {
-		c.Title = `time until "` + expectation + `"`
-	}
 	if m.total != "" && m.Unit == unitSeconds {
 		c.Family = m.total
 	}

@@ -111,12 +111,12 @@ func titlesOf(runs ...*reports.Report) stepTitles {
 	for _, r := range runs {
 		for i := range r.Timeline {
 			if s := &r.Timeline[i]; s.Unnamed {
-				titles[s.ID] = `"` + layout.OneLine(s.Title()) + `"`
+				titles[s.ID] = "“" + layout.OneLine(s.Title()) + "”"
 			}
 		}
 		for i := range r.Expectations {
 			if e := &r.Expectations[i]; e.Title() != e.ID {
-				titles[e.ID] = `"` + e.Title() + `"`
+				titles[e.ID] = "“" + e.Title() + "”"
 			}
 		}
 	}
@@ -143,5 +143,5 @@ func (t stepTitles) of(id string) string {
 	if title, unnamed := t[id]; unnamed {
 		return title
 	}
-	return id
+	return "“" + id + "”"
 }

@@ -225,7 +225,7 @@ func TestConvergenceThatTheNextStepCutsShort(t *testing.T) {
 		t.Errorf("the next step begins at once: got %q", got.Lines())
 	}
 	found := Compare(steps(new(20.0), 60), steps(nil, 60), DefaultThreshold).Tally().Findings
-	want := `shop: convergence after "reboot node-0" is 200 % worse than in the baseline: at least 60 s, was 20 s`
+	want := `shop: convergence after “reboot node-0” is 200 % worse than in the baseline: at least 60 s, was 20 s`
 	if len(found) != 1 || !strings.HasPrefix(found[0].Message, want) || strings.Contains(found[0].Message, "step-9d") || !strings.Contains(found[0].Subject, "step-9d791e63") {
 		t.Errorf("a minute is no longer enough: got %v", found)
 	}

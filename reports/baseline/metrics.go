@@ -56,6 +56,8 @@ type Metric struct {
 	unmet bool
 	// title is shown in place of Name, which may contain a hash.
 	title string
+	// awaited is the title of an expectation, if Value is the time that it took.
+	awaited string
 	// declared is true if the metric belongs to a step, measure or expectation of the scenario.
 	declared bool
 	// main is true for the few metrics that sweeps and trends always draw.
@@ -272,6 +274,8 @@ func measures(r *reports.Report) (all []Metric) {
 		var m Metric
 		if f, listed := catalogue.ParseFigure(measure.Metric); listed {
 			m = metricOf(f)
+		} else if title := measure.Title(); title != measure.Metric {
+			m.title = strings.TrimPrefix(title, "the ")
 		}
 		m.Name, m.Value, m.total, m.declared = measure.Metric, *measure.Value, isPercentile.ReplaceAllString(measure.Metric, ""), true
 		if isTime.MatchString(m.Name) {
@@ -305,10 +309,11 @@ func expectations(r *reports.Report) (all []Metric) {
 			continue
 		}
 		m := Metric{Value: *e.At, Unit: unitSeconds, declared: true, unmet: e.Verdict != reports.Held}
-		m.Name, m.title = ExpectationName(e.ID), ExpectationName(e.Title())
+		m.Name, m.title = ExpectationName(e.ID), "moment of “"+e.Title()+"”"
 		all = append(all, m)
 		if began, known := firstEvaluated(r, e.ID); known {
-			m.Name, m.title, m.Value = timeUntil+e.ID, timeUntil+e.Title(), *e.At-began
+			m.Name, m.title, m.Value = timeUntil+e.ID, "time until “"+e.Title()+"”", *e.At-began
+			m.awaited = e.Title()
 			m.Better, m.Step, m.least = Lower, stepEndedBy(r, began), minConvergence
 			all = append(all, m)
 		}

@@ -61,7 +61,8 @@ func (p *PartChanges) String() string {
 		if c.After < c.Before {
 			verb = "shrank"
 		}
-		clauses = append(clauses, fmt.Sprintf("%s %s from %s to %s", c.Wait, verb, layout.Seconds(c.Before), layout.Seconds(c.After)))
+		before, after := layout.Seconds(c.Before), layout.Seconds(c.After)
+		clauses = append(clauses, fmt.Sprintf("the time for %s %s from %s to %s", c.Wait, verb, before, after))
 	}
 	if p.OfSlowest {
 		return "in the slowest sample, " + strings.Join(clauses, "; ")

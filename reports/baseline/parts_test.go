@@ -61,12 +61,15 @@ func TestTheChangedPartIsNamed(t *testing.T) {
 		// want is empty if no part may be named.
 		want string
 	}{
-		{"not the longest", converges(1, 30), converges(11, 30.5), "part: " + limit + " grew from 1 s to 11 s hint:"},
-		{"two parts", converges(1, 5), converges(5, 15), "part: pulling images grew from 5 s to 15 s; " + limit + " grew from 1 s to 5 s"},
-		{"an improvement", converges(11, 5), converges(1, 6), "convergence after rollout " + limit + " 11 s 1 s"},
-		{"a percentile", tail(2, 2), tail(8, 9), "part: in the slowest sample, " + limit + " grew from 2 s to 9 s"},
+		{"not the longest", converges(1, 30), converges(11, 30.5), "part: the time for " + limit + " grew from 1 s to 11 s hint:"},
+		{
+			"two parts", converges(1, 5), converges(5, 15),
+			"part: the time for pulling images grew from 5 s to 15 s; the time for " + limit + " grew from 1 s to 5 s",
+		},
+		{"an improvement", converges(11, 5), converges(1, 6), "convergence after “rollout” " + limit + " 11 s 1 s"},
+		{"a percentile", tail(2, 2), tail(8, 9), "part: in the slowest sample, the time for " + limit + " grew from 2 s to 9 s"},
 		{"the slowest sample disagrees", tail(2, 20), tail(8, 9), ""},
-		{"a measure", measuresStartup(1), measuresStartup(5), "part: " + limit + " grew from 1 s to 5 s"},
+		{"a measure", measuresStartup(1), measuresStartup(5), "part: the time for " + limit + " grew from 1 s to 5 s"},
 		{"a measure that fails now", measuresStartup(1), measuresStartup(15), "start-up time of pods p90 " + limit + " 1 s 15 s"},
 		{"a small change", converges(10, 10), converges(10.2, 10), ""},
 		{"an old baseline", nil, converges(30, 10), ""},
@@ -130,7 +133,7 @@ func TestAProgramHasItsIdleTimeAndItsWork(t *testing.T) {
 			}
 		}
 	}
-	const name, end = "shop: simulated CPU time of kube-controller-manager ", " (1 seed), since step rollout"
+	const name, end = "shop: simulated CPU time of kube-controller-manager ", " (1 seed), since step “rollout”"
 	for work, want := range map[float64][]string{
 		1.5: {name + "without idle work is 50 % worse than in the baseline: 1.5 s, was 1 s" + end},
 		6.5: {

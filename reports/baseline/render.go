@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -11,31 +12,50 @@ import (
 )
 
 // headline is the result in a few words.
-func (r *Result) headline() string {
+func (r *Result) headline() string { return strings.Join(r.overall(), "; ") }
+
+// overall counts the regressions, or says in one or two sentences that there are none.
+func (r *Result) overall() []string {
 	if len(r.Problems) > 0 && !r.broke() {
-		return "nothing could be compared"
+		return []string{"nothing could be compared"}
 	}
 	if n := r.count(); n > 0 {
-		return layout.Count(n, "regression")
+		return []string{layout.Count(n, "regression")}
 	}
-	runs, changed, equal, figures := 0, 0, 0, 0
+	seeds, changed, equal, figures := 0, 0, 0, 0
 	for _, s := range r.Scenarios {
-		runs, changed, equal = runs+len(s.Seeds), changed+len(s.Changes), equal+len(s.Equal)
+		seeds, changed, equal = seeds+len(s.Seeds), changed+len(s.Changes), equal+len(s.Equal)
 		figures += len(s.figures)
 	}
-	if slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined) {
-		return fmt.Sprintf("redefined figures were not compared; no other is worse in %s", layout.Count(runs, "run"))
+	runs := layout.Count(seeds, "run")
+	switch work := r.moreWork(); {
+	case slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined):
+		return []string{"redefined figures were not compared", "no other is worse in " + runs}
+	case changed == 0 && figures > 0:
+		return []string{
+			"nothing is worse in " + runs,
+			layout.Count(figures, "figure") + " changed, which `fauxkube report diff --verbose` shows",
+		}
+	case changed == 0:
+		return []string{"all simulated metrics of " + runs + " are equal"}
+	case work != "":
+		return []string{"there is no regression in " + runs, "some metrics grew, because the new input asks for " + work}
 	}
-	if changed == 0 && figures > 0 {
-		return fmt.Sprintf("nothing is worse in %s; %s changed, which `fauxkube report diff --verbose` shows", layout.Count(runs, "run"), layout.Count(figures, "figure"))
+	return []string{
+		fmt.Sprintf("nothing is worse by more than %s in %s", percent(r.Threshold), runs),
+		fmt.Sprintf("%d of %d metrics changed, %d of them for the better", changed, changed+equal, r.improvements()),
 	}
-	if changed == 0 {
-		return fmt.Sprintf("all simulated metrics of %s are equal", layout.Count(runs, "run"))
+}
+
+func (r *Result) improvements() (n int) {
+	for _, s := range r.Scenarios {
+		for _, c := range s.Changes {
+			if c.isWorse(-c.Difference) {
+				n++
+			}
+		}
 	}
-	if work := r.moreWork(); work != "" {
-		return fmt.Sprintf("no regression in %s; some metrics grew, because the new input asks for %s", layout.Count(runs, "run"), work)
-	}
-	return fmt.Sprintf("nothing is worse by more than %s in %s; %d of %d metrics changed", percent(r.Threshold), layout.Count(runs, "run"), changed, changed+equal)
+	return n
 }
 
 // moreWork names the additional work that explains the largest worsening, or returns "".

@@ -28,7 +28,8 @@ func (r *Result) Sheet() *sheet.Sheet {
 
 // sheet returns only what the comparison has found. It leaves out the harms of the later runs.
 func (r *Result) sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Reason: r.reason(), Sections: r.changes()}
+	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Sections: r.changes()}
+	r.summarize(s)
 	if worst, found := r.worst(); found {
 		s.Harms = []sheet.Harm{worst}
 	}
@@ -59,24 +60,24 @@ func (r *Result) sheet() *sheet.Sheet {
 	return s
 }
 
-// reason is the headline with the worst regression and a changed winner.
-func (r *Result) reason() string {
-	text := r.headline()
+// summarize sets the first lines: the worst regression, a changed winner, and the number of regressions.
+func (r *Result) summarize(s *sheet.Sheet) {
+	all := r.overall()
+	s.Reason, s.Also = all[0], all[1:]
 	if worst, found := r.worst(); found && r.count() > 1 {
-		text += "; the worst: " + worst.Text
+		s.Reason, s.Also = worst.Text, []string{"this is the worst of " + r.headline()}
 	} else if found {
-		text += ": " + worst.Text
-	}
-	if r.isNamed() && len(r.OtherCosts) > 0 {
-		text = "with another cost table, " + text
+		s.Reason = worst.Text
 	}
 	switch winner := r.newWinner(); {
 	case winner == "":
-		return text
 	case r.Regressed():
-		return text + "; " + winner
+		s.Also = append(s.Also, winner)
 	default:
-		return winner + "; " + text
+		s.Lead(winner)
+	}
+	if len(r.OtherCosts) > 0 {
+		s.Also = append(s.Also, "the baseline was run with another cost table")
 	}
 }
 
@@ -87,13 +88,13 @@ func (r *Result) AddTo(s *sheet.Sheet) {
 		r.tabulateFailures(own)
 	}
 	if s.Status != sheet.Held && r.broke() { // The reason names the failure already.
-		own.Reason, own.Harms = r.headline(), nil
+		own.Reason, own.Also, own.Harms = "the suite has "+r.headline(), nil, nil
 	}
 	s.Harms = append(s.Harms, own.Harms...)
-	if reason := own.Subject + ": " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
-		s.Status, s.Reason = own.Status, reason+"; otherwise "+s.Reason
+	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
+		s.Status, s.Reason, s.Also = own.Status, reason, slices.Concat(own.Also, []string{"apart from that, " + s.Reason}, s.Also)
 	} else {
-		s.Reason += "; " + reason
+		s.Also = slices.Concat(s.Also, []string{reason}, own.Also)
 	}
 	if own.Status == sheet.Failed && !r.broke() { // A run that has broken has given its own verdict.
 		s.Status = sheet.Failed

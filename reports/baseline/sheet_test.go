@@ -41,9 +41,9 @@ func TestEveryWorsePercentileIsShown(t *testing.T) {
 	r.NameFiles("main/old.json", "branch/new.json")
 	text := onOneLine(t, r.Sheet(), 100)
 	for _, want := range []string{
-		"failed new.json against old.json: 5 regressions; the worst: p99.9 latency of step buy rose from 40 ms to 60 ms (50 % more), " +
+		"failed new.json against old.json: p99.9 latency of step “buy” rose from 40 ms to 60 ms (50 % more), " +
 			"and p50 from 24 ms to 34 ms",
-		"p50 latency of step buy 24 ms 34 ms 42 % more p90 latency of step buy 30 ms 40 ms 33 % more p99 latency",
+		"p50 latency of step “buy” 24 ms 34 ms 42 % more p90 latency of step “buy” 30 ms 40 ms 33 % more p99 latency",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in %s", want, text)
@@ -56,7 +56,7 @@ func TestEveryWorsePercentileIsShown(t *testing.T) {
 	if err := r.Page().WriteHTML(&page); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"<figcaption>latency of step buy<", "24 → 34 ms (+42 %)", "new.json, worse", "main/old.json"} {
+	for _, want := range []string{"<figcaption>latency of step “buy”<", "24 → 34 ms (+42 %)", "new.json, worse", "main/old.json"} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page lacks %q", want)
 		}
@@ -73,8 +73,8 @@ func TestHarmsThatTheBaselineHadTooAreNotGreen(t *testing.T) {
 		want string
 	}{
 		{answered(0, 0), sheet.Held, "all simulated metrics of 8 runs are equal"},
-		{answered(250, 0), sheet.Harmed, "but in the new report, 250 of 1,000 requests were lost"},
-		{with(stuck, 3), sheet.Harmed, "but in the new report, 1 of 8 runs did not hold"},
+		{answered(250, 0), sheet.Harmed, "; in the new report, 250 of 1,000 requests were lost"},
+		{with(stuck, 3), sheet.Harmed, "; in the new report, 1 of 8 runs did not hold"},
 	} {
 		r := Compare(runs(8, x.edit), runs(8, x.edit), DefaultThreshold)
 		if s := r.Sheet(); r.Regressed() || s.Tone() != x.tone || !strings.Contains(s.Heading(), x.want) {
@@ -85,7 +85,7 @@ func TestHarmsThatTheBaselineHadTooAreNotGreen(t *testing.T) {
 
 func TestTheHeadingNamesAProblem(t *testing.T) {
 	s := Compare(runs(8, nil), runs(8, func(r *reports.Report) { r.Latencies = nil }), DefaultThreshold).Sheet()
-	if want := "1 regression: shop no longer has all metrics of the baseline"; s.Heading() != want {
+	if want := "shop no longer has all metrics of the baseline"; s.Heading() != want {
 		t.Errorf("the heading is %q, want %q", s.Heading(), want)
 	}
 }
@@ -96,7 +96,7 @@ func TestChangesOfRunsThatFailedAreShown(t *testing.T) {
 		r.Expectations[0].Verdict = reports.Failed
 	})
 	r := Compare(runs(8, answered(0, 0)), after, DefaultThreshold)
-	want := "share of lost requests of step buy 0 % 25 % 25 points more"
+	want := "share of lost requests of step “buy” 0 % 25 % 25 points more"
 	if text := onOneLine(t, r.Sheet(), 100); !strings.Contains(text, want) || len(r.Page().Page.Beside) == 0 {
 		t.Errorf("no chart, or %q is not in %s", want, text)
 	}

@@ -48,6 +48,8 @@ func (c *Change) sentence() string {
 	case math.IsInf(share, 0) || math.IsNaN(share):
 	case share >= manyTimes:
 		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.shownName(), share+1)
+	case c.awaited != "":
+		text = fmt.Sprintf("“%s” took %s longer than in the baseline", c.awaited, percent(share))
 	default:
 		text = fmt.Sprintf("%s is %s worse than in the baseline", c.shownName(), percent(share))
 	}
@@ -64,6 +66,9 @@ func (c *Change) sentence() string {
 
 // brief is a short form of sentence, for a heading.
 func (c *Change) brief() string {
+	if share := c.share(c.Difference); c.awaited != "" && share > 0 && share < manyTimes {
+		return fmt.Sprintf("“%s” took %s longer", c.awaited, percent(share))
+	}
 	was, is := c.amounts()
 	verb := "rose"
 	if c.Difference < 0 {

@@ -33,7 +33,8 @@ func TestUnnamedStepsAreShownByWhatTheyDoAndKeepTheirKeys(t *testing.T) {
 	if data, err := json.Marshal(failed.Findings()[0]); err != nil || json.Unmarshal(data, &stored) != nil {
 		t.Fatal(err)
 	}
-	if text := shown.String() + stored.String(); derivedID.MatchString(text) || !strings.Contains(text, `convergence after "reboot node-0"`) {
+	text := shown.String() + stored.String()
+	if derivedID.MatchString(text) || !strings.Contains(text, `convergence after “reboot node-0”`) {
 		t.Errorf("a hash, or no title, in\n%s", text)
 	}
 	if got, want := summary.Tallies[0].Findings[0].Subject, `shop: convergence_seconds{fault="step-0123abcd"}`; got != want {

@@ -155,7 +155,7 @@ func (d plots) curveChart(scenario string, order []string, m *Metric) template.H
 			c.Series = append(c.Series, s)
 		}
 	}
-	if len(c.Series) == 0 {
+	if len(c.Series) == 0 || low == 0 && high == 0 {
 		return ""
 	}
 	c.X, c.Y = chart.Axis{From: first, To: last, Title: m.Axis}, chart.Around(low, high, "")

@@ -33,7 +33,10 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	all := strings.Join(lines, "\n") + html.UnescapeString(page.String())
-	for _, want := range []string{`middle cannot win, because it fails "few are lost" on 1 of 6 seeds.`, "cheap against dear in cost does not count", ">only dear passes every check, with", "2 autoscalers cannot win"} {
+	for _, want := range []string{
+		`middle cannot win, because it fails "few are lost" on 1 of 6 seeds.`, "cheap against dear in cost does not count",
+		">only dear passes every check<", "2 autoscalers cannot win",
+	} {
 		if !strings.Contains(all, want) {
 			t.Errorf("no %q in %q", want, lines)
 		}

@@ -345,13 +345,13 @@ func TestEachCandidateIsFirstComparedWithTheBaseline(t *testing.T) {
 
 func TestTheFirstLineNamesTheWinner(t *testing.T) {
 	for want, d := range map[string]*Document{
-		"good is better than bad by 2.11 points in fill at 50":                                  made(10, "bad", "good"),
-		"good is better than bad by 2.11 points in fill at 50, but has no clear lead over twin": made(10, "bad", "good", "twin"),
-		"no winner: good and twin do not differ in fill at 50":                                  made(10, "good", "twin"),
-		"no winner: 2 seeds can't tell good from bad in fill at 50":                             made(2, "good", "bad"),
-		"good reaches 90.2 % of the cluster in fill at 50 (median; from 90 to 90.4)":            made(10, "good"),
+		"good is better than bad in fill at 50: 90.2 % against 88.1 %":                                 made(10, "bad", "good"),
+		"good is better than bad in fill at 50: 90.2 % against 88.1 %; it has no clear lead over twin": made(10, "bad", "good", "twin"),
+		"no winner: good and twin do not differ in fill at 50":                                         made(10, "good", "twin"),
+		"no winner: 2 seeds can't tell good from bad in fill at 50":                                    made(2, "good", "bad"),
+		"good reaches 90.2 % of the cluster in fill at 50 (median; from 90 to 90.4)":                   made(10, "good"),
 	} {
-		if got := d.Sheet().Reason; got != want {
+		if got := d.Sheet().Heading(); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}

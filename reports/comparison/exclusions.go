@@ -2,6 +2,7 @@ package comparison
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -131,9 +132,19 @@ func (d *Document) whyExcluded(scenario, scheduler string) string {
 	case CodeRunsFail:
 		return d.fails(scenario, scheduler)
 	case CodePlacesLess:
-		return d.shortfall(scenario, d.first(scenario), scheduler, e.Than) + " than " + e.Than
+		return d.shortfall(scenario, d.first(scenario), scheduler, e.Than) + " than " + e.Than + d.rarely(scenario, scheduler)
 	case CodeTakesLonger:
 		return "is ahead of " + e.Than + " only because its runs take longer"
 	}
 	return ""
+}
+
+// rarely counts the seeds with which a scheduler has left work undone, if they are too few to show in the median. Otherwise it is empty.
+func (d *Document) rarely(scenario, scheduler string) string {
+	values := d.values(scenario, scheduler, d.first(scenario).Guard, nil)
+	some := slices.DeleteFunc(slices.Clone(values), func(x float64) bool { return x == 0 })
+	if len(some) == 0 || statistics.Median(values) > 0 {
+		return ""
+	}
+	return fmt.Sprintf(", with %d of %d seeds", len(some), len(values))
 }

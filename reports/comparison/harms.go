@@ -54,12 +54,14 @@ func (d prose) handicaps(scenario string) (all []sheet.Harm) {
 		return nil
 	}
 	for _, name := range d.candidates() {
-		text := d.where(scenario) + name + " " + d.whyExcluded(scenario, name)
+		h := sheet.Harm{Text: d.where(scenario) + name + " " + d.whyExcluded(scenario, name), InReason: len(d.Scenarios) == 1}
 		switch d.exclusion(scenario, name, d.first(scenario)).Code {
 		case CodeRunsFail:
-			all = append(all, sheet.Harm{Severity: sheet.FailedRuns, Size: float64(len(d.failingSeeds(scenario, name))), Text: text})
+			h.Severity, h.Size = sheet.FailedRuns, float64(len(d.failingSeeds(scenario, name)))
+			all = append(all, h)
 		case CodePlacesLess:
-			all = append(all, sheet.Harm{Severity: sheet.Loss, Text: text})
+			h.Severity = sheet.Loss
+			all = append(all, h)
 		}
 	}
 	return all
@@ -81,11 +83,8 @@ func (d prose) price(scenario string) []sheet.Harm {
 	}
 	verdict := func(m *Metric) Verdict { return d.pair(scenario, m.Name, winner, other) }
 	m := slices.MaxFunc(worse, func(a, b *Metric) int { return cmp.Compare(relativeSize(verdict(a)), relativeSize(verdict(b))) })
-	v, subject := verdict(m), winner
-	if len(d.Scenarios) == 1 { // The heading begins with its name.
-		subject = "it"
-	}
-	text := fmt.Sprintf("%s is worse in %s (%s against %s)", subject, m.Title+m.point(), m.Amount(v.MedianA), m.Amount(v.MedianB))
+	v := verdict(m)
+	text := fmt.Sprintf("%s is worse in %s (%s)", winner, m.Title+m.point(), m.against(v.MedianA, v.MedianB))
 	if len(worse) > 1 {
 		text += " and " + layout.Count(len(worse)-1, "other metric")
 	}
@@ -105,7 +104,7 @@ func (d prose) where(scenario string) string {
 	if len(d.Scenarios) == 1 {
 		return ""
 	}
-	return "in " + scenario + ", "
+	return "in “" + scenario + "”, "
 }
 
 // worseIn returns the metrics, other than the deciding one, in which a is worse than b.

@@ -27,11 +27,15 @@ func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
 		s, want := New(d.Header, d.Metrics, d.runs).Sheet(), ""
 		switch {
 		case failing != "":
-			want = failing + " fails"
+			want = failing + " cannot win: it fails"
 		case extra > 0:
-			want = "but it is worse in waste (15 against 10)"
+			want = "; cheap is worse in waste (15 against 10)"
 		}
-		if !strings.Contains(s.Heading(), want) || (s.Tone() == sheet.Done) != (want == "") {
+		top := s.Heading()
+		if len(s.Findings) > 0 {
+			top += "; " + s.Findings[0].Text
+		}
+		if !strings.Contains(top, want) || (s.Tone() == sheet.Done) != (want == "") {
 			rt.Fatalf("%s: %s; want %q", s.Tone(), s.Heading(), want)
 		}
 	})
@@ -39,7 +43,7 @@ func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
 
 func TestWorkThatAllCandidatesLeaveUndoneIsAHarm(t *testing.T) {
 	s := cheapAndDear(t, Metric{Name: "pending", Title: "pods pending", Better: Lower}, func(r *Run) { r.Measures[1].Value = 7 }).Sheet()
-	if want := "but cheap left work undone (pods pending: 7)"; !strings.HasSuffix(s.Heading(), want) || s.Tone() != sheet.Harmed {
+	if want := "; cheap left work undone (pods pending: 7)"; !strings.HasSuffix(s.Heading(), want) || s.Tone() != sheet.Harmed {
 		t.Errorf("%s: %s; want %q", s.Tone(), s.Heading(), want)
 	}
 }

@@ -27,6 +27,9 @@ func (m *Metric) withUnit(x float64, unit string) string {
 	if seconds, isTime := inSeconds(m.shown(x), unit); isTime && math.Abs(seconds) >= longTime || unit == "ms" && math.Abs(seconds) >= 1 {
 		return layout.Seconds(seconds)
 	}
+	if period, isMoney := strings.CutPrefix(unit, "$"); isMoney {
+		return layout.Dollars(m.shown(x)) + period
+	}
 	return strings.TrimSpace(m.Figure(x) + " " + unit)
 }
 
@@ -39,6 +42,11 @@ func (d *Document) MedianRow(scenario string, m *Metric, schedulers []string) []
 		if x := d.Summary(scenario, name, m.Name, m.JudgedAt); x != nil {
 			if cell = shown.value(x.Median); m.Simulated && d.assumesCost(name) {
 				cell += " assumed"
+			}
+			values := d.values(scenario, name, m.Name, m.JudgedAt)
+			isCount := m.Unit == "" && m.Better == Lower // A single seed can keep a candidate from winning.
+			if most := slices.Max(append([]float64{0}, values...)); x.Median == 0 && most > 0 && isCount {
+				cell += " (at worst " + shown.value(most) + ")"
 			}
 		}
 		row = append(row, cell)
@@ -66,9 +74,25 @@ func (d prose) rivals(scenario string) (all []string) {
 	return all
 }
 
-// headline names the winner of a scenario and its margin, or says why there is none.
-func (d prose) headline(scenario string) string {
-	m, eligible := d.first(scenario), d.eligible(scenario)
+// headline is the summary of a scenario in one line.
+func (d prose) headline(scenario string) string { return strings.Join(d.summary(scenario), "; ") }
+
+// summary names the winner of a scenario and its margin, or says why there is none. Further sentences qualify that.
+func (d prose) summary(scenario string) []string {
+	eligible := d.eligible(scenario)
+	if len(d.complete(scenario)) == 0 || len(eligible) < 2 {
+		return []string{d.withoutContest(scenario, eligible)}
+	}
+	all := d.contest(scenario, eligible)
+	if d.samples[scenario].exact {
+		all = append(all, "the result rests on one observation")
+	}
+	return all
+}
+
+// withoutContest is the summary if at most one candidate can win.
+func (d prose) withoutContest(scenario string, eligible []string) string {
+	m := d.first(scenario)
 	passing := slices.DeleteFunc(d.candidates(), func(s string) bool { return d.exclusion(scenario, s, m).Code == CodeRunsFail })
 	switch {
 	case len(d.complete(scenario)) == 0:
@@ -77,19 +101,48 @@ func (d prose) headline(scenario string) string {
 		return "no " + d.noun() + " passes every check of the scenario, so none wins"
 	case len(eligible) == 0:
 		return fmt.Sprintf("no %s that can win has been measured in %s", d.noun(), m.Title+m.point())
-	case len(eligible) > 1 && d.samples[scenario].exact:
-		return d.contest(scenario, eligible) + " (one observation)"
-	case len(eligible) > 1:
-		return d.contest(scenario, eligible)
 	}
-	value := m.Amount(d.Summary(scenario, eligible[0], m.Name, m.JudgedAt).Median) + " in " + m.Title + m.point()
+	winner := eligible[0]
 	switch {
 	case len(d.candidates()) == 1:
-		return eligible[0] + " reaches " + value + d.spread(scenario, eligible[0])
+		value := m.Amount(d.Summary(scenario, winner, m.Name, m.JudgedAt).Median)
+		return winner + " reaches " + value + " in " + m.Title + m.point() + d.spread(scenario, winner)
 	case len(passing) == 1:
-		return "only " + eligible[0] + " passes every check, with " + value
+		return "only " + winner + " passes every check"
 	}
-	return "only " + eligible[0] + " can win, with " + value
+	measured := slices.DeleteFunc(d.ranked(scenario, m), func(s string) bool { return !slices.Contains(passing, s) })
+	if len(measured) > 1 {
+		other := d.opponent(scenario, measured)
+		if v := d.pair(scenario, m.Name, winner, other); v.word() == "better" {
+			return m.Advantage(winner, other, v.MedianA, v.MedianB)
+		}
+	}
+	return winner + " wins, because no other " + d.noun() + " qualifies"
+}
+
+// Advantage says in a sentence that one candidate is better than another, and gives their medians.
+func (m *Metric) Advantage(winner, other string, better, worse float64) string {
+	margin := ""
+	const almostNothing = .01 // The margin would be rounded to 100 %.
+	if worse != 0 && better/worse >= almostNothing && m.Difference != "points" && m.Amount(better) != m.Amount(worse) {
+		margin = percent(100*math.Abs(better/worse-1)) + " "
+	}
+	if strings.HasPrefix(m.Unit, "$") && m.Better == Lower {
+		const format = "%s is %scheaper than %s: %s against %s"
+		return fmt.Sprintf(format, winner, margin, other, m.Amount(better), layout.Dollars(m.shown(worse)))
+	}
+	return fmt.Sprintf("%s is %sbetter than %s in %s: %s", winner, margin, other, m.Title+m.point(), m.against(better, worse))
+}
+
+// against writes two values in one unit, as a table does.
+func (m *Metric) against(a, b float64) string {
+	x, isTime := inSeconds(m.shown(a), m.Unit)
+	y, _ := inSeconds(m.shown(b), m.Unit)
+	if isTime && max(x, y) >= longTime {
+		return layout.Seconds(x) + " against " + layout.Seconds(y)
+	}
+	unit, _, _ := strings.Cut(m.Unit, " of ")
+	return m.withUnit(a, unit) + " against " + m.withUnit(b, unit)
 }
 
 // spread says that the value of a single candidate is a median, if its seeds differ. No table shows that.
@@ -111,26 +164,27 @@ func (d prose) opponent(scenario string, eligible []string) string {
 	return eligible[1]
 }
 
-// contest is the headline if several candidates can win.
-func (d prose) contest(scenario string, eligible []string) string {
+// contest is the summary if several candidates can win.
+func (d prose) contest(scenario string, eligible []string) []string {
 	m, leader, other, rivals := d.first(scenario), eligible[0], d.opponent(scenario, eligible), d.rivals(scenario)
 	v, title := d.pair(scenario, m.Name, leader, other), m.Title+m.point()
-	lead := fmt.Sprintf("better than %s by %s in %s", other, m.margin(&v), title)
+	lead := m.Advantage(leader, other, v.MedianA, v.MedianB)
 	switch {
 	case len(rivals) == 0 && len(eligible) > 2:
-		return leader + " is best, and " + lead
+		rest := slices.DeleteFunc(slices.Clone(eligible[1:]), func(name string) bool { return name == other })
+		return []string{lead, "it also beats " + list(rest)}
 	case len(rivals) == 0:
-		return leader + " is " + lead
+		return []string{lead}
 	case v.word() == "better":
-		return fmt.Sprintf("%s is %s, but has no clear lead over %s", leader, lead, list(rivals))
+		return []string{lead, "it has no clear lead over " + list(rivals)}
 	case v.word() == "worse":
-		return fmt.Sprintf("no winner: %s has the best median in %s, but seed by seed it is behind %s", leader, title, other)
+		return []string{fmt.Sprintf("no winner: %s has the best median in %s, but seed by seed it is behind %s", leader, title, other)}
 	case v.Excluded == reports.CodeRealProgram && d.isReal(leader):
-		return fmt.Sprintf("no winner: %s may lead %s in %s only because %s", leader, other, title, freeComputation)
+		return []string{fmt.Sprintf("no winner: %s may lead %s in %s only because %s", leader, other, title, freeComputation)}
 	case v.Decision == Equal:
-		return fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)
+		return []string{fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)}
 	}
-	return fmt.Sprintf("no winner: %s can't tell %s from %s in %s", layout.Count(v.Pairs, "seed"), leader, other, title)
+	return []string{fmt.Sprintf("no winner: %s can't tell %s from %s in %s", layout.Count(v.Pairs, "seed"), leader, other, title)}
 }
 
 // score is the headline of several scenarios.

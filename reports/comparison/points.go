@@ -86,19 +86,20 @@ func pointsOf(d *Document) pointsView {
 func (v pointsView) deciding() *Metric { return v.first(v.Scenarios[0].Name) }
 
 // result says in one sentence who is best where.
-func (v pointsView) result() string {
+func (v pointsView) result() []string {
 	unfit := v.where(func(p point) bool { return p.unfit > 0 })
 	if v.count(func(p point) bool { return p.unfit == 0 }) == 0 {
-		return "nothing to compare: some jobs do not fit " + unfit
+		return []string{"nothing to compare: some jobs do not fit " + unfit}
 	}
 	parts := v.winners()
 	if open := v.where(func(p point) bool { return p.unfit == 0 && p.winner == "" }); open != "" {
-		parts = append(parts, "no single winner "+open)
+		parts = append(parts, "there is no single winner "+open)
 	}
 	if unfit != "" {
 		parts = append(parts, "some jobs do not fit "+unfit)
 	}
-	return "in " + v.deciding().Title + v.deciding().point() + ", " + strings.Join(parts, "; ")
+	parts[0] = "in " + v.deciding().Title + v.deciding().point() + ", " + parts[0]
+	return parts
 }
 
 // winners has a clause for each candidate that wins somewhere, beginning with the one that does so most often.
@@ -201,7 +202,7 @@ func (v pointsView) pointNotes() []reports.Note {
 
 // brief has the result, a line for each point, and the notes.
 func (v pointsView) brief() string {
-	lines := []string{cmp.Or(v.Partial, v.result())}
+	lines := []string{cmp.Or(v.Partial, strings.Join(v.result(), "; "))}
 	for _, p := range slices.Concat(v.byCurve...) {
 		switch {
 		case p.unfit > 0:

@@ -74,13 +74,15 @@ func TestTheHeadingOfCurvesSaysWhoIsBestWhere(t *testing.T) {
 		{candidates: 2, nodes: []float64{8, 4, 2, 1}, want: in + "sjf is best at nodes=4,8; some jobs do not fit at nodes=1,2"},
 		{
 			candidates: 4, nodes: []float64{4, 8, 16},
-			want: in + "sjf is best at nodes=4; <drf> is best at nodes=8; no single winner at nodes=16",
+			want: in + "sjf is best at nodes=4; <drf> is best at nodes=8; there is no single winner at nodes=16",
 		},
 		{candidates: 1, nodes: []float64{2, 8, 16}, want: in + "fifo reaches 0 s to 400 s; some jobs do not fit at nodes=2"},
 		{candidates: 2, nodes: []float64{1, 2}, want: "nothing to compare: some jobs do not fit at every point", undecided: true},
 	} {
 		d := onCurves(fourCandidates[:test.candidates], []float64{1}, test.nodes...)
-		if got := d.Sheet().Reason; got != test.want || !strings.HasPrefix(d.Brief(), got+"\n") || d.Decided() == test.undecided {
+		s := d.Sheet()
+		got := strings.Join(append([]string{s.Reason}, s.Also...), "; ")
+		if got != test.want || !strings.HasPrefix(d.Brief(), got+"\n") || d.Decided() == test.undecided {
 			t.Errorf("got %q, want %q; decided: %t\n%s", got, test.want, d.Decided(), d.Brief())
 		}
 	}
@@ -104,7 +106,7 @@ func TestCurvesLeaveOutPointsAtWhichJobsDoNotFit(t *testing.T) {
 	page := pageOf(t, d)
 	checkText(t, "page", page, []string{
 		"Mean waiting time, s, by nodes with load x1: medians, with 95 % intervals. The scale is logarithmic",
-		"&lt;drf&gt;, nodes=8 load=x1: 100 s", "GPU use", "Cost, $", "by nodes with load x2", "<details><summary>Mean waiting time",
+		"&lt;drf&gt;, nodes=8 load=x1: 100 s", "GPU use", "Cost, $", "by nodes with load x2", "charts</summary>\n<h2>Mean waiting time",
 	}, []string{"<drf>", "nodes=2 load=x1:", "NaN"})
 	checkText(t, "brief", d.Brief(), []string{"nodes=2 load=x1: 12 jobs do not fit", "nodes=4 load=x1: backfill cannot win"}, nil)
 	back, err := Decode(bytes.NewReader(d.JSON()))

@@ -12,7 +12,11 @@ import (
 
 // sheet has a table for each curve. The details of the points are folded.
 func (v pointsView) sheet(drawn bool) *sheet.Sheet {
-	s := &sheet.Sheet{Status: v.status(), Subject: layout.Count(len(v.Scenarios), "point"), Reason: cmp.Or(v.Partial, v.result())}
+	s := &sheet.Sheet{Status: v.status(), Subject: layout.Count(len(v.Scenarios), "point"), Reason: v.Partial}
+	if v.Partial == "" {
+		all := v.result()
+		s.Reason, s.Also = all[0], all[1:]
+	}
 	s.Extent, s.Digest = v.extent(), v.Outcome
 	if v.Partial == "" && v.Decided() {
 		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.EvenQuiet, Lines: v.next()})

@@ -2,6 +2,7 @@ package comparison
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -45,7 +46,7 @@ func TestFreeComputationWinsNothing(t *testing.T) {
 		if err := d.WriteTerminal(&out, 200, false); err != nil {
 			t.Fatal(err)
 		}
-		text := out.String()
+		text := regexp.MustCompile(`\d+ % better`).ReplaceAllString(out.String(), "better")
 		if !strings.Contains(text, "shop: "+c.want) || strings.Contains(text, "These leads of fork do not count") != (c.want == free) {
 			t.Errorf("%s: want %q in\n%s", c.name, c.want, text)
 		}

@@ -52,7 +52,7 @@ func TestAStoredComparisonSaysWhichPartGrewAndWhichSettingsDiffer(t *testing.T) 
 	text := shownText(t, stored)
 	want := "Why slow takes 9 s longer: 9 s more in the rate limit (clientConnection.qps). " +
 		"Settings of slow against fast: clientConnection.qps 2, not 50."
-	if !strings.Contains(text, want) || strings.Contains(text, "never acted") {
+	if !strings.Contains(text, want) || strings.Contains(text, "had no effect") {
 		t.Errorf("got %s", text)
 	}
 }
@@ -76,7 +76,7 @@ func TestOnlyADifferenceThatMayMatterAsksForSeeds(t *testing.T) {
 
 func TestLongTimesHaveMinutes(t *testing.T) {
 	text := shownText(t, timed(func(r *Run) float64 { return map[string]float64{"fast": 60, "slow": 966}[r.Scheduler] }))
-	for _, want := range []string{"by 15m6s (94 %)", "Convergence (lower is better)", "fast 60 s reference", "slow 16m6s +15m6s worse"} {
+	for _, want := range []string{"60 s against 16m6s", "Convergence (lower is better)", "fast 60 s reference", "slow 16m6s +15m6s worse"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in %s", want, text)
 		}

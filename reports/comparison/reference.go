@@ -27,6 +27,6 @@ func (d prose) againstReference(scenario string) []string {
 		}
 		change = m.margin(&Verdict{Difference: difference, MedianB: before.Median}) + direction
 	}
-	return []string{fmt.Sprintf("%s: %s%s in the cluster as it was imported, and %s with %s: %s.",
-		capital(m.Title), m.Figure(before.Median), m.unit(), m.Figure(after), eligible[0], change)}
+	return []string{fmt.Sprintf("%s: %s in the cluster as it was imported, and %s with %s: %s.",
+		capital(m.Title), m.Amount(before.Median), m.Amount(after), eligible[0], change)}
 }

@@ -64,7 +64,7 @@ func TestTheAdvisedSeedsCanDecideAmongManyCandidates(t *testing.T) {
 	if text := allFormats(t, drawn(1, 5, means...)); !strings.Contains(text, "it takes at least 6") || strings.Contains(text, "is better than") {
 		t.Error(text)
 	}
-	if got := drawn(1, 6, means...).Sheet().Reason; !strings.HasPrefix(got, "l is best") {
+	if got := drawn(1, 6, means...).Sheet().Heading(); !strings.HasPrefix(got, "l is ") || !strings.Contains(got, "it also beats") {
 		t.Error(got)
 	}
 }
@@ -91,7 +91,7 @@ func TestOneObservationHasNoIntervalAndNoP(t *testing.T) {
 	}
 	for _, d := range []*Document{exact(1), exact(10), repeated} {
 		d = New(d.Header, d.Metrics, d.runs)
-		if got := d.Sheet().Reason; !strings.HasPrefix(got, "pack is better than spread") || !strings.HasSuffix(got, "(one observation)") {
+		if got := d.Sheet().Heading(); !strings.HasPrefix(got, "pack is 50 % cheaper") || !strings.Contains(got, "one observation") {
 			t.Error(got)
 		}
 		if found := regexp.MustCompile(`interval|"(low|high|p|p_corrected)": [^n]| p |\bcorrected|signed-rank|--seeds`).FindString(allFormats(t, d)); found != "" {

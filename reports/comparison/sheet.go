@@ -41,7 +41,9 @@ func (d view) sheet(drawn bool) *sheet.Sheet {
 	s := &sheet.Sheet{Status: d.status(), Subject: layout.Count(len(d.Scenarios), "scenario"), Reason: d.score(), Digest: d.Outcome}
 	s.Extent = d.extent()
 	if len(d.Scenarios) == 1 {
-		s.Subject, s.Reason = d.Scenarios[0].Name, d.headline(d.Scenarios[0].Name)
+		s.Subject = d.Scenarios[0].Name
+		summary := d.summary(s.Subject)
+		s.Reason, s.Also = summary[0], summary[1:]
 	} else if d.Partial == "" {
 		each := sheet.Section{Shown: sheet.EvenQuiet}
 		for _, x := range d.Scenarios {
@@ -50,7 +52,7 @@ func (d view) sheet(drawn bool) *sheet.Sheet {
 		s.Sections = append(s.Sections, each)
 	}
 	if d.Partial != "" {
-		s.Reason = d.Partial
+		s.Reason, s.Also = d.Partial, nil
 	} else if d.Decided() {
 		s.Sections = append(s.Sections, sheet.Section{Shown: sheet.EvenQuiet, Lines: d.next()}) // It must not be lost below the tables.
 	}

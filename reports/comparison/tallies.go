@@ -91,7 +91,7 @@ func (d *Document) sameBehaviorNote(scenario, scheduler string) string {
 	if !slices.Contains(measured, scheduler) {
 		return ""
 	}
-	const advice = "what distinguishes them never acted. Compare them on a scenario that exercises it"
+	const advice = "their differences had no effect. Compare them on a scenario in which these matter"
 	own := d.runsOf(scenario, scheduler)
 	for _, other := range d.Schedulers[:slices.Index(d.Schedulers, scheduler)] {
 		switch others := d.runsOf(scenario, other); {

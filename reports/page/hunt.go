@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
 )
 
@@ -103,8 +102,7 @@ func (h *Hunt) Headline() string {
 	case h.Idle != "":
 		return h.Idle
 	case len(h.Findings) > 0:
-		const how = "but only beyond the fault limit or in ways that the hunt was told to accept"
-		return layout.Count(len(h.Findings), "thing") + " broke, " + how
+		return "all failures are beyond the fault limit, or accepted"
 	}
 	return "nothing broke"
 }

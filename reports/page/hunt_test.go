@@ -13,7 +13,7 @@ import (
 
 // What goes beyond the budget is no failure, and a hunt without any fault is no success.
 func TestHuntsAreJudged(t *testing.T) {
-	const excused = "1 thing broke, but only beyond the fault limit or in ways that the hunt was told to accept"
+	const excused = "all failures are beyond the fault limit, or accepted"
 	for _, x := range []struct {
 		hunt     Hunt
 		failed   bool

@@ -77,7 +77,8 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		}
 		part := g.shown.Sheet()
 		if part.ID = fmt.Sprint("run-", slices.Index(runs, g.shown)+1); g.state == "worse" {
-			part.Status, part.Reason = sheet.Failed, "everything held, but it has become worse: "+compared.Worse(g.shown)
+			part.Status = sheet.Failed
+			part.Lead(compared.Worse(g.shown))
 		}
 		shortenFindings(part)
 		g.illustrate(part, compared)

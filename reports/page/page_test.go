@@ -99,7 +99,7 @@ func TestBaseline(t *testing.T) {
 	if err := Write(&b, run(15), baseline.Compare(run(10), run(15), baseline.DefaultThreshold)); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"baseline: 1 regression", "start-up time of pods p95 is 50 % worse",
+	for _, want := range []string{"compared with the baseline, ", "start-up time of pods p95 is 50 % worse",
 		"change from baseline: 50 % more, was 10 s<",
 		`<span class="badge failed">failed</span>`} {
 		if !strings.Contains(b.String(), want) {
@@ -195,7 +195,7 @@ func TestRequestsOverTime(t *testing.T) {
 	r.TrafficHistory = &reports.History{Width: 4, Lines: []reports.Line{{Name: reports.LineLost, Low: lost, High: lost}}}
 	first := firstScreen(written(t, r))
 	for _, want := range []string{
-		"step ask lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
+		"step “ask” lost 7 of 100 requests", "a pod received nothing", `class="bar" style="left:10%;width:20%"`,
 		"7 requests failed, up to 1.75/s", "M0.0 100.0H200.0V12.5H300.0V100.0H1000.0",
 	} {
 		if !strings.Contains(first, want) {

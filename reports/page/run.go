@@ -146,9 +146,6 @@ func objectives(run *reports.Report, compared *baseline.Result) (all []objective
 		}
 		all = append(all, o)
 	}
-	for _, n := range run.NotMeasured() {
-		all = append(all, objective{Name: n.Subject, State: stateOf(reports.NotSeen), Note: n.Message})
-	}
 	sorting.Stable(all, func(a, b objective) int { return order(a.State) - order(b.State) })
 	return all
 }

@@ -7,17 +7,19 @@ import (
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
 
-// Harm is something bad that has happened, whether or not it decides the status. The first line names the worst harm of a sheet, and
+// Harm is something bad that has happened, whether or not it decides the status. The Summary names the worst harm of a sheet, and
 // a sheet with any harm is not green.
 type Harm struct {
 	Severity Severity `json:"severity"`
 	// Size orders the harms of one severity in one sheet. The largest is the worst. It is the duration in seconds for an Outage.
 	// A harm whose size cannot be compared with the others has 0, so that it hides none of them.
 	Size float64 `json:"size"`
-	// Text is a clause that can follow "but", such as "1,200 of 4,800 requests were lost".
+	// Text is a sentence, such as "1,200 of 4,800 requests were lost".
 	Text string `json:"text"`
-	// InReason says that the sheet's Reason names this very harm, so that the heading need not repeat it.
+	// InReason says that the sheet's Reason or a finding names this very harm, so that the Summary need not repeat it.
 	InReason bool `json:"-"`
+	// Unpreventable says that no manifest can prevent it, as with the requests that go to a node which has just been lost.
+	Unpreventable bool `json:"-"`
 }
 
 // Severity orders kinds of harm. A higher one is worse.
@@ -55,13 +57,14 @@ func (s *Sheet) WorstHarm() (Harm, bool) {
 }
 
 // headingHarms returns the worst harm of each severity, and a Degradation only if nothing is worse. One severity is not enough,
-// because an outage of a second may matter less than the loss of half of all requests.
+// because an outage of a second may matter less than the loss of half of all requests. An unpreventable harm hides no other.
 func (s *Sheet) headingHarms() []Harm {
-	all := WorstOfEach(s.Harms)
-	if last := len(all) - 1; last > 0 && all[last].Severity == Degradation {
-		return all[:last]
+	preventable := WorstOfEach(slices.DeleteFunc(slices.Clone(s.Harms), func(h Harm) bool { return h.Unpreventable }))
+	if last := len(preventable) - 1; last > 0 && preventable[last].Severity == Degradation {
+		preventable = preventable[:last]
 	}
-	return all
+	others := slices.DeleteFunc(WorstOfEach(s.Harms), func(h Harm) bool { return !h.Unpreventable })
+	return append(preventable, others...)
 }
 
 // Tone is the status that decides the colour: Harmed for a result that has not failed, but has harms or defects.

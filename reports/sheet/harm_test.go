@@ -15,15 +15,15 @@ func TestHeadingNamesTheWorst(t *testing.T) {
 	named := Harm{Severity: Outage, Size: 1, Text: "db is down", InReason: true}
 	defect := []Note{{Role: Defect, Warning: true, Brief: "a hook is missing"}}
 	for want, s := range map[string]Sheet{
-		"held: fine":                                            {Status: Held},
-		"harmed: fine, but it is slow":                          {Status: Done, Harms: []Harm{slow}},
-		"harmed: fine, but many are lost":                       {Status: Held, Harms: []Harm{few, slow, many}},
-		"harmed: fine, but web is down, and many are lost":      {Status: Held, Harms: []Harm{few, many, down}},
-		"harmed: fine, but a hook is missing":                   {Status: Held, Notes: defect},
-		"harmed: fine, but few are lost, and a hook is missing": {Status: Held, Harms: []Harm{few}, Notes: defect},
-		"harmed: fine":                                          {Status: Held, Harms: []Harm{down, named}},
-		"failed: fine; also, few are lost":                      {Status: Failed, Harms: []Harm{named, few}, Notes: defect},
-		"not decided: fine, but few are lost":                   {Status: Undecided, Harms: []Harm{few}},
+		"held: fine":                                    {Status: Held},
+		"harmed: fine; it is slow":                      {Status: Done, Harms: []Harm{slow}},
+		"harmed: fine; many are lost":                   {Status: Held, Harms: []Harm{few, slow, many}},
+		"harmed: fine; web is down; many are lost":      {Status: Held, Harms: []Harm{few, many, down}},
+		"harmed: fine; a hook is missing":               {Status: Held, Notes: defect},
+		"harmed: fine; few are lost; a hook is missing": {Status: Held, Harms: []Harm{few}, Notes: defect},
+		"harmed: fine":                                  {Status: Held, Harms: []Harm{down, named}},
+		"failed: fine; few are lost":                    {Status: Failed, Harms: []Harm{named, few}, Notes: defect},
+		"not decided: fine; few are lost":               {Status: Undecided, Harms: []Harm{few}},
 	} {
 		if s.Reason = "fine"; string(s.Tone())+": "+s.Heading() != want {
 			t.Errorf("%s: %s, want %s", s.Tone(), s.Heading(), want)
@@ -78,7 +78,7 @@ func TestNoRenderingHidesTheWorstHarm(t *testing.T) {
 		if len(worst) > 1 {
 			delete(worst, Degradation)
 		}
-		for output, end := range map[string]string{terminal: "\n\n", page: "</h1>", render(t, s.WriteMarkdown): "\n"} {
+		for output, end := range map[string]string{terminal: "\n\n", page: `<div class="first-screen`, render(t, s.WriteMarkdown): "###"} {
 			heading, _, _ := strings.Cut(output, end)
 			for _, text := range worst {
 				if !strings.Contains(strings.Join(strings.Fields(heading), " "), text) {

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -48,23 +49,58 @@ var page = sync.OnceValue(func() *template.Template {
 		"exact":    layout.Printable,
 		"count":    layout.Count,
 		"headline": (*Sheet).headline,
-		"reason":   (*Sheet).Heading,
+		"reason":   (*Sheet).firstSentence,
+		"also":     (*Sheet).otherSentences,
+		"findings": (*Sheet).unrepeated,
+		"body":     (*Sheet).body,
 		"extent":   (*Sheet).extent,
 		"defects":  (*Sheet).defects,
 		"warnings": (*Sheet).warnings,
 		"gaps":     (*Sheet).gaps,
-		"gapLine":  func(s *Sheet) string { return s.gapLine(unlimited) },
+		"gapTitle": (*Sheet).gapTitle,
 		"details":  (*Sheet).details,
 		"title":    (*Finding).title,
 		"facts":    (*Finding).facts,
 		"filled":   filled,
 		"join":     strings.Join,
-		"inPage":   func(s Section) bool { return s.Shown != AsText && (s.hasText() || len(s.Charts)+len(s.HTML) > 0) },
-		"folded":   func(s Section) bool { return s.Shown == Folded },
+		"inPage":   isInPage,
+		"folded":   isFolded,
 		"classOf":  func(s Status) string { return classes[s] },
 		"columns":  columnClasses,
 	}).Parse(pageText))
 })
+
+func isInPage(s Section) bool {
+	return s.Shown != AsText && (s.hasText() || len(s.Charts)+len(s.HTML) > 0)
+}
+
+func isFolded(s Section) bool { return s.Shown == Folded }
+
+// body is what follows the first screen of a page.
+type body struct {
+	Sections []Section
+	// Appendix is folded as a whole.
+	Appendix []Section
+}
+
+// body gathers the folded sections in the appendix if there are more than a few.
+func (s *Sheet) body() body {
+	const few = 3
+	all := slices.DeleteFunc(slices.Concat(s.Page.Before, s.Sections, s.Page.After), func(x Section) bool { return !isInPage(x) })
+	var b body
+	for _, section := range all {
+		if isFolded(section) {
+			section.Shown = InPage
+			b.Appendix = append(b.Appendix, section)
+		} else {
+			b.Sections = append(b.Sections, section)
+		}
+	}
+	if len(b.Appendix) <= few {
+		return body{Sections: all}
+	}
+	return b
+}
 
 var classes = map[Status]string{Held: "held", Done: "held", Failed: "failed", Undecided: "undecided", Harmed: "harmed"}
 

@@ -12,7 +12,7 @@ type limits struct {
 	rows, warning int
 	// harmful is the number of rows that show harm, which a section keeps even if it has no room for others.
 	harmful int
-	// defects is the number of defects of each code.
+	// defects is the number of defects of each code, and of the lines about what was not checked.
 	defects int
 	// spaced puts an empty line between findings.
 	spaced bool

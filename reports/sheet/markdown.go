@@ -13,10 +13,10 @@ import (
 func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	var m markdown
 	m.block("## "+string(s.Status)+": %s", s.headline())
+	m.section(&Section{Lines: Lines(s.otherSentences()...)})
 	m.block("> %s", s.Question)
 	m.warnings(s)
-	for i := range s.Findings {
-		f := &s.Findings[i]
+	for i, f := range s.unrepeated(s.Findings) {
 		m.block(fmt.Sprintf("### %d. %%s", i+1), f.title())
 		for _, link := range f.Chain {
 			m.block("%s", link)
@@ -53,13 +53,13 @@ func (m *markdown) block(format, text string) {
 
 func (m *markdown) warnings(s *Sheet) {
 	for _, n := range s.withRole(Defect) {
-		m.block("**Defect:** %s", n.Text)
+		m.block("**Defect:** %s", n.title())
 	}
 	for _, same := range s.warnings() {
 		m.block("**Warning:** %s", strings.Join(same.Texts, "; "))
 	}
 	if gaps := s.gaps(); len(gaps) > 0 {
-		m.folded(Section{Title: s.gapLine(unlimited), Lines: Lines(gaps...)})
+		m.folded(Section{Title: s.gapTitle(), Lines: Lines(gaps...)})
 	}
 }
 

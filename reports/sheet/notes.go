@@ -19,7 +19,7 @@ type Note struct {
 	// Listing says that all lines of a warning but the first are for copying. A terminal neither wraps nor shortens them.
 	Listing bool
 	Role    Role
-	// Brief names a defect in the first line, after "but".
+	// Brief is a short sentence that stands for a defect in the Summary, and for an assumption in the short form.
 	Brief string
 	// Rank orders the notes of one role, other than Plain. The lowest comes first.
 	Rank int
@@ -33,9 +33,9 @@ type Role int
 // Values of Role.
 const (
 	Plain       Role = iota
-	Defect           // a warning that stands before all others. The first line names the worst, unless it names a failure
+	Defect           // a warning that stands before all others. The Summary names the worst, unless it names a failure
 	KnownDefect      // a detail that is counted with the extent
-	Unchecked        // a warning that shares one line with those of this role and the next
+	Unchecked        // a warning of which the short form has only the Brief, as with the next role
 	Assumed
 )
 
@@ -111,7 +111,7 @@ func (s *Sheet) details() (all []string) {
 	return all
 }
 
-// gaps returns the texts of the warnings that share one line.
+// gaps returns the texts of the warnings about what was not checked, or was assumed.
 func (s *Sheet) gaps() (texts []string) {
 	for _, n := range s.withRole(Unchecked, Assumed) {
 		texts = append(texts, n.Text)
@@ -119,32 +119,30 @@ func (s *Sheet) gaps() (texts []string) {
 	return texts
 }
 
-// gapLine names as many codes of the gaps as fit a width, and counts the others. What was not checked gets the room first.
-func (s *Sheet) gapLine(width int) string {
-	unchecked, assumed := byCode(s.withRole(Unchecked)), byCode(s.withRole(Assumed))
-	for n := len(unchecked) + len(assumed); ; n-- {
-		line := clauses(codesOf("not checked", unchecked, n), codesOf("assumed", assumed, n-len(unchecked)))
-		if n <= 1 || layout.Width(line) <= width {
-			return layout.Cut(layout.OneLine(line), width)
-		}
-	}
+// gapLines is the short form of the gaps. What was not checked can hide more than an assumption, so it may have more lines.
+func (s *Sheet) gapLines(unchecked int) []string {
+	return slices.Concat(briefs("not checked", s.withRole(Unchecked), unchecked), briefs("assumed", s.withRole(Assumed), 1))
 }
 
-// codesOf names at most n warnings after a label, and counts the others.
-func codesOf(label string, all []warning, n int) string {
-	if len(all) == 0 {
-		return ""
+// gapTitle is the title under which the gaps are folded.
+func (s *Sheet) gapTitle() string { return clauses(s.gapLines(1)...) }
+
+// briefs has a line for the first note of each of the first n codes. The last line counts the other notes.
+func briefs(label string, notes []Note, n int) (lines []string) {
+	shown := map[string]bool{}
+	for _, note := range notes {
+		if shown[note.Code] || len(lines) == n {
+			continue
+		}
+		shown[note.Code] = true
+		text := cmp.Or(note.Brief, note.Text)
+		if !strings.HasPrefix(text, label) { //wording:allow It only avoids saying the same twice.
+			text = label + ": " + text
+		}
+		lines = append(lines, text)
 	}
-	if n <= 0 {
-		return label + ": " + layout.Count(len(all), "thing")
+	if rest := len(notes) - len(lines); rest > 0 {
+		lines[len(lines)-1] += fmt.Sprintf(", and %d more", rest)
 	}
-	var codes []string
-	for _, w := range all[:min(n, len(all))] {
-		codes = append(codes, w.code)
-	}
-	text := label + ": " + strings.Join(codes, ", ")
-	if n < len(all) {
-		text += fmt.Sprintf(" and %d more", len(all)-n)
-	}
-	return text
+	return lines
 }

@@ -1,7 +1,7 @@
 // Package sheet is the result of a command as people read it. A command builds one Sheet, and the terminal, Markdown, HTML and CSV are
 // renderings of it.
 //
-// Every sheet has the same order: the verdict with its reason, the findings by harm, further sections, the defects, the other
+// Every sheet has the same order: the verdict with its reason, the findings by harm, the defects, further sections, the other
 // warnings, and what to do next.
 // Builders pass whole texts and all rows. The terminal shortens them until they fit one screen, and leaves out the least harmful
 // first. The other formats keep everything.
@@ -19,8 +19,12 @@ type Sheet struct {
 	// The first line has the Status, the Subject that was tried, and the Reason for the status.
 	Status          Status
 	Subject, Reason string
-	// Harms are the bad things that have happened, in any order. The first line names the worst ones after the Reason.
+	// Also has further sentences, each of which gets a line of its own.
+	Also []string
+	// Harms are the bad things that have happened, in any order. The Summary names the worst ones.
 	Harms []Harm
+	// HarmFirst says that the Reason only counts what has held. The worst harm or defect then takes the first line.
+	HarmFirst bool
 	// Question is what the user wanted to know, such as the description of a scenario.
 	Question string
 	// Findings has one entry for each cause, the most harmful first.
@@ -74,6 +78,9 @@ const (
 	NotTried = "not tried" // a change that may help
 	Hint     = "hint"      // a way to find out more
 )
+
+// Cause is the label of the fact that says why there is a finding.
+const Cause = "cause"
 
 // Fact is a sentence or a command with a short label, such as "change" or "repeat with". A command is never wrapped or cut.
 type Fact struct {

@@ -101,7 +101,7 @@ func TestALongErrorIsWholeWhereThereIsRoom(t *testing.T) {
 func TestTextStaysText(t *testing.T) {
 	const x = "=<img src=x>\x1b[2J"
 	s := &Sheet{
-		Status: Held, Subject: x, Reason: x, Question: x, Extent: x, Next: []Fact{Repeat(x)},
+		Status: Held, Subject: x, Reason: x, Also: []string{x + "2"}, Question: x, Extent: x, Next: []Fact{Repeat(x)},
 		Notes: []Note{
 			{Code: x, Text: x, Warning: true},
 			{Code: x, Text: x},

@@ -73,20 +73,26 @@ type terminal struct {
 
 func (t *terminal) sheet(s *Sheet) {
 	t.verdict(s)
-	for i := range s.Findings[:min(len(s.Findings), t.findings)] {
-		t.finding(i, &s.Findings[i])
+	findings := s.Findings
+	if !t.omitted { // The first line is whole.
+		findings = s.unrepeated(findings)
+	}
+	for i := range findings[:min(len(findings), t.findings)] {
+		t.finding(i, &findings[i])
 	}
 	if more := len(s.Findings) - t.findings; more > 0 {
 		t.add("and " + layout.Count(more, "more cause"))
 		t.omitted = true
 	}
-	for i := range s.Sections {
-		t.section(&s.Sections[i])
-	}
 	t.apart = true
 	for _, same := range s.defects() {
 		t.defect(same)
 	}
+	before := len(t.out)
+	for i := range s.Sections {
+		t.section(&s.Sections[i])
+	}
+	t.apart = t.apart || len(t.out) > before
 	for _, same := range s.warnings() {
 		t.warn(same, "warning: ")
 	}
@@ -129,16 +135,15 @@ func (t *terminal) verdict(s *Sheet) {
 		short.Subject = layout.Shorten(layout.OneLine(s.Subject), t.text/2)
 	}
 	lines := t.first
-	if len(s.Harms) > 0 && !t.Verbose { // The reason gives way to the harms, which are never cut.
-		if !s.hasHarmInReason() {
-			short.Reason = layout.Cut(layout.OneLine(s.Reason), t.first*t.text*2/3)
-		}
-		needed := labelled(short.Subject, short.continued(short.Reason, short.harmClauses()))
-		lines = max(lines, len(layout.Wrap(needed+" …", word+"  ", "  ", t.text))+min(len(short.defectClause()), 1))
+	if s.firstSentence() != s.Reason || slices.ContainsFunc(s.Harms, func(h Harm) bool { return h.InReason }) {
+		lines = unlimited // A harm is never cut.
 	}
 	t.wrap(cmp.Or(short.headline(), "no result"), word+"  ", "  ", lines)
 	if t.Color {
 		t.out[0] = "\x1b[" + cmp.Or(colors[s.Tone()], "33") + "m" + word + "\x1b[0m" + strings.TrimPrefix(t.out[0], word)
+	}
+	for _, text := range s.otherSentences() {
+		t.wrap(text, "  - ", "    ", unlimited)
 	}
 	if t.Verbose || !t.Quiet && len(s.Findings) == 0 {
 		t.wrap(s.Question, "", "", t.lines)
@@ -303,13 +308,15 @@ func (t *terminal) defect(w warning) {
 	}
 }
 
-// gaps adds the line that assumptions share, or all of them in full.
+// gaps adds the short form of assumptions, or all of them in full.
 func (t *terminal) gaps(s *Sheet) {
 	switch texts := s.gaps(); {
 	case t.Verbose:
 		t.warn(warning{Texts: texts}, "warning: ")
 	case len(texts) > 0:
-		t.add(s.gapLine(t.text))
+		for _, line := range s.gapLines(t.defects) {
+			t.wrap(line, "", "  ", max(t.warning, 2))
+		}
 		t.omitted = true
 	}
 }

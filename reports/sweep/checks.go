@@ -83,10 +83,10 @@ func declaredChecks(runs []*reports.Report) []*Check {
 		}
 		for i := range r.Measures {
 			m := &r.Measures[i]
-			if title := m.Metric + ", " + m.Bound; i == len(measures) {
+			if title := r.NameSteps(m.Title()) + ", " + m.Bound; i == len(measures) {
 				measures = append(measures, &Check{Source: reports.SourceMeasure, Title: title, row: i})
 			} else if measures[i].Title != title { // The bound is what varies.
-				measures[i].Title = m.Metric
+				measures[i].Title = r.NameSteps(m.Title())
 			}
 		}
 	}

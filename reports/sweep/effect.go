@@ -145,7 +145,7 @@ func (d *Document) effectText(prefix string) string {
 	return fmt.Sprintf(format, c.Title, c.Median(from), prefix+e.From, c.Median(to), e.To)
 }
 
-// stateEffect adds the largest effect to a sheet's reason, and reports whether it has. Call it before notes are added.
+// stateEffect adds the largest effect to a sheet's first lines, and reports whether it has.
 func (o *overview) stateEffect(s *sheet.Sheet) bool {
 	worst, harmed := s.WorstHarm()
 	switch {
@@ -153,17 +153,13 @@ func (o *overview) stateEffect(s *sheet.Sheet) bool {
 		return false
 	case o.Effect == nil:
 		if s.Status == sheet.Held && !harmed && o.knowsAllFigures() {
-			s.Reason += ", and no main figure changes clearly"
+			s.Also = append(s.Also, "no main figure changes clearly")
 		}
 		return false
-	case harmed && worst.Severity > sheet.Degradation:
-		s.Reason = s.Heading() + "; " + o.effectText(o.Name+"=")
+	case s.Status != sheet.Held, harmed && worst.Severity > sheet.Degradation:
+		s.Also = append(s.Also, o.effectText(o.Name+"="))
 	default:
-		s.Reason += ", and " + o.effectText("")
-		s.Reason = s.Heading()
-	}
-	for i := range s.Harms { // A terminal would otherwise cut the effect to make room for them.
-		s.Harms[i].InReason = true
+		s.Lead(o.effectText(o.Name + "="))
 	}
 	return true
 }

@@ -34,26 +34,26 @@ func TestTheFirstLineHasTheLargestEffect(t *testing.T) {
 	}
 	failed := timed(60, 10)
 	failed.Expectations = []reports.Expectation{{ID: "fast", Verdict: reports.Failed}}
-	const holds = "holds at every value of n, "
-	const converges = holds + "and convergence after up "
+	const holds = "; the scenario holds at every value of n"
+	const converges = "convergence after “up” "
 	for _, test := range []struct {
 		values    string
 		runs      runs
 		want      string
 		moreSeeds bool
 	}{
-		{"n=1,2,3", runs{timed(40, 10), timed(20, 10), timed(10, 10)}, converges + "falls from 40 s at 1 to 10 s at 3", true},
-		{"n=1,2,3", runs{timed(10, 10), timed(40, 10), timed(20, 10)}, converges + "rises from 10 s at 1 to 40 s at 2", true},
-		{"n=b,a", runs{timed(40, 10), timed(10, 10)}, converges + "is 40 s at b and 10 s at a", true},
-		{"n=1,2", runs{timed(60, 8), timed(75, 16)}, converges + "rises from 60 s at 1 to 75 s at 2", true},
-		{"n=1,2", runs{timed(60, 8), timed(75, 400)}, holds + "and latency of API calls p99 rises from 8 ms at 1 to 400 ms at 2", true},
-		{"n=1,2", runs{timed(60, 8), timed(61, 14)}, holds + "and no main figure changes clearly", false},
-		{"n=1,2", runs{timed(60, 7), timed(61, 17)}, holds + "and latency of API calls p99 rises from 7 ms at 1 to 17 ms at 2", true},
-		{"n=1,2", runs{timed(10, 10), failed}, "holds up to n=1, and breaks at 2", true},
+		{"n=1,2,3", runs{timed(40, 10), timed(20, 10), timed(10, 10)}, converges + "falls from 40 s at n=1 to 10 s at 3" + holds, true},
+		{"n=1,2,3", runs{timed(10, 10), timed(40, 10), timed(20, 10)}, converges + "rises from 10 s at n=1 to 40 s at 2" + holds, true},
+		{"n=b,a", runs{timed(40, 10), timed(10, 10)}, converges + "is 40 s at n=b and 10 s at a" + holds, true},
+		{"n=1,2", runs{timed(60, 8), timed(75, 16)}, converges + "rises from 60 s at n=1 to 75 s at 2" + holds, true},
+		{"n=1,2", runs{timed(60, 8), timed(75, 400)}, "latency of API calls p99 rises from 8 ms at n=1 to 400 ms at 2" + holds, true},
+		{"n=1,2", runs{timed(60, 8), timed(61, 14)}, "the scenario holds at every value of n; no main figure changes clearly", false},
+		{"n=1,2", runs{timed(60, 7), timed(61, 17)}, "latency of API calls p99 rises from 7 ms at n=1 to 17 ms at 2" + holds, true},
+		{"n=1,2", runs{timed(10, 10), failed}, "the scenario holds up to n=1, and breaks at 2", true},
 		{
 			"n=1,2", runs{losing(10), losing(40)},
-			holds + "but requests are lost at every value, at worst 10 % at 1; " +
-				"convergence after up rises from 10 s at n=1 to 40 s at 2",
+			"requests are lost at every value: 10 % in the worst run, at 1" + holds + "; " +
+				"convergence after “up” rises from 10 s at n=1 to 40 s at 2",
 			true,
 		},
 	} {
@@ -91,7 +91,7 @@ func TestASweepHasThePartsOfItsLargestEffect(t *testing.T) {
 	without := timed(20, 10)
 	without.Splits = nil
 	d := swept(t, "n=1,2,3", timed(40, 10), without, timed(6, 10))
-	const want = "from n=1 to 3: a <b>limit (qps) shrank from 35 s to 1 s\n"
+	const want = "from n=1 to 3: the time for a <b>limit (qps) shrank from 35 s to 1 s\n"
 	if got := terminalText(d.Sheet(), 200); !strings.Contains(got, want) {
 		t.Errorf("want %q in\n%s", want, got)
 	}
@@ -103,7 +103,7 @@ func TestASweepHasThePartsOfItsLargestEffect(t *testing.T) {
 	if got := back.Split.Parts[0].Seconds; *got[0] != 35 || got[1] != nil || *got[2] != 1 {
 		t.Errorf("the longest part has the times %v", got)
 	}
-	if text := page.String(); !strings.Contains(text, "Parts of convergence after up") || strings.Contains(text, "<b>limit") {
+	if text := page.String(); !strings.Contains(text, "Parts of convergence after “up”") || strings.Contains(text, "<b>limit") {
 		t.Error("the page lacks the parts, or has a name as markup")
 	}
 }

@@ -80,9 +80,9 @@ func flowsOf(runs [][]*reports.Report) (all []*flow) {
 // stepLabel labels the i-th step that sends requests or replays jobs. A step without a name is matched by that position, because
 // its ID may depend on the value.
 func stepLabel(r *reports.Report, id string, i int, of things, unit string) label {
-	l := label{key: "step " + id, name: "step " + id, title: r.NameSteps("step " + id), step: id, things: of, unit: unit}
+	l := label{key: "step " + id, name: "step " + id, title: "step “" + id + "”", step: id, things: of, unit: unit}
 	if slices.ContainsFunc(r.Timeline, func(s reports.Step) bool { return s.ID == id && s.Unnamed }) {
-		l.key = fmt.Sprint(of, i)
+		l.key, l.title = fmt.Sprint(of, i), r.NameSteps(l.name)
 	}
 	return l
 }

@@ -18,7 +18,7 @@ func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
 		if len(l.losing) > 0 {
 			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: l.worstShare(), Text: d.lossHarm(l)})
 		} else {
-			text := "the " + l.throughput.Title + " " + d.plateauText(l) + d.saturationClause(l, l.plateau.values[0])
+			text := "the " + l.throughput.Title + " " + d.plateauText(l)
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: 1, Text: text})
 		}
 	}
@@ -98,33 +98,38 @@ func (d *Document) lossHarm(l *limit) string {
 		things += " of " + l.title
 	}
 	share := layout.Percent(l.worstShare())
-	text := fmt.Sprintf("%s %s %s, at worst %s at %s", things, verb, d.where(l.losing), share, d.Values[l.worst])
+	text := fmt.Sprintf("%s %s %s: %s in the worst run, at %s", things, verb, d.where(l.losing), share, d.Values[l.worst])
 	if len(l.losing) == 1 {
 		text = fmt.Sprintf("%s of the %s %s %s", share, things, verb, d.where(l.losing))
 		if len(d.Seeds) > 1 {
 			text = "up to " + text
 		}
 	}
-	if l.plateau != nil && l.worstShare() < fewLosses {
-		knee := l.plateau.values[0]
-		return text + ", and the " + l.throughput.Title + " " + d.plateauText(l) + d.saturationClause(l, knee)
-	}
-	if worst := l.worstAt(l.worst); worst.traffic != nil && worst.overloadShare() < .5 { // What is saturated is not the main cause.
-		return text
-	}
-	return text + d.saturationClause(l, l.worst)
+	return text
 }
 
-// saturationClause names what is saturated, if that is known. It leaves out the value if that is the one just named.
-func (d *Document) saturationClause(l *limit, named int) string {
-	if l.saturated == nil {
-		return ""
+// aboutLimit returns the sentences that explain the worst of some limits: what is saturated, and a plateau beside few losses.
+func (d *Document) aboutLimit(limits []*limit) (all []string) {
+	if len(limits) == 0 {
+		return nil
 	}
-	at := ""
-	if l.saturatedAt != named {
-		at = " at " + d.Values[l.saturatedAt]
+	l := limits[0]
+	for _, other := range limits {
+		if len(other.losing) > 0 && (len(l.losing) == 0 || other.worstShare() > l.worstShare()) {
+			l = other
+		}
 	}
-	return fmt.Sprintf(" (saturated%s: %s)", at, l.saturated.shortages[0].name)
+	switch {
+	case len(l.losing) == 0:
+	case l.plateau != nil && l.worstShare() < fewLosses:
+		all = append(all, "the "+l.throughput.Title+" "+d.plateauText(l))
+	case l.worstAt(l.worst).traffic != nil && l.worstAt(l.worst).overloadShare() < .5: // What is saturated is not the main cause.
+		return nil
+	}
+	if l.saturated != nil {
+		all = append(all, "at "+d.setting(l.saturatedAt)+", the bottleneck is "+l.saturated.shortages[0].name)
+	}
+	return all
 }
 
 // controlPlaneShortages returns what the control plane has run out of in any run with a value, causes first.

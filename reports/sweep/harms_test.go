@@ -115,32 +115,35 @@ func TestTheWorstHarm(t *testing.T) {
 	}{
 		{
 			"values in any order", "rate=800,100,400,200", runs{web(800, 300), web(100, 100), web(400, 300), web(200, 200)},
-			"requests are lost from rate=400 on, at worst 62.5 % at 800 (saturated at 400: the workers of web)",
+			"requests are lost from rate=400 on: 62.5 % in the worst run, at 800; at rate=400, the bottleneck is the workers of web",
 		},
 		{
 			"more is better", "replicas=1,2,4,8", runs{web(400, 100), web(400, 200), web(400, 400), web(400, 400)},
-			"requests are lost at replicas=2 and below, at worst 75 % at 1 (saturated at 2: the workers of web)",
+			"requests are lost at replicas=2 and below: 75 % in the worst run, at 1; at replicas=2, the bottleneck is the workers of web",
 		},
 		{
 			"no numbers", "mode=b,a,c", runs{web(100, 100), web(100, 80), web(100, 90)},
-			"requests are lost at mode=a and c, at worst 20 % at a (saturated: the workers of web)",
+			"requests are lost at mode=a and c: 20 % in the worst run, at a; at mode=a, the bottleneck is the workers of web",
 		},
 		{
 			"one value", "rate=100,800", runs{web(100, 100), web(800, 600)},
-			"25 % of the requests are lost at rate=800 (saturated: the workers of web)",
+			"25 % of the requests are lost at rate=800; at rate=800, the bottleneck is the workers of web",
 		},
-		{"a fault", "rate=100,200", runs{faulty(100, 90), faulty(200, 190)}, "requests are lost at every value, at worst 10 % at 100"},
+		{
+			"a fault", "rate=100,200", runs{faulty(100, 90), faulty(200, 190)},
+			"requests are lost at every value: 10 % in the worst run, at 100",
+		},
 		{
 			"a fault, and then overload", "rate=100,200,400", runs{faulty(100, 99), faulty(200, 198), web(400, 300)},
-			"requests are lost at every value, at worst 25 % at 400 (saturated: the workers of web)",
+			"requests are lost at every value: 25 % in the worst run, at 400; at rate=400, the bottleneck is the workers of web",
 		},
 		{
 			"a fault that is worse than overload", "n=1,2", runs{web(100, 99), faulty(100, 50)},
-			"requests are lost at every value, at worst 50 % at 2",
+			"requests are lost at every value: 50 % in the worst run, at 2",
 		},
 		{
 			"two steps", "n=1,2,3", runs{both(100, 100), both(90, 100), both(90, 50)},
-			"50 % of the requests of step web are lost at n=3 (saturated: the workers of web)",
+			"50 % of the requests of step “web” are lost at n=3; at n=3, the bottleneck is the workers of web",
 		},
 		{"flat load", "replicas=2,4,8", runs{slow(100, .02), slow(100, .011), slow(100, .01)}, ""},
 		{"flat load, slower answers", "cpu=1,2,4", runs{slow(100, .01), slow(100, .02), slow(100, .04)}, ""},
@@ -150,16 +153,16 @@ func TestTheWorstHarm(t *testing.T) {
 		{"values that are close", "users=10,100,101", runs{slow(100, .01), slow(300, .02), slow(301, .04)}, ""},
 		{
 			"users who wait", "users=10,50,200", runs{slow(100, .01), slow(295, .05), slow(300, .5)},
-			"the throughput of step web stops growing at users=50, with 295 req/s (saturated: the workers of web)",
+			"the throughput of step “web” stops growing at users=50, with 295 req/s; at users=50, the bottleneck is the workers of web",
 		},
 		{
 			"less is more load", "think=1,2,10", runs{slow(300, .5), slow(295, .05), slow(100, .01)},
-			"the throughput of step web stops growing at think=2, with 295 req/s (saturated: the workers of web)",
+			"the throughput of step “web” stops growing at think=2, with 295 req/s; at think=2, the bottleneck is the workers of web",
 		},
 		{
 			"pods", "replicas=100,1000,2000", runs{started(100, 10), started(1000, 20), started(2000, 40, limited)},
-			"the throughput of pod starts stops growing at replicas=1000, with 50 pods/s " +
-				"(saturated at 2000: the rate limit of kube-scheduler)",
+			"the throughput of pod starts stops growing at replicas=1000, with 50 pods/s; " +
+				"at replicas=2000, the bottleneck is the rate limit of kube-scheduler",
 		},
 		{"pods one after the other", "replicas=100,200", runs{started(100, 100), started(200, 200, duringBoot)}, ""},
 		{
@@ -168,11 +171,11 @@ func TestTheWorstHarm(t *testing.T) {
 		},
 		{
 			"jobs", "load=1,2,4", runs{replayed(10, 5, "gpus"), replayed(5, 600, "gpus"), replayed(5, 4000, "gpus")},
-			"the throughput of step week stops growing at load=2, with 20 jobs/h (saturated: the GPUs of the cluster)",
+			"the throughput of step “week” stops growing at load=2, with 20 jobs/h; at load=2, the bottleneck is the GPUs of the cluster",
 		},
 		{
 			"jobs behind others", "load=1,2,4", runs{replayed(10, 5, "order"), replayed(5, 600, "order"), replayed(5, 4000, "order")},
-			"the throughput of step week stops growing at load=2, with 20 jobs/h",
+			"the throughput of step “week” stops growing at load=2, with 20 jobs/h",
 		},
 		{
 			"enough nodes for the jobs", "nodes=1,2,4", runs{replayed(10, 4000, "gpus"), replayed(5, 600, "gpus"), replayed(5, 5, "gpus")},
@@ -181,6 +184,9 @@ func TestTheWorstHarm(t *testing.T) {
 	} {
 		s := swept(t, test.values, test.runs...).Sheet()
 		harm, _ := s.WorstHarm()
+		if i := slices.IndexFunc(s.Also, func(text string) bool { return strings.Contains(text, "bottleneck") }); i >= 0 {
+			harm.Text += "; " + s.Also[i]
+		}
 		if harm.Text != test.want || s.Status != sheet.Held || (s.Tone() == sheet.Harmed) != (test.want != "") {
 			t.Errorf("%s: %s, %s: %q, want %q", test.name, s.Status, s.Tone(), harm.Text, test.want)
 		}
@@ -191,7 +197,7 @@ func TestJobsThatDoNotFinishAreAHarm(t *testing.T) {
 	stuck := replayed(1, 1, "gpus")
 	stuck.Jobs[0].Metrics[unfinished] = 3
 	s := swept(t, "nodes=1,2", stuck, replayed(1, 1, "gpus")).Sheet()
-	if want := "3 % of the jobs do not finish at nodes=1"; !strings.HasSuffix(s.Heading(), want) {
+	if want := "3 % of the jobs do not finish at nodes=1"; s.Summary()[0] != want {
 		t.Errorf("%q, want %q", s.Heading(), want)
 	}
 }
@@ -200,7 +206,8 @@ func TestTheHeadingHasTheLongestOutageAndTheLosses(t *testing.T) {
 	short, long := faulty(100, 99), faulty(100, 50)
 	short.Outages, long.Outages = []reports.Outage{{Seconds: 2}}, []reports.Outage{{Seconds: 30}}
 	heading := swept(t, "replicas=1,2,3", long, short, web(100, 100)).Sheet().Heading()
-	want := "had no serving replica for 30s at replicas=1 (outages occur at replicas=2 and below), and requests are lost at replicas=2"
+	want := "had no serving replica for 30s at replicas=1 (outages occur at replicas=2 and below); " +
+		"the scenario holds at every value of replicas; requests are lost at replicas=2"
 	if !strings.Contains(heading, want) {
 		t.Errorf("want %q in %q", want, heading)
 	}
@@ -249,7 +256,7 @@ func TestCurvesThatChangeComeFirstAndFlatOnesShareALine(t *testing.T) {
 	for _, want := range []string{
 		"throughput: stops growing at rate=400, with 300 req/s",
 		"held held held web: throughput 100 req/s 300 req/s 300 req/s web: share of lost requests 0 % 25 % 62.5 % flat within 10 %: ",
-		"share of lost requests of step calm (0 %)", "throughput of step calm (10 req/s)", "p99 latency of step web (20 ms)",
+		"share of lost requests of step “calm” (0 %)", "throughput of step “calm” (10 req/s)", "p99 latency of step “web” (20 ms)",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in\n%s", want, text)
@@ -260,8 +267,8 @@ func TestCurvesThatChangeComeFirstAndFlatOnesShareALine(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := strings.Count(page.String(), "<figcaption>")
-	if n != 2 || !strings.Contains(page.String(), "<figcaption>throughput of step web, in req/s") {
-		t.Errorf("%d charts, want the throughput and the losses of step web", n)
+	if n != 2 || !strings.Contains(page.String(), "<figcaption>throughput of step “web”, in req/s") {
+		t.Errorf("%d charts, want the throughput and the losses of step “web”", n)
 	}
 }
 
@@ -341,7 +348,7 @@ func TestLostRequestsAreInTheHeading(t *testing.T) {
 		}
 		share := layout.Percent(g.share)
 		namesWorst := slices.ContainsFunc(g.worst, func(v string) bool {
-			return strings.Contains(harm.Text, share+" at "+v) ||
+			return strings.Contains(harm.Text, share+" in the worst run, at "+v) ||
 				strings.Contains(harm.Text, share+" of ") && strings.Contains(harm.Text, "="+v)
 		})
 		if !namesWorst || !strings.Contains(s.Heading(), harm.Text) || s.Tone() == sheet.Held {

@@ -115,7 +115,7 @@ func jobCurves(runs []*reports.Report) (all []*baseline.Curve) {
 // jobSamples returns curves with the one sample of a complete run.
 func jobSamples(r *reports.Report) (all []*baseline.Curve) {
 	for _, j := range r.Jobs {
-		title := "step " + j.Step
+		title := "step “" + j.Step + "”"
 		if slices.ContainsFunc(r.Timeline, func(s reports.Step) bool { return s.ID == j.Step && s.Unnamed }) {
 			title = "table " + j.Trace
 		}

@@ -196,7 +196,7 @@ func (o *overview) table(values []int) [][]sheet.Cell {
 func (o *overview) rowName(c *baseline.Curve) string {
 	steps := slices.DeleteFunc(slices.Clone(o.flows), func(f *flow) bool { return f.step == "" })
 	for _, f := range steps {
-		figure, found := strings.CutSuffix(c.Title, " of step "+f.step) //wording:allow It only shortens the title.
+		figure, found := strings.CutSuffix(c.Title, " of step “"+f.step+"”") //wording:allow It only shortens the title.
 		if found && len(steps) > 1 {
 			return f.step + ": " + figure
 		}

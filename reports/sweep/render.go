@@ -33,7 +33,8 @@ func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	o := d.overview()
 	s := &sheet.Sheet{
-		Status: d.Verdict.Status(), Subject: d.Scenario, Reason: d.describeRange(d.Whole), Question: d.Question,
+		Status: d.Verdict.Status(), Subject: d.Scenario, Question: d.Question,
+		Reason: "the scenario " + d.describeRange(d.Whole), Also: d.aboutLimit(o.limits), HarmFirst: true,
 		Harms: slices.Clone(d.Harms), Findings: append(d.causes(), d.limitFindings(o.limits)...),
 		Extent:   fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
 		Sections: []sheet.Section{o.textTable()},

@@ -74,12 +74,12 @@ func TestWhereAScenarioBreaks(t *testing.T) {
 		course, answer, breaks string
 		verdict                reports.Verdict
 	}{
-		{"hhh", "shop: holds at every value of n", "[]", reports.Held},
-		{"hhff", "shop: holds up to n=2, and breaks at 3", "[{2 3}]", reports.Failed},
-		{"fhh", "shop: breaks at n=1, and holds from 2 on", "[{2 1}]", reports.Failed},
-		{"hfh", "shop: holds at n=1, 3; fails at 2", "[{1 2} {3 2}]", reports.Failed},
-		{"hsf", "shop: holds at n=1; fails at 3; is not decided at 2", "[]", reports.Failed},
-		{"hs", "shop: holds at n=1; is not decided at 2", "[]", reports.NotSeen},
+		{"hhh", "the scenario holds at every value of n", "[]", reports.Held},
+		{"hhff", "the scenario holds up to n=2, and breaks at 3", "[{2 3}]", reports.Failed},
+		{"fhh", "the scenario breaks at n=1, and holds from 2 on", "[{2 1}]", reports.Failed},
+		{"hfh", "the scenario holds at n=1, 3; fails at 2", "[{1 2} {3 2}]", reports.Failed},
+		{"hsf", "the scenario holds at n=1; fails at 3; is not decided at 2", "[]", reports.Failed},
+		{"hs", "the scenario holds at n=1; is not decided at 2", "[]", reports.NotSeen},
 		{"===", "n changes nothing in this scenario", "[]", reports.NotSeen},
 	} {
 		d := made(t, test.course)

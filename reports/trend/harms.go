@@ -68,14 +68,14 @@ func (d *Document) addHarms(to *sheet.Sheet) {
 		if len(d.Scenarios) > 1 {
 			text = "for " + worst.scenario.Name + ", " + text
 		}
-		to.Reason += ": " + text
+		to.Also = append(to.Also, text)
 		named = []sheet.Harm{{Severity: worst.curve.Severity(), Text: text, InReason: true}}
 	}
 	if worst, found := d.worst((*Scenario).oldShifts); found {
 		text := worst.brief(worst.scenario.oldShifts())
 		h := sheet.Harm{Severity: worst.curve.Severity(), Text: "since the first report, " + text, InReason: d.Verdict == reports.Held}
 		if h.InReason {
-			to.Reason += ": " + text
+			to.Also = append(to.Also, text)
 		}
 		isNew := func(s Shift) bool { return s.curve == worst.curve && s.Direction == Worse }
 		if !slices.ContainsFunc(worst.scenario.lastShifts(), isNew) { // Otherwise the reason is about this figure, or about a worse one.

@@ -141,9 +141,10 @@ func (d *Document) answer() string {
 		return "no trend yet for the last report: none of its scenarios is in an earlier one"
 	case stillWorse:
 		since := old.scenario.firstWorsening(old.curve).Report + 1
-		return fmt.Sprintf("nothing new, but %s became worse in report %d, and has not recovered", old.scenario.Name, since)
+		return fmt.Sprintf("“%s” has not recovered since it became worse in report %d", old.scenario.Name, since)
 	case d.lastTrouble() >= 0:
-		return fmt.Sprintf("the last report is no worse than the first; report %d of %d had a failed run or a worse figure", d.lastTrouble()+1, len(d.Reports))
+		const format = "the failed runs or worse figures of report %d of %d are gone in the last one"
+		return fmt.Sprintf(format, d.lastTrouble()+1, len(d.Reports))
 	}
 	return fmt.Sprintf("no run has failed, and no figure has become worse by more than %s", d.threshold())
 }

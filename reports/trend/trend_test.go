@@ -77,7 +77,8 @@ func TestAnOldWorseningStaysInTheAnswer(t *testing.T) {
 	c.Add("2.json", runs(slow))
 	c.Add("3.json", runs(slow))
 	d := c.Document(ByName, .1)
-	if s := d.Sheet(); d.Verdict != reports.Held || len(s.Findings) == 0 || !strings.Contains(s.Reason, "shop became worse in report 2, and has not recovered") {
+	const want = "“shop” has not recovered since it became worse in report 2"
+	if s := d.Sheet(); d.Verdict != reports.Held || len(s.Findings) == 0 || !strings.Contains(s.Reason, want) {
 		t.Errorf("%s: %s, with %v", d.Verdict, s.Reason, s.Findings)
 	}
 }
@@ -120,10 +121,10 @@ func TestTheHeadingNamesTheWorst(t *testing.T) {
 	}{
 		{[]func(*reports.Report){nil, nil}, sheet.Held, "no figure has become worse"},
 		{[]func(*reports.Report){losing(25), losing(25)}, sheet.Harmed, "last report of shop, 25 of 100 requests were lost"},
-		{[]func(*reports.Report){nil, slow, slow}, sheet.Harmed, "has not recovered: start-up time of pods p99 rose from 2 s to 4.01 s"},
+		{[]func(*reports.Report){nil, slow, slow}, sheet.Harmed, "in report 2; start-up time of pods p99 rose from 2 s to 4.01 s"},
 		{[]func(*reports.Report){nil, slow}, sheet.Failed, "for shop, start-up time of pods p99 rose from 2 s to 4.01 s"},
-		{[]func(*reports.Report){losing(25), both}, sheet.Failed, "for shop, share of lost requests of step buy rose from 25 % to 30 %"},
-		{[]func(*reports.Report){losing(30), both}, sheet.Failed, "also, in the last report of shop, 30 of 100 requests were lost"},
+		{[]func(*reports.Report){losing(25), both}, sheet.Failed, "for shop, share of lost requests of step “buy” rose from 25 % to 30 %"},
+		{[]func(*reports.Report){losing(30), both}, sheet.Failed, "; in the last report of shop, 30 of 100 requests were lost"},
 	} {
 		var c Collection
 		for i, change := range test.reports {

@@ -206,7 +206,7 @@ func TestLostWorkAndSlowdownsAreOnTheFirstScreen(t *testing.T) {
 		{table: "submit,duration,members,gpus,priority\n0,10h,2,8,0\n9h,1m,1,8,1\n", schedulers: "fcfs priority",
 			want: "With priority, 144 GPU hours are lost in 1 preemption."},
 		{table: "submit,duration,members,gpus,cpus,slowdown_across_nodes\n0,1h,2,4,40,3\n", schedulers: "easy easy+bestfit",
-			want: "easy+bestfit is better than easy by 2h (67 %) in mean completion time"},
+			want: "easy+bestfit is 67 % better than easy in mean completion time: 1h against 3h"},
 		{table: "submit,duration,members,gpus,cpus,slowdown_across_nodes\n0,1h,2,4,40,3\n", schedulers: "easy",
 			want: "With easy, slowdowns add 2h to 1 job"},
 	} {

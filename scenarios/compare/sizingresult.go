@@ -186,17 +186,18 @@ func (s *Sizing) Sheet() *sheet.Sheet {
 	}
 	goal := strings.Join(bounds, " and ")
 	page := &sheet.Sheet{Status: sheet.Failed, Subject: s.Trace}
-	page.Reason = fmt.Sprintf("found no size of the pool %s that keeps %s", s.Pool, goal)
+	page.Reason = fmt.Sprintf("the search found no size of the pool %s that keeps %s", s.Pool, goal)
 	if best := s.best(); len(best) > 0 {
 		var names []string
 		for _, a := range best {
 			names = append(names, a.Scheduler)
 		}
 		page.Status = sheet.Done
-		page.Reason = fmt.Sprintf("with %s, the pool %s needs %s to keep %s; it has %d",
-			strings.Join(names, " or "), s.Pool, layout.Count(best[0].Enough.Nodes, "node"), goal, s.Today)
+		page.Reason = fmt.Sprintf("with %s, the pool %s needs %s to keep %s",
+			strings.Join(names, " or "), s.Pool, layout.Count(best[0].Enough.Nodes, "node"), goal)
+		page.Also = []string{"it has " + layout.Count(s.Today, "node") + " today"}
 		if !slices.ContainsFunc(best, func(a *SizeAnswer) bool { return !a.Enough.QueueGrows }) {
-			page.Reason += "; but the queue still grows, so a longer trace needs more"
+			page.Also = append(page.Also, "the queue still grows, so a longer trace needs more nodes")
 		}
 	}
 	for i := range s.Answers {

@@ -43,7 +43,11 @@ func (r *Result) sheetFindings() (all []sheet.Finding) {
 			all = append(all, blockedOnSheet(f))
 		case f.Code == CodeServiceCutOff && f.Cause != nil && f.Cause.Origin != nil:
 			facts := []sheet.Fact{{Label: sheet.NotTried, Text: f.Cause.Origin.Advice}, {Label: "not accepted", Text: r.reasons[f]}}
-			all = append(all, sheet.Finding{Text: f.Cause.Text + "; " + f.Message, Place: f.Place.String(), Facts: facts})
+			found := sheet.Finding{Text: f.Cause.Text, Place: f.Place.String(), Facts: facts}
+			if len(all) > 0 || r.PartlyReady != nil { // The first line has the effect of the first.
+				found.Text += "; " + f.Message
+			}
+			all = append(all, found)
 		case c == nil:
 			seen := sheet.Fact{Label: "seen", Text: strings.Join(f.Details, "; ")}
 			all = append(all, sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{seen}})

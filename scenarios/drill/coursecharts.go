@@ -61,18 +61,17 @@ func (r *Result) drawnTrials() (all []drawnTrial) {
 			all = append(all, t)
 		}
 	}
-	var named []drawnTrial
+	var leading []drawnTrial // The heading begins with these.
 	for _, worst := range r.worstOutcomes() {
-		if !slices.ContainsFunc(r.Causes, func(c *Cause) bool { return !c.Accepted && c.standsFor(worst) }) {
-			named = append(named, r.drawnWeakness(worst, sheet.Harmed))
+		switch t := r.drawnWeakness(worst, sheet.Harmed); {
+		case slices.ContainsFunc(r.Causes, func(c *Cause) bool { return !c.Accepted && c.standsFor(worst) }):
+		case r.Failed(), worst.asHarm().Unpreventable:
+			all = append(all, t)
+		default:
+			leading = append(leading, t)
 		}
 	}
-	if r.Failed() {
-		all = append(all, named...)
-	} else { // The heading begins with them.
-		all = append(named, all...)
-	}
-	return slices.DeleteFunc(all, func(t drawnTrial) bool { return t.before == nil })
+	return slices.DeleteFunc(append(leading, all...), func(t drawnTrial) bool { return t.before == nil })
 }
 
 func (r *Result) drawnTrial(c *Cause) drawnTrial {

@@ -23,7 +23,7 @@ func TestStrictFailsForADefectUnlessItIsAccepted(t *testing.T) {
 		findings, shown                 []string
 	}{
 		{name: "without --strict", lenient: true, shown: []string{
-			"nothing fails, but there is a defect: service default/web: its targetPort 9090", "!survives", "defect: service default/web",
+			"app: no container declares the target port", "!survives", "defect: service default/web: its targetPort 9090",
 		}},
 		{name: "strict", findings: fails, shown: []string{"1. service/web: its", `- {workload: "service/web", reason: WHY}`}},
 		{name: "the program is told the port", container: `, args: ["--metrics=:9090"]`, shown: []string{"warning: service default/web"}},

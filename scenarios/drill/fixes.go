@@ -290,7 +290,7 @@ func (r *round) measure(m *remedy) {
 
 // results returns both results as a sentence.
 func (f *Fix) results() string {
-	text := fmt.Sprintf("%s: %s, with this change %s", f.Trial, f.Before, f.After)
+	text := fmt.Sprintf("%s: without the change, %s; with it, %s", f.Trial, f.Before, f.After)
 	if len(f.Remains) > 0 {
 		text += "; not enough for the " + strings.Join(f.Remains, " and the ")
 	}

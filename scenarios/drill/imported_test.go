@@ -299,7 +299,8 @@ spec: {template: {spec: {restartPolicy: Never, ` + podSpec("1500m", "priorityCla
 		strings.Replace(deploymentOf("idle", 0, spec), ", uid: idle", "", 1)
 	r := twoZones().deployment("web", spec, "a").deployment("idle", spec, "b").drill(t, change, Options{}, RollOut)
 	checkFindings(t, r, "deployment/web harmed-by-change ", "deployment/idle harmed-by-change ")
-	checkShown(t, r, "(1 of 2 causes)", "deployment/web: applying the change preempts 1 pod, and 0 of 1 serve", "deployment/idle: the change leaves it without a ready pod",
+	checkShown(t, r, "found 2 causes", "deployment/web: applying the change preempts 1 pod, and 0 of 1 serve",
+		"deployment/idle: the change leaves it without a ready pod",
 		`- {workload: "deployment/idle", trial: Change, harm: down, reason: WHY}`)
 }
 

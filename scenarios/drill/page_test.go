@@ -2,6 +2,7 @@ package drill
 
 import (
 	"encoding/json"
+	"html"
 	"reflect"
 	"regexp"
 	"slices"
@@ -66,10 +67,10 @@ func TestPageVerdict(t *testing.T) {
 		"a shard":          {func(r *Result) { withoutDB(r); r.partial = true }, "held", "not all trials were run"},
 		"interrupted":      {func(r *Result) { withoutDB(r); r.partial, r.unfinished = true, true }, "undecided", "not all trials were run"},
 		"no trial":         {func(r *Result) { r.Trials = 0 }, "failed", "nothing was tried"},
-		"not ready":        {func(r *Result) { r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "nothing was tried"},
+		"not ready":        {func(r *Result) { r.Cluster, r.NotReady = nil, &reports.Report{} }, "failed", "no fault was tried"},
 		"accepted": {func(r *Result) {
 			r.Findings[0].Excuse, r.Causes[0].Accepted = reports.AcceptedByUser, true
-		}, "harmed", "all weaknesses are accepted, but the loss of a node leaves statefulset/db"},
+		}, "harmed", "all weaknesses are accepted; the loss of a node leaves statefulset/db"},
 		"an operator": {func(r *Result) {
 			withoutDB(r)
 			r.Workloads[0].Outcomes[0].NotSimulated = true
@@ -86,7 +87,9 @@ func TestPageVerdict(t *testing.T) {
 		r := pageResult("")
 		c.change(r)
 		got := regexp.MustCompile(`<h1 class="(\w+)[^"]*">(.*)</h1>`).FindStringSubmatch(pageOf(t, r))
-		if got == nil || got[1] != c.state || !strings.Contains(got[2], c.headline) {
+		summary := r.Sheet().Summary()
+		if got == nil || got[1] != c.state ||
+			!strings.Contains(strings.Join(summary, "; "), c.headline) || got[2] != html.EscapeString(summary[0]) {
 			t.Errorf("%s: the headline is %q, want %s: %s", name, got, c.state, c.headline)
 		}
 	}

@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -95,14 +94,14 @@ func (r *Result) withFirstRun(s *sheet.Sheet) {
 		return
 	}
 	first := r.PartlyReady.SheetFindings(r.PartlyReady.Findings())
-	s.Reason = "the deployment fails for " + layout.Count(len(first), "cause")
+	s.Reason = "a part of the application fails without any fault"
 	switch {
 	case r.Trials == 0:
-		s.Reason += ", and nothing was tried"
+		s.Also = []string{"no fault was tried"}
 	case len(s.Findings) > 0:
-		s.Reason += ", and the trials of what is ready for " + fmt.Sprint(len(s.Findings)) + " more"
+		s.Also = []string{"the trials of the other parts have found " + layout.Count(len(s.Findings), "more cause")}
 	default:
-		s.Reason += "; what is ready was tried"
+		s.Also = []string{"the other parts were tried"}
 	}
 	s.Findings = append(first, s.Findings...)
 }

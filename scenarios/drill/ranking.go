@@ -107,7 +107,7 @@ func (v *overview) tables() []sheet.Section {
 	}
 	all.Table = [][]sheet.Cell{header}
 	worst := sheet.Section{Title: "The worst workloads", Table: [][]sheet.Cell{header}}
-	for _, w := range v.Workloads {
+	for _, w := range slices.SortedStableFunc(slices.Values(v.Workloads), mostHarmedFirst) {
 		for _, c := range w.Cells {
 			if c == nil || v.Compared && !c.Worse {
 				continue
@@ -128,9 +128,18 @@ func (v *overview) tables() []sheet.Section {
 	return []sheet.Section{worst, all}
 }
 
+// mostHarmedFirst puts the workloads that fail before the others, and then those whose row shows a serious harm.
+func mostHarmedFirst(a, b *workloadRow) int {
+	x, y := cmp.Or(a.Worst, &cell{}), cmp.Or(b.Worst, &cell{})
+	return cmp.Or(compareBools(b.Fails, a.Fails), compareBools(y.Harm.isSerious(), x.Harm.isSerious()))
+}
+
 func (c *cell) cells(w *Workload) []sheet.Cell {
 	row := sheet.Cells(append(c.row(w.Name, w.Replicas), cmp.Or(c.Before, layout.Grouped(int64(c.LostRequests))))...)
 	row[1].Link = c.Link
+	if row[3].Text == notAffected && c.LostRequests > 0 {
+		row[3].Text = "stayed up"
+	}
 	if c.Harm.isSerious() {
 		row[3].Status = sheet.Harmed
 	}
@@ -159,6 +168,8 @@ func (o Outcome) row(workload string, replicas int) []string {
 	return []string{workload, trial, fmt.Sprintf("%d of %d", o.Lowest, replicas), o.Recovery(replicas)}
 }
 
+const notAffected = "not affected"
+
 // Recovery returns the words of the table's last column. replicas is that of the outcome's workload.
 func (o Outcome) Recovery(replicas int) string {
 	switch {
@@ -177,7 +188,7 @@ func (o Outcome) Recovery(replicas int) string {
 	case !o.Recovered:
 		return "not in " + strings.TrimSuffix(o.watched.Truncate(time.Minute).String(), "0s")
 	case o.Lowest >= replicas:
-		return "not affected"
+		return notAffected
 	}
 	return "after " + time.Duration(o.RecoverySeconds*float64(time.Second)).Round(time.Second).String()
 }

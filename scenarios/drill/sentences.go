@@ -33,7 +33,7 @@ var causeSentences = map[CauseKind]string{
 	CauseDoNotDisrupt:    "the annotation %[2]s forbids the eviction of %[1]s",
 	CauseEvictedTogether: "no PodDisruptionBudget keeps drains from evicting the last ready replica of %[1]s",
 	CauseRollOutTakesAll: "the update strategy of %[1]s stops all old pods before a new one serves",
-	CauseSingleReplica:   "only one replica serves for %[1]s",
+	CauseSingleReplica:   "there is only one serving replica of %[1]s",
 	CauseLostRequests:    "pods of %[1]s lose requests if they stop listening at SIGTERM",
 	CauseSlowBalancer:    "pods of %[1]s end before the load balancer notices (externalTrafficPolicy: Local)",
 	CauseEarlyReady:      "pods of %[1]s lose requests if they count as ready before they listen",
@@ -136,7 +136,11 @@ func figureOf(kind CauseKind, o *Outcome, replicas int) string {
 	switch {
 	case kind == CauseLostRequests, kind == CauseSlowBalancer, kind == CauseEarlyReady, kind == CauseOpenRequests,
 		kind == CauseErrorAnswers:
-		return layout.Count(o.avoidable.by(kind), "request") + " lost"
+		text := layout.Count(o.avoidable.by(kind), "request") + " lost"
+		if o.avoidable.by(kind) < o.LostRequests {
+			text += " for this reason"
+		}
+		return text
 	case o.Blocked:
 		return "blocked"
 	case !o.Recovered && o.Trial == rollOut:

@@ -32,10 +32,10 @@ func (r *Result) Sheet() *sheet.Sheet {
 func (r *Result) trialsSheet() *sheet.Sheet {
 	v := newOverview(r)
 	s := &sheet.Sheet{Status: r.status(), Subject: r.name, Findings: r.sheetFindings(), Extent: r.extent()}
-	s.Reason = v.reason()
+	v.summarize(s)
 	r.withFirstRun(s)
 	if r.unfinished {
-		s.Reason = "the drill did not finish; " + s.Reason
+		s.Lead("the drill did not finish")
 	}
 	s.Sections = slices.Concat([]sheet.Section{r.uncounted()}, v.tables(), []sheet.Section{r.fixSection()}, r.conclusions())
 	r.addNotes(s)
@@ -155,7 +155,8 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		s.Subject, s.Sections, s.Notes = r.name, slices.DeleteFunc(s.Sections, isTableInTerminal), nil
 		reports.AddNotesOfVerdict(s, r.Findings, r.Notes...)
 	}
-	s.Status, s.Reason, s.Digest = r.status(), why+", so nothing was tried", ""
+	s.Status, s.Reason, s.Digest = r.status(), why+", so no fault was tried", ""
+	s.Also = nil
 	r.addDestruction(s)
 	return s
 }
@@ -179,81 +180,11 @@ func (r *Result) withMarkedNotes(run *reports.Report) *reports.Report {
 	return &marked
 }
 
-// reason is the reason for the verdict. Unless the drill has failed, the sheet adds the worst defect to it.
-func (v *overview) reason() string {
-	r := v.result
-	switch {
-	case r.Trials == 0 && r.Change == nil && len(r.Findings) == 0 && !r.partial:
-		return "the installation succeeds, and no trial applies"
-	case r.Trials == 0 && !r.Change.hasOldVersion() && r.Change.unaffected() == 0:
-		return "nothing was tried"
-	case r.Failed():
-		return r.whyFailed()
-	case r.partial || r.Cluster != nil && r.Cluster.LeftOut > 0:
-		return "not all trials were run, and none of those that were has failed"
-	case r.Diff != nil && r.Diff.JudgesNothing():
-		return whyNothingIsJudged(r)
-	case r.hasNote(func(n reports.Note) bool { return n.IsDefect() && !r.repeatsACause(n) }):
-		return "nothing fails"
-	case v.Compared && slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return f.Excuse != "" }):
-		return "all that the change makes worse is accepted"
-	case r.Diff != nil && r.Diff.Reservation() != "":
-		return "nothing fails, but " + r.Diff.Reservation()
-	case r.hasNote(func(n reports.Note) bool { return n.Code == CodeChangeNotJudged }):
-		return "nothing fails, but a part of the change cannot be judged"
-	case v.Compared && len(r.worstOutcomes()) > 0:
-		return "nothing fails"
-	case r.Change != nil && slices.ContainsFunc(r.Change.Removed, isNamespace):
-		return "nothing fails, but the change deletes a namespace, with all that is in it"
-	case v.Compared && len(v.Workloads) == 0:
-		return "the change is deployed without harm"
-	case v.Compared && len(v.Workloads) == 1:
-		return "the change does not make the workload worse"
-	case v.Compared:
-		return "the change makes none of " + layout.Count(len(v.Workloads), "workload") + " worse"
-	}
-	has := func(is func(Harm) bool) bool {
-		return slices.ContainsFunc(v.Workloads, func(w *workloadRow) bool { return is(w.gravest) })
-	}
-	switch {
-	case r.hasNote(func(n reports.Note) bool { return n.Known && hasDefectClass(n) }):
-		return "nothing fails, and no defect is new"
-	case len(r.Causes) > 0 && !r.Causes[0].Accepted:
-		return "nothing fails, but " + r.Causes[0].Effect
-	case len(r.Findings)+len(r.Causes) > 0 || r.hasNote(hasDefectClass):
-		return "all weaknesses are accepted"
-	case r.hasNote(func(n reports.Note) bool { return n.Code == CodeMajorityLost }):
-		return "nothing fails, but a majority is lost that no placement on these nodes keeps"
-	case has(Harm.isSerious):
-		return "every workload survives the trials that count"
-	case has(func(h Harm) bool { return h == HarmUnknown }):
-		return "nothing fails, but the recovery of operators' pods is not simulated"
-	}
-	return "every workload that was tried survives"
-}
-
 func (r *Result) hasNote(is func(reports.Note) bool) bool { return slices.ContainsFunc(r.Notes, is) }
 
 // failing returns the findings that have no excuse.
 func (r *Result) failing() []*reports.Tallied {
 	return slices.DeleteFunc(slices.Clone(r.Findings), func(f *reports.Tallied) bool { return f.Excuse != "" })
-}
-
-func (r *Result) whyFailed() string {
-	failing := r.failing()
-	if len(failing) == 0 {
-		return "not every workload survives"
-	}
-	text := failing[0].String()
-	if c := r.causeOf(failing[0]); c != nil {
-		if text = c.Effect; r.isCompared() {
-			text = "with the change, " + text
-		}
-	}
-	if len(failing) > 1 {
-		text += fmt.Sprintf(" (1 of %d causes)", len(failing))
-	}
-	return text
 }
 
 func (r *Result) extent() string {

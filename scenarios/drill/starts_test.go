@@ -58,7 +58,7 @@ func TestPodsWithoutAProbeListenLate(t *testing.T) {
 			}
 			checkCauses(t, r, c.want)
 			if c.want != "" {
-				checkShown(t, r, "a tcpSocket on the port 80", "requests lost, with this change 0", "listen 5s after their start")
+				checkShown(t, r, "a tcpSocket on the port 80", "requests lost", "; with it, 0", "listen 5s after their start")
 			}
 		})
 	}

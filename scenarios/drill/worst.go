@@ -19,7 +19,7 @@ func (r *Result) harms(heading string) (all []sheet.Harm) {
 		if len(places) > 1 {
 			text += fmt.Sprintf(" (1 of %d such losses)", len(places))
 		}
-		all = append(all, sheet.Harm{Severity: sheet.ControlPlaneOutage, Text: text})
+		all = append(all, sheet.Harm{Severity: sheet.ControlPlaneOutage, Text: text, Unpreventable: true})
 	}
 	for _, w := range r.worstOutcomes() {
 		h := w.asHarm()
@@ -138,10 +138,12 @@ func (w *weakness) asHarm() sheet.Harm {
 	switch {
 	case !w.harm.isSerious():
 		text := fmt.Sprintf("%s costs %s %s", eventOf(o), name, layout.GroupedCount(int64(o.LostRequests), "request"))
-		if before, known := w.workload.lostBefore[o.Trial]; known {
+		before, isScaledDown := w.workload.lostBefore[o.Trial]
+		if isScaledDown {
 			text = fmt.Sprintf("with fewer replicas, %s instead of %s", text, layout.Grouped(int64(before)))
 		}
-		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: text}
+		isSudden := slices.Contains([]TrialKind{NodeLoss, ZoneLoss, PoolLoss}, trialKinds[o.Trial])
+		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: text, Unpreventable: isSudden && !isScaledDown}
 	case w.harm.includes(HarmOutage):
 		return sheet.Harm{Severity: sheet.Outage, Size: w.extent(), Text: effectOf(w, name)}
 	}

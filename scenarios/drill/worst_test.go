@@ -94,9 +94,10 @@ func TestATileIsGreenOnlyIfNothingIsLost(t *testing.T) {
 	}}}}
 	page := pageOf(t, r)
 	for want, times := range map[string]int{
-		`<h1 class="harmed">every workload that was tried survives, but the loss of a zone costs deployment/shop 3,041 requests<`: 1,
-		`<b class="figure harmed">3,041 requests</b> lost for deployment/shop`:                                                    1,
-		`<b class="figure">1 of 1</b> workloads lack replicas for a time`:                                                         1,
+		`<h1 class="harmed">every workload that was tried survives<`:           1,
+		`<li>the loss of a zone costs deployment/shop 3,041 requests (some`:    1,
+		`<b class="figure harmed">3,041 requests</b> lost for deployment/shop`: 1,
+		`<b class="figure">1 of 1</b> workloads lack replicas for a time`:      1,
 		`class="figure held"`: 1,
 	} {
 		if got := strings.Count(page, want); got != times {
@@ -108,8 +109,18 @@ func TestATileIsGreenOnlyIfNothingIsLost(t *testing.T) {
 func TestAChangeToFewerReplicasIsNotGreen(t *testing.T) {
 	change := changeOfTrees(t, plain(shop), plain(with(shop, "replicas: 3", "replicas: 2")))
 	s := drillChange(t, change, Options{Skip: allBut(NodeLoss)}).Sheet()
-	const want = "nothing fails, but with fewer replicas, the loss of a node costs deployment/web "
+	const want = "with fewer replicas, the loss of a node costs deployment/web "
 	if s.Tone() != sheet.Harmed || !strings.HasPrefix(s.Heading(), want) {
 		t.Errorf("%s: %s", s.Tone(), s.Heading())
+	}
+}
+
+func TestTheTableBeginsWithAWorkloadThatFails(t *testing.T) {
+	r := &Result{Version: Version, Trials: 2, Workloads: []*Workload{
+		{Name: "daemonset/proxy", Replicas: 1, Outcomes: []Outcome{{Trial: rollOut, Recovered: true, RecoverySeconds: 3}}},
+		{Name: "deployment/dns", Replicas: 2, Outcomes: []Outcome{{Trial: nodeLoss, Recovered: true, RecoverySeconds: 600, fails: true}}},
+	}}
+	if first := newOverview(r).tables()[0].Table[1][0].Text; first != "deployment/dns" {
+		t.Errorf("the first row is %s", first)
 	}
 }

@@ -104,6 +104,12 @@ func Unready(o api.Object) *reports.Reading {
 	}
 	name := resource.Singular + " " + api.KeyOf(o)
 	r := &reports.Reading{Seen: name + " was not ready", Value: "not ready", Bound: "ready"}
+	switch resource {
+	case api.Jobs:
+		r.Seen = name + " did not complete"
+	case api.PersistentVolumeClaims:
+		r.Seen = name + " was not bound"
+	}
 	if why != "" {
 		r.Seen += ": " + why
 	} else if replicas, ok := api.ReplicasOf(o); ok && replicas.Available < replicas.Desired {

@@ -31,9 +31,9 @@ func TestOwnStepsAreNotTakenForTheHuntsChecks(t *testing.T) {
 			name: addresses, wait: "ready(get('Service', 'shop/log-in-page'))",
 			title: "step " + addresses + " fails: still false", whose: reports.OfApplication,
 		},
-		{name: again, wait: "false", rechecks: []string{again}, title: "not met: " + again, whose: reports.OfApplication},
+		{name: again, wait: "false", rechecks: []string{again}, title: "“" + again + "” was not met", whose: reports.OfApplication},
 		{name: again, wait: "false", rechecks: []string{}, title: "step " + again + " fails: still false", whose: reports.OfApplication},
-		{name: again, wait: "false", title: "not met: " + again, whose: reports.OfApplication}, // The file of a finding.
+		{name: again, wait: "false", title: "“" + again + "” was not met", whose: reports.OfApplication}, // The file of a finding.
 	} {
 		s := &scenarios.Scenario{Spec: format.Spec{Steps: []format.Step{{Name: c.name, Do: scenarios.Wait(c.wait)}}}}
 		failed := &reports.Finding{Source: reports.SourceStep, Subject: c.name, Object: c.name, Message: "still false"}

@@ -107,11 +107,16 @@ func (o *Outcome) addDrillFinding(result *drill.Result, f *reports.Tallied) {
 	if o.Findings = append(o.Findings, found); found.Excuse != "" {
 		return
 	}
-	text := f.String()
+	text, effect := f.String(), f.String()
 	if i := slices.IndexFunc(result.Causes, func(c *drill.Cause) bool {
 		return f.Cause != nil && c.ID == f.Cause.Subject && !c.Warning && !c.Accepted
 	}); i >= 0 {
-		text = result.Causes[i].Text + "; " + result.Causes[i].Effect
+		text, effect = result.Causes[i].Text, result.Causes[i].Effect
+	}
+	if len(o.drillCauses) == 0 {
+		o.drillReason = effect
+	} else if text != effect {
+		text += "; " + effect
 	}
 	text += " (the drill; the bug is " + whoseTexts[found.Whose] + ")"
 	o.drillCauses = append(o.drillCauses, sheet.Finding{Text: text, Place: f.Place.String()})

@@ -45,7 +45,8 @@ func TestApplicationHuntsFindWhatADrillFinds(t *testing.T) {
 		if !lost || out.Failed() != (x.want == "") {
 			t.Errorf("%s: %v: %s", x.name, out, fmt.Sprint(out.Tally().Findings))
 		}
-		if shown := out.Sheet().Findings; x.want == "" && (len(shown) != 1 || strings.Count(shown[0].Text, "the loss of a node") != 1) {
+		top := out.Sheet()
+		if shown := top.Findings; x.want == "" && (len(shown) != 1 || strings.Count(top.Reason+shown[0].Text, "the loss of a node") != 1) {
 			t.Errorf("%s: want one cause with its effect, got %+v", x.name, shown)
 		}
 	}

@@ -18,7 +18,10 @@ func TestFindingsAreClassified(t *testing.T) {
 		title   string
 	}{
 		{reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"}, Promise, "reads are linearizable", "violated: the guarantee that reads are linearizable"},
-		{reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"}, Expectation, "three-ready", "not met: three-ready"},
+		{
+			reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"},
+			Expectation, "three-ready", "“three-ready” was not met",
+		},
 		{reports.Finding{Source: reports.SourceStep, Object: "up", Message: "kubectl create deployment web --image=web:1: no leader"}, Step, "up fails: no leader", "step up fails: no leader"},
 		{
 			reports.Finding{Source: reports.SourceStep, Object: "ready", Message: "kubectl wait pod/a-1: timed out after 30s"}, Step, "ready fails: timed out after …",

@@ -499,7 +499,7 @@ func TestStoriesFollowWhatChanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	causes := fmt.Sprint(told.Causes)
-	if !strings.Contains(causes, "step more set replicas of deployment default/web") || strings.Contains(causes, "serviceaccount") {
+	if !strings.Contains(causes, "step “more” set replicas of deployment default/web") || strings.Contains(causes, "serviceaccount") {
 		t.Errorf("the causes are %s", causes)
 	}
 }

@@ -122,7 +122,8 @@ func TestExpectedStatesAreKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context()); r.Finding == nil || r.Finding.String() != "not met: db runs after the faults" {
+	r := (&Trial{Seed: 1, Scenario: string(format.Encode(s))}).Run(t.Context())
+	if r.Finding == nil || r.Finding.String() != "“db runs after the faults” was not met" {
 		t.Errorf("the pod is gone for good, and the trial finds %v %s", r.Finding, r.Invalid)
 	}
 }

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -54,6 +52,8 @@ type Outcome struct {
 	// drillCauses are the findings of the drill that fail the hunt, by cause.
 	drillCauses []sheet.Finding
 	drillHarms  []sheet.Harm
+	// drillReason is the effect of the first of drillCauses.
+	drillReason string
 }
 
 // Found is a finding with everything that the hunt knows about it.
@@ -103,49 +103,6 @@ func (o *Outcome) Tally() *reports.Tally {
 // Failed reports whether there is a finding without an excuse, or the hunt shows nothing, or it ended with an error.
 func (o *Outcome) Failed() bool {
 	return o.err != nil || (&reports.Summary{Tallies: []*reports.Tally{o.Tally()}}).Verdict() != reports.Held
-}
-
-// String returns the result in a sentence.
-func (o *Outcome) String() string {
-	if o.Hunt == nil && len(o.Findings) > 0 {
-		return "it fails without any fault"
-	}
-	by := map[reports.Excuse]int{}
-	for _, f := range o.Findings {
-		by[f.Excuse]++
-	}
-	var parts []string
-	for _, c := range []struct {
-		excuse reports.Excuse
-		text   string
-	}{
-		{"", " broke"}, {reports.KnownBug, " broke because of a known bug of Kubernetes"},
-		{reports.BeyondBudget, " broke beyond the fault limit"},
-		{reports.Filtered, " broke (filtered by --only or --ignore)"},
-		{reports.AcceptedByUser, " broke (accepted)"},
-	} {
-		if n := by[c.excuse]; n > 0 {
-			parts = append(parts, layout.Count(n, "thing")+c.text)
-		}
-	}
-	if len(parts) == 0 && o.err != nil {
-		return "the hunt did not finish: " + o.err.Error()
-	}
-	if len(parts) == 0 {
-		parts = []string{"nothing broke"}
-	}
-	text := strings.Join(parts, " and ") + " in " + layout.Count(o.Tally().Runs, "run")
-	if o.options.Shards > 0 {
-		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
-	}
-	if o.err != nil {
-		text += ", and the hunt did not finish: " + o.err.Error()
-	} else if o.Idle != nil {
-		text += ", but " + o.Idle.Error()
-	} else if gaps := slices.DeleteFunc([]string{o.Hunt.endStateGap(), o.Outage}, func(s string) bool { return s == "" }); len(gaps) > 0 && by[""] == 0 {
-		text += ", but " + strings.Join(gaps, ", and ")
-	}
-	return text
 }
 
 func (o *Outcome) addSurveyFindings(s *scenarios.Scenario) {

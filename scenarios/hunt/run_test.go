@@ -113,7 +113,7 @@ func TestExcusedFindingsAreShown(t *testing.T) {
 		if out.Failed() || len(found) != 1 || found[0].Excuse != excuse || len(found[0].Seeds) == 0 {
 			t.Errorf("%s: failed: %t, findings: %v", excuse, out.Failed(), found)
 		}
-		if page := read(t, out.PagePath); strings.Contains(out.String()+page, "nothing broke") || !strings.Contains(page, "waits") {
+		if page := read(t, out.PagePath); strings.Contains(out.String()+page, "no check failed") || !strings.Contains(page, "waits") {
 			t.Errorf("%s: the verdict is %q, and the page\n%s", excuse, out, page)
 		}
 	}
@@ -157,7 +157,8 @@ func TestInterruptedHuntsKeepTheirFindingsAndResume(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || len(out.Findings) != 1 || !strings.Contains(read(t, out.PagePath), "did not finish") {
 		t.Fatalf("%v, with the findings %v", err, out.Findings)
 	}
-	if text := (&Outcome{err: err}).String(); strings.Contains(text, "nothing broke") || !strings.Contains(out.String(), "did not finish") {
+	text := (&Outcome{err: err}).String()
+	if strings.Contains(text, "no check failed") || !strings.Contains(out.String(), "did not finish") {
 		t.Errorf("interrupted hunts say %q and %q", text, out)
 	}
 	if again := mustRun(t, decoded(t, small), o); again.Resumed != 2 || len(again.Findings) != 1 || again.Findings[0].Key() != out.Findings[0].Key() {

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -31,7 +30,7 @@ func (o *Outcome) Sheet() *sheet.Sheet {
 	if o.err != nil {
 		s.Next = append(s.Next, sheet.Fact{Label: "not finished", Text: "the same command goes on from here, and explains what was found"})
 	}
-	s.Next = append(s.Next, sheet.Fact{Label: "everything on a page", Text: o.PagePath, Command: true})
+	s.Next = append(s.Next, sheet.Fact{Label: "HTML report", Text: o.PagePath, Command: true})
 	return s
 }
 
@@ -39,7 +38,8 @@ func (o *Outcome) Sheet() *sheet.Sheet {
 func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt == nil && len(o.Findings) > 0 {
 		s := o.Survey.Sheet()
-		s.Reason, s.Digest = o.String(), ""
+		s.Lead(o.String())
+		s.Digest = ""
 		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: "make it hold with fauxkube run, and then hunt again"})
 		return s
 	}
@@ -73,14 +73,12 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 		}
 	}
 	tally := o.Tally()
-	s.Status, s.Reason, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), o.String(), nil
+	s.Status, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), nil
 	s.Harms = o.harms(s.Status)
 	if o.err != nil && s.Status == sheet.Held {
 		s.Status = sheet.Undecided
 	}
-	if len(s.Findings) > 0 && o.err == nil && o.Idle == nil {
-		s.Reason = o.whyFailed(len(s.Findings))
-	}
+	o.summarize(s)
 	if seeds := o.options.Seeds; len(seeds) > 0 {
 		s.Extent = layout.SeedRanges(seeds) + ": " + s.Extent
 	}
@@ -102,7 +100,8 @@ func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 		}
 	}
 	for _, h := range o.drillHarms {
-		h.Text, h.InReason = "in the drill, "+h.Text, status == sheet.Held && o.Outage != "" && h.Severity == sheet.Outage
+		isNamed := status == sheet.Held && o.Outage != "" && h.Severity == sheet.Outage || h.Text == o.drillReason
+		h.Text, h.InReason = "in the drill, "+h.Text, isNamed
 		all = append(all, h)
 	}
 	if status != sheet.Held {
@@ -120,37 +119,6 @@ func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 		all = append(all, sheet.Harm{Severity: sheet.Loss, Text: text, InReason: true})
 	}
 	return all
-}
-
-// whyFailed counts the findings that are shown, and names what they are about and the faults that they need.
-func (o *Outcome) whyFailed(findings int) string {
-	var kinds, names []string
-	for _, f := range o.Findings {
-		name := cmp.Or(f.Object, f.Title)
-		if f.Source == reports.SourcePromise {
-			name = "a guarantee about " + cmp.Or(f.Object, "the cluster")
-		}
-		if f.Excuse == "" && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-		if f.Excuse == "" && f.Shrunk != nil && !f.Shrunk.Unsure {
-			kinds = append(kinds, f.Shrunk.Triggers()...)
-		}
-	}
-	text := layout.Count(findings, "thing") + " broke in " + layout.Count(o.Tally().Runs, "run")
-	if o.options.Shards > 0 {
-		text += fmt.Sprintf(" of shard %d/%d", o.options.Shard, o.options.Shards)
-	}
-	if len(names) > 0 {
-		text += ": " + names[0]
-	}
-	if len(names) > 1 {
-		text += " and more"
-	}
-	if slices.Sort(kinds); len(kinds) > 0 && len(o.drillCauses) == 0 {
-		text += ", after " + strings.Join(slices.Compact(kinds), ", ")
-	}
-	return text
 }
 
 // history says what earlier hunts have to do with this one.
@@ -196,7 +164,7 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			all.Status = s.Status
 		}
 		for _, h := range s.Harms {
-			h.Text, h.InReason = "in "+o.Scenario+", "+h.Text, false
+			h.Text, h.InReason = "in “"+o.Scenario+"”, "+h.Text, false
 			all.Harms = append(all.Harms, h)
 		}
 		for _, f := range s.Findings {

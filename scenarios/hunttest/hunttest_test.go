@@ -80,7 +80,7 @@ func TestFailuresShowTheSmallestScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	said := failureOf(all[0], 50)
-	for _, want := range []string{"not met: nothing is ever lost", "for fauxkube run:", "kind: Scenario", "seeds: "} {
+	for _, want := range []string{"“nothing is ever lost” was not met", "for fauxkube run:", "kind: Scenario", "seeds: "} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the failure lacks %q: %s", want, said)
 		}

@@ -50,9 +50,8 @@ func (r *Result) Sheet() *sheet.Sheet {
 	switch r.Outcome {
 	case Improved:
 		v := r.verdict(r.Goal.Name)
-		s.Status, s.Reason = sheet.Done, fmt.Sprintf("tuned is better than %s: %s instead of %s in %s", r.Today, r.Goal.Amount(v.MedianA), r.Goal.Amount(v.MedianB), r.Goal.Title)
+		s.Status, s.Reason = sheet.Done, r.Goal.Advantage("the tuned scheduler", r.Today, v.MedianA, v.MedianB)
 		if losses := r.losses(); len(losses) > 0 {
-			s.Sections = []sheet.Section{{Shown: sheet.EvenQuiet, Lines: sheet.Lines("It is worse in " + strings.Join(losses, ", ") + ".")}}
 			s.Harms = harmOf(losses)
 		}
 	case NothingBetter:

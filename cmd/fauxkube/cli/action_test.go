@@ -154,7 +154,7 @@ func TestActionKeepsTheBaselineOfTheDefaultBranch(t *testing.T) {
 	r.write(name, actionScenario("2Gi", "1"))
 	r.run("pull_request", pull, inputs).want(t, "with a slower start", 1, 4, "Worse than in the baseline")
 	inputs["threshold"] = "5000%"
-	r.run("pull_request_target", main, inputs).want(t, "within the threshold", 0, 4, "baseline: nothing is worse")
+	r.run("pull_request_target", main, inputs).want(t, "within the threshold", 0, 4, "baseline, nothing is worse")
 	r.write(name, actionScenario("100Mi", "2"))
 	r.run("push", main, inputs).want(t, "failing on the default branch", 1, 4, "ready")
 	if len(kept) != 1 || !maps.EqualFunc(kept, r.cache, func(a, b []byte) bool { return string(a) == string(b) }) {

@@ -77,8 +77,8 @@ func fitCostTable(a *app, files []string, path string, o calibrate.Options) (res
 	r := result{sheet: fitted.Sheet(), summary: a.newSummary(), json: fitted.WriteJSON}
 	r.summary.Tallies = []*reports.Tally{{Name: o.Name, Findings: []*reports.Tallied{}, Notes: fitted.Warnings()}}
 	if table == nil {
-		r.sheet.Reason += "; -o FILE writes them"
-	} else if r.sheet.Reason += " and written to " + table.path; table.replaces() {
+		r.sheet.Also = []string{"-o FILE writes the table"}
+	} else if r.sheet.Also = []string{"the table was written to " + table.path}; table.replaces() {
 		r.sheet.Question = layout.Command("--cost-table", table.path) + " selects it. Rely on it only where the error of the fit is known and small; more scrapes, under varied load, show that error."
 	}
 	return r, table.write(fitted.File())

@@ -19,8 +19,8 @@ func TestDemoShowsLatencyAndConvergence(t *testing.T) {
 		t.Fatalf("%v:\n%s", err, output)
 	}
 	for _, row := range []string{
-		`create_to_schedule p99, .* ms, mostly measured costs\n`,
-		`convergence_seconds\{fault="crash"\}, .* [56]m\d+s\n`,
+		`p99 wait for a node, .* ms, from measured times\n`,
+		`time to converge after step “crash”, .* [56]m\d+s\n`,
 	} {
 		if !regexp.MustCompile(row).MatchString(output) {
 			t.Errorf("no row matches %s in:\n%s", row, output)

@@ -30,10 +30,10 @@ func (r result) endedBy(err error) result {
 	aborted(r.summary, err)
 	switch s, why := r.sheet, err.Error(); {
 	case s.Status != sheet.Failed && s.Status != sheet.Undecided:
-		s.Status, s.Reason = sheet.Undecided, why
-	case errors.Is(err, errInterrupted) && strings.HasSuffix(s.Reason, " signal received"): //wording:allow it only avoids saying the same twice
-	case !strings.Contains(s.Reason, why): //wording:allow it only avoids saying the same twice
-		s.Reason += "; " + why
+		s.Status, s.Reason, s.Also = sheet.Undecided, why, nil
+	case errors.Is(err, errInterrupted) && strings.Contains(s.Heading(), " signal received"): //wording:allow it only avoids a repetition
+	case !strings.Contains(s.Heading(), why): //wording:allow it only avoids saying the same twice
+		s.Also = append(s.Also, why)
 	}
 	return r
 }

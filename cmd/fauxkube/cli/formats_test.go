@@ -19,8 +19,8 @@ func TestResultWithAnErrorDoesNotHold(t *testing.T) {
 		{sheet.Undecided, sheet.Undecided, why, why},
 	} {
 		r := result{sheet: &sheet.Sheet{Status: c.status, Reason: c.reason}, summary: &reports.Summary{}}.endedBy(errInterrupted)
-		if r.sheet.Status != c.want || r.sheet.Reason != c.wantReason || r.summary.Verdict() == reports.Held {
-			t.Errorf("%+v: got %s, %q, and the verdict %s", c, r.sheet.Status, r.sheet.Reason, r.summary.Verdict())
+		if r.sheet.Status != c.want || r.sheet.Heading() != c.wantReason || r.summary.Verdict() == reports.Held {
+			t.Errorf("%+v: got %s, %q, and the verdict %s", c, r.sheet.Status, r.sheet.Heading(), r.summary.Verdict())
 		}
 	}
 }

@@ -50,7 +50,8 @@ func printRuns(a *app, runs []*reports.Report, notes []reports.Note, compared *b
 	if len(runs) > 1 && isVerbose(a.command) {
 		for _, r := range runs {
 			own := r.Sheet()
-			s.Sections = append(s.Sections, sheet.Section{Title: own.Subject, Lines: sheet.Lines(string(own.Status)+": "+own.Reason, "digest: "+own.Digest)})
+			lines := sheet.Lines(string(own.Status)+": "+own.Heading(), "digest: "+own.Digest)
+			s.Sections = append(s.Sections, sheet.Section{Title: own.Subject, Lines: lines})
 			s.Sections = append(s.Sections, own.Sections...)
 		}
 	}

@@ -22,6 +22,7 @@ func (a *app) rootCommand() *cobra.Command {
 		Long:  rootLong,
 		Example: `  fauxkube run quickstart                 an example: deploy, lose a node, roll out
   fauxkube run -f app.yaml --nodes 10     check that your manifests become ready on ten nodes
+  fauxkube drill -f app.yaml              see what lost nodes, drains and roll-outs do to them
   fauxkube hunt -f app.yaml               find faults that break them`,
 		Args:          unknownCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },

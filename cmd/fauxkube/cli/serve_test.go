@@ -178,7 +178,7 @@ func TestSessionsReportLikeRunAndKeepSecrets(t *testing.T) {
 	}
 	want := []string{"(mode 0600)"}
 	for _, f := range report.Findings() {
-		want = append(want, f.String())
+		want = append(want, report.NameSteps(f.String()))
 	}
 	for _, n := range report.AllNotes() {
 		want = append(want, n.Message)

@@ -14,7 +14,8 @@ func (a *app) printOpening(opening *reports.Report) {
 	if opening == nil {
 		return
 	}
-	s := &sheet.Sheet{Status: opening.Verdict().Status(), Subject: "before clients connected", Reason: opening.Sheet().Reason}
+	own := opening.Sheet()
+	s := &sheet.Sheet{Status: own.Status, Subject: "before clients connected", Reason: own.Reason, Also: own.Also}
 	s.Findings, s.Harms = opening.SheetFindings(opening.Findings()), opening.Harms()
 	reports.AddNotes(s, opening.AllNotes()...)
 	printInFull(a, s)
@@ -47,9 +48,10 @@ func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Subject: "session", Reason: "no guarantee was violated"}
 	findings, notes := closing.Findings(), closing.AllNotes()
 	if slices.ContainsFunc(findings, failsSession) {
-		s.Status, s.Reason = sheet.Failed, closing.Sheet().Reason
+		own := closing.Sheet()
+		s.Status, s.Reason, s.Also = sheet.Failed, own.Reason, own.Also
 	} else if len(findings) > 0 {
-		s.Reason += "; it ended with " + layout.Count(len(findings), "other finding")
+		s.Also = []string{"it ended with " + layout.Count(len(findings), "other finding")}
 	}
 	if shown != nil {
 		findings = findingsNotIn(shown, findings)

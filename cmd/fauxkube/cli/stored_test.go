@@ -127,7 +127,7 @@ func TestStoredFiles(t *testing.T) {
 			t.Run("snapshot", func(t *testing.T) {
 				s.expect(t, 0, "etcd snapshot status store.db", "revision "+r.revision, "1 Deployment", "6 Pod")
 				s.replace(t, "scenario.yaml", "metadata: {name: web}", "metadata: {name: other}") // Only the snapshot has web now.
-				s.expect(t, 0, "run scenario.yaml --restore store.db", "held tiny, seed 1: 1 expectation")
+				s.expect(t, 0, "run scenario.yaml --restore store.db", "held tiny, seed 1: ", "the run met its expectation")
 			})
 		})
 	}
@@ -143,7 +143,7 @@ func TestStoredFiles(t *testing.T) {
 
 // The stored report is a baseline against which a slower start is a regression.
 func checkStoredReport(t *testing.T, s programFolder) {
-	s.expect(t, 0, "run scenario.yaml", "held tiny, seed 1: 1 expectation")
+	s.expect(t, 0, "run scenario.yaml", "held tiny, seed 1: the run met its expectation")
 	s.expect(t, 0, "report diff report.json report.json", "all simulated metrics of 1 run are equal")
 	s.write(t, "slow.yaml", read(t, s.path("scenario.yaml")))
 	s.replace(t, "slow.yaml", "    nodePools:", "    images: {\"web:1\": {startup: 2m}}\n    nodePools:")
@@ -175,7 +175,7 @@ func checkStoredRecording(t *testing.T, s programFolder) {
   - name: the requests had their effect
     finally: get('ConfigMap', 'default/greeting').data.text == 'hello' && get('Deployment', 'default/web').status.availableReplicas == 3
 `)
-	s.expect(t, 0, "run changed.yaml", "held tiny, seed 1: 2 expectations")
+	s.expect(t, 0, "run changed.yaml", "held tiny, seed 1: the run met its 2 expectations")
 }
 
 func storedRecords[R any](t *testing.T, path, version string) []R {

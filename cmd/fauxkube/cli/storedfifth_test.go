@@ -42,7 +42,7 @@ func TestStoredFilesOfTheFifthRelease(t *testing.T) {
 }
 
 func checkInputsOfTheFifthRelease(t *testing.T, s programFolder) {
-	s.expect(t, 0, "run init.yaml --seed 1", "held app, seed 1: 2 expectations")
+	s.expect(t, 0, "run init.yaml --seed 1", "held app, seed 1: the run met its 2 expectations")
 	// The finding is a race, which about half of the seeds lose.
 	s.expect(t, statusFailed, "run found.yaml --seeds 1-8", "all nodes stay ready")
 	s.expect(t, 0, "run scenario.yaml --cost-table costs.yaml -v --csv new.csv --junit new.xml", "the cost table is prod")

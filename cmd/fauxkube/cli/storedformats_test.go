@@ -63,7 +63,7 @@ var fourthRelease = storedRelease{
 		{name: "cluster", status: statusFailed, want: "8 [single-zone]", text: "takes 4m4s"},
 		{name: "change", status: statusFailed, want: "9 [all-replicas-lost]", text: "down for 5m54s (worker-1)"},
 		{name: "hunt", status: statusFailed, want: "4 [expectation-violated]", text: "2 of 4 runs, seed 1 4"},
-		{name: "application", want: "11 []", text: "nothing broke in 11 runs"},
+		{name: "application", want: "11 []", text: "no check failed in 11 runs"},
 		{name: "storage", want: "2 []", text: "digest: 546083ad6521603a"},
 		{name: "jobs", want: "4 []", text: "digest: 988d1bbee70e4a80"},
 		{name: "fixes", status: statusFailed, want: "10 [all-replicas-lost]", text: "the update strategy of deployment/web"},

@@ -16,7 +16,7 @@ import (
 
 func checkStoredScenarios(t *testing.T, s programFolder) {
 	s.expect(t, 0, "get configmap greeting --in session.yaml -o jsonpath={.data.text}", "hello")
-	s.expect(t, 0, "run plan.yaml -v", "held tiny, seed 1: 1 expectation", "node-crash-1")
+	s.expect(t, 0, "run plan.yaml -v", "held tiny, seed 1: the run met its expectation", "node-crash-1")
 }
 
 func checkStoredExplanation(t *testing.T, s programFolder) {

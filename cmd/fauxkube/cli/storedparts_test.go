@@ -24,7 +24,7 @@ var commonParts = []storedPart{
 	{name: "sweep", want: "2 []", text: "nodes"},
 	{name: "compare", want: "4 []", text: "built-in (92253ffe)"},
 	{name: "drill", want: "10 []", text: "deployment/web"},
-	{name: "store", want: "2 []", text: "nothing broke in 2 runs"},
+	{name: "store", want: "2 []", text: "no check failed in 2 runs"},
 }
 
 // merge merges two parts, and returns the number of runs and the codes of the findings without an excuse.

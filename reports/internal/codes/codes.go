@@ -4,6 +4,12 @@
 // The rows contain only constants, so the table costs nothing when the program starts.
 package codes
 
+import (
+	"regexp"
+	"strings"
+	"sync"
+)
+
 // Row describes a code. A row with only a code and a meaning is that of a remark with the level Warning.
 type Row struct {
 	// Code is a literal, because cmd/fauxlint reads it from the source. A released code never changes.
@@ -14,6 +20,14 @@ type Row struct {
 	Topic Topic
 	// Meaning is Markdown for a cell of the manual's table.
 	Meaning string
+}
+
+var markup = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("[`[]|\\]\\([^)]*\\)") })
+
+// Sentence returns the first sentence of the meaning as plain text.
+func (r Row) Sentence() string {
+	first, _, _ := strings.Cut(r.Meaning, ". ")
+	return markup().ReplaceAllString(first, "")
 }
 
 // Kind says what has a code.

@@ -119,30 +119,30 @@ func TestExperimentsFindTheStep(t *testing.T) {
 		"a time-out, not the image": {application{
 			cluster: "ingress: {}, applications: [{image: web, serviceTime: 2s}]", objects: []string{ingress},
 			steps: []string{strings.Replace(users, "web.default", "a.example.com", 1), harmless, tighten}, expect: noneLost,
-		}, `^experiment: step tighten set \S+read-timeout of ingress default/web to 1\n`, "image"},
+		}, `^experiment: step “tighten” set \S+read-timeout of ingress default/web to 1\n`, "image"},
 		"a selector, not the pull": {application{
 			container: probe + preStop, expect: noneLost,
 			steps: []string{users, harmless, strings.NewReplacer("v: one", "v: two", "web:1", "web:2").Replace(release)},
-		}, `^experiment: step release changed [^\n]*selector.v of service default/web from one to two`, "image|pull"},
+		}, `^experiment: step “release” changed [^\n]*selector.v of service default/web from one to two`, "image|pull"},
 		"a neighbour, not the traffic": {application{
 			cluster:   "images: {crunch: {usage: {cpu: 4}}}, applications: [{image: web, cpuTime: 20ms}]",
 			container: ", resources: {requests: {cpu: 10m}}", expect: `finally: "requests('users').p99 < duration('300ms')"`,
 			steps: []string{users, harmless, applying("batch", servers("crunch", "", "", ", resources: {requests: {cpu: 3}}"))},
-		}, `^experiment: step batch created deployment default/crunch`, "step users"},
+		}, `^experiment: step “batch” created deployment default/crunch`, "step “users”"},
 		"a refused command": {application{
 			objects: []string{binding}, expect: allReady,
 			steps: []string{"{name: audit, kubectl: delete rolebinding ci}", harmless,
 				"{kubectl: scale deployment web --replicas=4 --as ci}"},
-		}, `^experiment: step audit deleted rolebinding default/ci\n`, ""},
+		}, `^experiment: step “audit” deleted rolebinding default/ci\n`, ""},
 		"two that are needed together": {application{
 			steps:  []string{harden, harmless, "{name: kill, kubectl: delete pods --all}"},
 			expect: `eventually: "ready(get('Deployment', 'default/web'))", after: kill+5s, within: 1m`,
-		}, `^experiment: step harden set [^\n]*; step kill revealed it\n.*PodSecurity`, ""},
+		}, `^experiment: step “harden” set [^\n]*; step “kill” triggered the failure\n.*PodSecurity`, ""},
 		"two of which each is enough": {application{
 			steps: []string{users, harmless, "{name: a, kubectl: scale deployment web --replicas=0}",
 				"{name: b, kubectl: delete service web}"},
 			expect: noneLost,
-		}, `confirmed: the failure is gone without step a and without step b together`, ""},
+		}, `confirmed: the failure is gone without step “a” and without step “b” together`, ""},
 	})
 }
 
@@ -165,12 +165,13 @@ func TestExperimentsFindTheField(t *testing.T) {
 			cluster: "applications: [{image: web, serviceTime: 20s}]", pod: ", terminationGracePeriodSeconds: 10",
 			container: probe + preStop,
 			steps:     []string{users, harmless, restart}, expect: noneLost,
-		}, `^experiment: deployment default/web has terminationGracePeriodSeconds: 10; step restart revealed it\n.*\ntry: set termin`,
+		}, `^experiment: deployment default/web has terminationGracePeriodSeconds: 10; ` +
+			`step “restart” triggered the failure\n.*\ntry: set termin`,
 			"preStop"},
 		"a patch of the drill": {application{
 			cluster: "applications: [{image: web, readyAfter: 15s}]", container: preStop, steps: []string{users, harmless, restart},
 			expect: noneLost,
-		}, `has no readinessProbe; step restart.*\ntry: [^\n]*add a readinessProbe[^\n]*no request was lost instead of \d+, ` +
+		}, `has no readinessProbe; step “restart”.*\ntry: [^\n]*add a readinessProbe[^\n]*no request was lost instead of \d+, ` +
 			`and the run held`, ""},
 		"the zone, before the limit": {application{
 			cluster:   "applications: [{image: web, cpuTime: 80ms, concurrency: 8, queue: 20}]",
@@ -181,13 +182,14 @@ func TestExperimentsFindTheField(t *testing.T) {
 		"a missed schedule": {application{
 			objects: []string{cronJob}, steps: []string{harmless, noManager},
 			expect: `eventually: "has(get('CronJob', 'default/report').status.lastSuccessfulTime)", within: 6m`,
-		}, `^experiment: cronjob default/report has startingDeadlineSeconds: 20; step cm revealed it`, ""},
+		}, `^experiment: cronjob default/report has startingDeadlineSeconds: 20; step “cm” triggered the failure`, ""},
 		"a webhook that was away": {application{
 			cluster: "webhooks: [{name: inject.example.com, patch: [{op: add, path: /spec/containers/-, value: {name: proxy, " +
 				"image: proxy}}]}]",
 			objects: []string{webhook}, steps: []string{down, harmless, applying("cart", servers("cart", "", "", ""))},
 			expect: `always: "list('Pod', 'default', 'app=cart').all(p, p.spec.containers.size() == 2)"`,
-		}, `^experiment: [^\n]*failurePolicy: Ignore; step down revealed it.*\ntry: [^\n]*to its default, Fail`, "without step cart"},
+		}, `^experiment: [^\n]*failurePolicy: Ignore; step “down” triggered the failure.*\ntry: [^\n]*to its default, Fail`,
+			"without step “cart”"},
 		"a setting": {application{
 			cluster: "controllerManager: {extraArgs: {node-monitor-grace-period: 5m, kube-api-qps: 30}}",
 			steps:   []string{harmless, "{name: crash, nodes: {crash: [node-0]}}"},
@@ -202,14 +204,14 @@ func TestExperimentsDoNotGuess(t *testing.T) {
 	checkCauses(t, map[string]explained{
 		"nothing helps": {application{
 			steps: []string{restart}, expect: `finally: "has(get('Deployment', 'default/web').spec.paused)"`,
-		}, `cause: not established after \d+ experiments.*ruled out: the failure remains without step restart`, "confirmed|try"},
+		}, `cause: not established after \d+ experiments.*ruled out: the failure remains without step “restart”`, "confirmed|try"},
 		"a step that only makes the run longer": {application{
 			cluster: "images: {web: {runFor: 5m, usage: {cpu: 10m}}}", steps: []string{longFault}, expect: allReady,
 		}, `exited`, ""},
 		"free text stays hidden": {application{
 			spec: ", strategy: {type: Recreate}", container: ", env: [{name: PASSWORD, value: swordfish}]", expect: allReady,
 			steps: []string{applying("rotate", servers("web", ", strategy: {type: Recreate}", "", ", args: [--token=marlin]"))},
-		}, `Recreate.; step rotate revealed it`, "swordfish|marlin"},
+		}, `Recreate.; step “rotate” triggered the failure`, "swordfish|marlin"},
 	})
 }
 
@@ -265,7 +267,7 @@ func TestWithoutExperimentsATrailIsOnlySeen(t *testing.T) {
 	t.Parallel()
 	calls := 0
 	for _, o := range []scenarios.Options{{NoExperiments: true}, {StepEnded: func(string) { calls++ }}} {
-		if got := printed(recreated.fail(t, o)); !strings.HasPrefix(got, "seen: \ncause: not established\nrecorded: step restart") {
+		if got := printed(recreated.fail(t, o)); !strings.HasPrefix(got, "seen: \ncause: not established\nrecorded: step “restart”") {
 			t.Error(got)
 		}
 	}
@@ -321,27 +323,27 @@ func TestExperimentsTellOriginsFromOccasions(t *testing.T) {
 	checkCauses(t, map[string]explained{
 		"a field that only starts a roll-out": {application{
 			spec: recreate, steps: []string{applying("release", servers("web", recreate, "", ", workingDir: /app"))}, expect: allReady,
-		}, `^experiment: deployment default/web has strategy: .type: Recreate.; step release revealed it`, "remove workingDir"},
+		}, `^experiment: deployment default/web has strategy: .type: Recreate.; step “release” triggered the failure`, "remove workingDir"},
 		"a sleep that would outlast the outage": {application{
 			container: probe + preStop, steps: []string{users, scale("zero", "users+5s", 0), scale("back", "zero+10s", 3)},
 			expect: noneLost,
-		}, `^experiment: step zero set replicas of deployment default/web to 0\n`, "preStop"},
+		}, `^experiment: step “zero” set replicas of deployment default/web to 0\n`, "preStop"},
 		"a field beside the strategy": {application{
 			steps: []string{applying("release", servers("web", recreate, "", ", workingDir: /app"))}, expect: allReady,
-		}, `^experiment: step release added strategy`, "remove workingDir"},
+		}, `^experiment: step “release” added strategy`, "remove workingDir"},
 		"deleted pods, not their usual start": {application{
 			cluster: "applications: [{image: web, readyAfter: 8s}]", container: probe + preStop, expect: noneLost,
 			steps: []string{users, "{name: kill, after: users+5s, kubectl: delete pods --all}"},
-		}, `^experiment: step kill `, "readyAfter"},
+		}, `^experiment: step “kill” `, "readyAfter"},
 		"a second violation": {application{
 			steps: []string{scale("a", "ready+5s", 2), scale("b", "a+1m", 1)}, expect: allReady,
-		}, `^experiment: step a set replicas`, ""},
+		}, `^experiment: step “a” set replicas`, ""},
 		"a new probe is no mistake": {application{
 			cluster: "images: {'web:2': {failProbes: [readiness]}}", steps: []string{applying("release", sick)}, expect: rolled,
-		}, `step release changed image`, "try:"},
+		}, `step “release” changed image`, "try:"},
 		"a new limit is raised": {application{
 			cluster: "images: {web: {usage: {memory: 100Mi}}}", expect: rolled,
 			steps: []string{applying("release", servers("web", "", "", ", resources: {limits: {memory: 64Mi}}"))},
-		}, `^experiment: step release added resources.limits.memory: 64Mi.*\ntry: set [^\n]* to 128Mi`, "try: remove"},
+		}, `^experiment: step “release” added resources.limits.memory: 64Mi.*\ntry: set [^\n]* to 128Mi`, "try: remove"},
 	})
 }

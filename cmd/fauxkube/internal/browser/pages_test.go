@@ -42,11 +42,13 @@ var pages = []struct {
 	{name: "run-requests", commands: []command{{0, "run lost-requests --html PAGE"}}, first: []string{`Throughput up to \d+/s`}},
 	{name: "run-jobs", commands: []command{{0, "run jobs.yaml --html PAGE"}}, first: []string{`up to \d running, up to \d waiting`}},
 	{name: "seeds-requests", commands: []command{{0, "run lost-requests --seeds 1-3 --html PAGE"}}, first: []string{`3 of 3 runs held`}},
-	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`^held .*no built-in check failed`, `Timeline`}},
+	{name: "run-held", commands: []command{{0, "run quickstart --html PAGE"}}, first: []string{`^held .*the run met its`, `Timeline`}},
 	{name: "run-unready", commands: []command{{1, "run -f large.yaml --html PAGE"}}, first: []string{`no replica of .* 2 were wanted`, `Insufficient cpu`}},
 	{name: "run-long-names", commands: []command{{1, "run long.yaml --html PAGE"}}, first: []string{`were wanted`}},
 	{name: "seeds", commands: []command{{1, "run crash.yaml --seeds 1-8 --html PAGE"}}, first: []string{`\d of 8 runs failed`, `was wanted`, `time .*tolerationSeconds`}},
-	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{`^failed .*2 of 3 scenarios failed`, `wanted .*seed \d`}},
+	{name: "suite", commands: []command{{1, "test crash.yaml upgrade.yaml quickstart --seeds 1-2 --html PAGE"}}, first: []string{
+		`^failed .*2 of 3 scenarios failed`, `seed \d.*wanted`,
+	}},
 	{name: "baseline", commands: []command{
 		{0, "run scale-up --seeds 1-2 --json before.json"},
 		{1, "test scale-up --seeds 1-2 --baseline before.json --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --html PAGE"},
@@ -61,7 +63,9 @@ var pages = []struct {
 		`a ReplicaSet never creates`, `this bug was planted`,
 	}},
 	{name: "drill", commands: []command{{1, "drill -f spread.yaml --html PAGE"}}, first: []string{`roll-out of deployment/web never finishes`, `affinity rules`, `maxUnavailable: 1`}},
-	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{`1 of \d+ causes`, `spot instances`, `another pool`}},
+	{name: "drill-cluster", commands: []command{{1, "drill --cluster cluster.json.gz --html PAGE"}}, first: []string{
+		`\d+ causes`, `spot instances`, `another pool`,
+	}},
 	{name: "comparison", commands: []command{{0, "compare packing --scheduler default,most-allocated --seeds 1-6 --html PAGE"}}, first: []string{`most-allocated`}},
 	{name: "sweep", commands: []command{{1, "run scale-up --vary nodes=1,2,10 --seeds 1-2 --html PAGE"}}, first: []string{`breaks at nodes=1`}},
 	{name: "sweep-overload", commands: []command{

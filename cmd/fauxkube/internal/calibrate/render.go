@@ -71,7 +71,8 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	fitted.Table = sheet.Table([]string{"component", "measured", "built-in table", "intervals", "error of the fit"}, rows)
 	s := &sheet.Sheet{
-		Status: sheet.Done, Subject: "cost table " + r.Table.Name, Reason: layout.Count(len(r.Table.Rows), "row") + " fitted",
+		Status: sheet.Done, Subject: "cost table " + r.Table.Name,
+		Reason:   "the metrics determine " + layout.Count(len(r.Table.Rows), "row"),
 		Sections: []sheet.Section{fitted, how, {Title: "Left as in the built-in table", Lines: sheet.Lines(r.Left...)}},
 	}
 	reports.AddNotes(s, r.Warnings()...)

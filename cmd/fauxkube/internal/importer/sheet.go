@@ -46,14 +46,16 @@ func Sheet(d *dump.Dump, notes []reports.Note, path string, isFile bool) *sheet.
 			hosts++
 		}
 	}
-	s := &sheet.Sheet{Status: sheet.Done, Subject: path, Reason: layout.Count(nodes-hosts, "node")}
+	machines, source := layout.Count(nodes-hosts, "node"), d.Source
 	if hosts > 0 {
-		s.Reason += ", " + layout.Count(hosts, "control-plane host")
+		machines += ", " + layout.Count(hosts, "control-plane host")
 	}
-	s.Reason += fmt.Sprintf(", %s and %s of %s", layout.Count(pods, "pod"), layout.Count(len(d.Objects)+len(d.Custom)-nodes-pods, "other object"), d.Source)
 	if d.ServerVersion != "" {
-		s.Reason += " (" + d.ServerVersion + ")"
+		source += " (" + d.ServerVersion + ")"
 	}
+	others := layout.Count(len(d.Objects)+len(d.Custom)-nodes-pods, "other object")
+	s := &sheet.Sheet{Status: sheet.Done, Subject: path}
+	s.Reason = fmt.Sprintf("%s, %s and %s were imported from %s", machines, layout.Count(pods, "pod"), others, source)
 	privacy := "Free text is hashed unless the simulation reads it, as it does the paths of volumes, Ingresses and webhooks. " +
 		"Names, keys, labels, images and addresses are kept too: --anonymize replaces all of these."
 	if d.Anonymized {

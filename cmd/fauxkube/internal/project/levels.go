@@ -197,7 +197,7 @@ func (v *Leveling) Lowered() []reports.Note {
 	return []reports.Note{{Kind: reports.Accepted, Code: codeLowered, Message: FileName + " lowers " + strings.Join(parts, ", ")}}
 }
 
-// Mention puts the number of lowered findings and notes into the first line of a sheet.
+// Mention puts the number of lowered findings and notes into the first lines of a sheet.
 func (v *Leveling) Mention(s *sheet.Sheet) {
 	var parts []string
 	if v.findings > 0 {
@@ -207,7 +207,7 @@ func (v *Leveling) Mention(s *sheet.Sheet) {
 		parts = append(parts, layout.Count(v.notes, "note"))
 	}
 	if len(parts) > 0 {
-		s.Reason = "with " + strings.Join(parts, " and ") + " lowered, " + s.Reason
+		s.Also = append(s.Also, FileName+" lowers the level of "+strings.Join(parts, " and "))
 	}
 }
 

@@ -21,7 +21,8 @@ type part struct {
 // Sheet returns the result for people, with the drawings of a page if that is wanted. There is a sheet even if there is an error.
 func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 	parts, err := r.parts(withDrawings)
-	s := &sheet.Sheet{Status: r.Verdict.Status(), Reason: r.reason(parts), Findings: findingsOf(parts), Notes: notesOf(parts)}
+	s := &sheet.Sheet{Status: r.Verdict.Status(), Findings: findingsOf(parts), Notes: notesOf(parts)}
+	r.summarize(s, parts)
 	s.Harms = harmsOf(parts)
 	r.leveling.Mention(s)
 	reports.AddNotes(s, r.Notes...)
@@ -93,35 +94,43 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 	}
 }
 
-func (r *Result) reason(parts []part) string {
-	if len(r.Findings) > 0 && (len(parts) == 0 || parts[0].Verdict == reports.Held) {
-		return "changed files are not judged"
-	}
-	if len(parts) == 0 && slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeUnlisted }) {
-		return "nothing was drilled, because what is new is in no target"
-	}
-	if reason := r.reservation(parts); reason != "" {
-		return reason
-	}
-	if len(parts) == 0 {
-		return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
+// summarize sets the first lines.
+func (r *Result) summarize(s *sheet.Sheet, parts []part) {
+	if s.Reason = r.whyNotJudged(parts); s.Reason != "" {
+		return
 	}
 	noun, worst := "target", parts[0]
 	if r.From != "" {
 		noun = "changed target"
 	}
-	if len(parts) == 1 {
-		return worst.Name + ": " + worst.sheet.Reason
+	switch all := layout.Count(len(parts), noun); {
+	case len(parts) == 1:
+		s.Subject, s.Reason, s.Also, s.HarmFirst = worst.Name, worst.sheet.Reason, slices.Clone(worst.sheet.Also), worst.sheet.HarmFirst
+	case worst.Verdict != reports.Held:
+		alike := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return p.Verdict != worst.Verdict })
+		s.Subject, s.Reason = worst.Name, worst.sheet.Reason
+		s.Also = []string{fmt.Sprintf("%d of %s %s", len(alike), all, worst.Verdict)}
+	case slices.ContainsFunc(parts, part.hasAccepted):
+		s.Reason = "all " + all + " held, with weaknesses that are accepted"
+	default:
+		s.Reason = "all " + all + " held"
 	}
-	if worst.Verdict == reports.Held && slices.ContainsFunc(parts, part.hasAccepted) {
-		return "all " + layout.Count(len(parts), noun) + " held, with weaknesses that are accepted"
+	s.Reason = strings.TrimPrefix(s.Reason, s.Subject+": ") //wording:allow It only avoids naming a folder twice.
+}
+
+// whyNotJudged returns the reason of a result that the drills of its targets do not decide, or else "".
+func (r *Result) whyNotJudged(parts []part) string {
+	switch reservation := r.reservation(parts); {
+	case len(r.Findings) > 0 && (len(parts) == 0 || parts[0].Verdict == reports.Held):
+		return "changed files are not judged"
+	case len(parts) > 0:
+		return reservation
+	case slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeUnlisted }):
+		return "nothing was drilled, because what is new is in no target"
+	case reservation != "":
+		return reservation
 	}
-	if worst.Verdict == reports.Held {
-		return "all " + layout.Count(len(parts), noun) + " held"
-	}
-	alike := slices.DeleteFunc(slices.Clone(parts), func(p part) bool { return p.Verdict != worst.Verdict })
-	share := fmt.Sprintf("%d of %s %s", len(alike), layout.Count(len(parts), noun), worst.Verdict)
-	return fmt.Sprintf("%s; in %s, %s", share, worst.Name, worst.sheet.Reason)
+	return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
 }
 
 // reservation is the reason of a change that holds but is not wholly judged. It is empty if the only changed target says the same.
@@ -131,10 +140,8 @@ func (r *Result) reservation(parts []part) string {
 		return ""
 	case r.Diff.JudgesNothing() && (len(parts) > 0 || r.Diff.Reservation() != ""):
 		return "nothing of the change can be judged"
-	case r.Diff.Reservation() != "":
-		return "nothing fails, but " + r.Diff.Reservation()
 	}
-	return ""
+	return r.Diff.Reservation()
 }
 
 func (p part) hasAccepted() bool {

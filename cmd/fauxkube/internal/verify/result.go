@@ -75,7 +75,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		}
 	}
 	s.Sections = []sheet.Section{{Table: sheet.Table([]string{"seed", "equal steps", "digest of both"}, rows)}}
-	s.Reason = fmt.Sprintf("%s are equal over %s steps", what, layout.Grouped(steps))
+	s.Reason = fmt.Sprintf("%s went through the same %s steps", what, layout.Grouped(steps))
 	tally := r.Tally()
 	if len(tally.Findings) > 0 {
 		s.Status, s.Reason, s.Sections[0].Title = sheet.Failed, "a real controller does not repeat", s.Reason

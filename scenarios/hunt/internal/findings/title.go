@@ -44,7 +44,7 @@ func (f *Finding) String() string {
 		first, _, _ := strings.Cut(f.Message, "\n") //wording:allow The title only has the first line.
 		return f.Object + ": " + first
 	case Expectation:
-		return "not met: " + f.What
+		return "“" + f.What + "” was not met"
 	case Step:
 		if f.checksAddresses() { // The step is the hunt's, and means nothing to a user.
 			return "service " + f.service() + ": its " + WrongAddresses

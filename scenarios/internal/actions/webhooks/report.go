@@ -75,7 +75,7 @@ func (a *Answers) Notes(c *cluster.Cluster) (all []reports.Note) {
 		}
 	}
 	list(reports.Skipped, "description-replaced", "a real controller has answered, so only the delay applies of: ", replaced)
-	list(reports.Remark, "description-unused", "described in vain, since no call got this answer: ", unused)
+	list(reports.Remark, "description-unused", "described, but not used, since no call got this answer: ", unused)
 	return all
 }
 

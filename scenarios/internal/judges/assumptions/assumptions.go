@@ -45,7 +45,7 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 		notes = append(notes, judges.ListNote(reports.Remark, "images-unused", "no container has used these images that the scenario describes: ", unused))
 	}
 	for _, part := range append(j.Cluster.Ineffective(), j.overfilledHostPaths()...) {
-		notes = append(notes, judges.ListNote(reports.Remark, "description-unused", "described in vain: ", []string{part}))
+		notes = append(notes, judges.ListNote(reports.Remark, "description-unused", "described, but not used: ", []string{part}))
 	}
 	if hooks := j.Cluster.AssumedHooks(); len(hooks) > 0 {
 		notes = append(notes, judges.ListNote(reports.Assumed, "hooks-succeed", "the commands of lifecycle hooks are assumed to end at once, without an error: ", judges.WithTags(hooks)))

@@ -140,7 +140,7 @@ func (t telling) sentences() (summary string, chain []string) {
 	}
 	switch steps, areLater := t.otherSteps(); {
 	case len(steps) > 0 && areLater && origin[0].Role != suspects.Occasion:
-		summary += "; " + strings.Join(steps, " and ") + " revealed it"
+		summary += "; " + strings.Join(steps, " and ") + " triggered the failure"
 	case len(steps) > 0:
 		summary += ", together with " + strings.Join(steps, " and ")
 	case len(chain) > 0 && len(summary+chain[0]) <= longestSummary:

@@ -70,12 +70,12 @@ var processCases = []processCase{
 	},
 	{name: "a retry hides no failure", actions: "once", policy: "OnFailure", lead: reports.CodeProgramFailed},
 	{name: "a failure is accepted", actions: "fail", accepted: "pod/default/client", note: "controller-exited"},
-	{name: "a client does not finish", actions: "serve", note: "program-unfinished", want: []string{"without judging the exit code"}},
+	{name: "a client does not finish", actions: "serve", note: "program-unfinished", want: []string{"was not judged"}},
 	{
 		name: "a client has no program", actions: "always", note: "program-missing",
 		step: "{kubectl: apply -f -, manifest: '{apiVersion: v1, kind: Pod, metadata: {name: other}, " +
 			"spec: {restartPolicy: Never, containers: [{name: c, image: forgotten}]}}'}",
-		want: []string{"without judging the exit code of forgotten", "warning: the image forgotten"},
+		want: []string{"the exit code of forgotten was not judged", "warning: the image forgotten"},
 	},
 	{name: "Always", actions: "always, violate, exit", lead: reports.CodeAssertionFailed, want: []string{"bank.go:7", `{"balance":-1}`}},
 	{name: "Unreachable", actions: "unreachable", lead: reports.CodeAssertionFailed},

@@ -1,0 +1,214 @@
+package reports
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+// wasSaturated is always said, because saturation may explain everything else.
+const wasSaturated = "the control plane was saturated"
+
+// summarize sets the first lines of the run's sheet, which has its findings.
+func (r *Report) summarize(s *sheet.Sheet) {
+	if lead := r.Lead(); lead != nil {
+		r.summarizeFailure(s, lead)
+	} else {
+		s.Reason, s.HarmFirst = r.checked(), true
+		s.Also = unjudgedClients(r)
+		if n := len(r.NotMeasured()); n > 0 {
+			s.Also = append(s.Also, layout.Count(n, "measurement")+" could not be made")
+		}
+		if figure := r.mainFigure(); figure != "" {
+			s.Reason, s.Also = figure, append([]string{s.Reason}, s.Also...)
+		}
+	}
+	if len(r.Saturated()) > 0 {
+		s.Also = append(s.Also, wasSaturated)
+	}
+}
+
+func (r *Report) summarizeFailure(s *sheet.Sheet, lead *Finding) {
+	s.Reason = r.shortfall(lead)
+	if lead.Code == CodeExpectationUndecided && r.Verdict() == Failed {
+		s.Reason = "the run ended before everything was ready"
+	}
+	const atAGlance = 2
+	unmet := len(slices.DeleteFunc(slices.Clone(r.Expectations), func(e Expectation) bool { return e.Verdict != Failed }))
+	if n := len(s.Findings); n > atAGlance {
+		s.Also = []string{fmt.Sprintf("the run's problems have %d causes", n)}
+	} else if unmet > atAGlance {
+		s.Also = []string{fmt.Sprintf("%d expectations failed", unmet)}
+	}
+	r.omitReading(&s.Findings[0], lead)
+}
+
+// omitReading takes the figures that the first line has out of what a finding has seen. The name of the check and the time remain.
+func (r *Report) omitReading(shown *sheet.Finding, f *Finding) {
+	reading := r.ReadingOf(f)
+	i := slices.Index(shown.Facts, sheet.Fact{Label: "seen", Text: r.inWords(f)})
+	if reading == nil || f.Undecided || i < 0 {
+		return
+	}
+	if f.Source == SourceMeasure {
+		shown.Facts = slices.Delete(shown.Facts, i, i+1)
+		return
+	}
+	shown.Facts[i].Text = r.failureOf(f)
+	if reading.When != "" {
+		shown.Facts[i].Text += " (" + reading.When + ")"
+	}
+}
+
+// checked says what a run that held has shown.
+func (r *Report) checked() string {
+	bounded := len(slices.DeleteFunc(slices.Clone(r.Measures), func(m Measure) bool { return m.isUnbounded() }))
+	expectations, bounds := its(len(r.Expectations), "expectation"), its(bounded, "threshold")
+	switch {
+	case len(r.Expectations) > 0 && bounded > 0:
+		return "the run met " + expectations + " and " + bounds
+	case len(r.Expectations) > 0:
+		return "the run met " + expectations
+	case bounded > 0:
+		return "the run met " + bounds
+	}
+	return "no built-in check failed, and there are no expectations"
+}
+
+func its(n int, noun string) string {
+	if n == 1 {
+		return "its " + noun
+	}
+	return "its " + layout.Count(n, noun)
+}
+
+// mainFigure is the answer of a run that is about performance: a benchmark, or one that has saturated the control plane.
+// It is empty for other runs.
+func (r *Report) mainFigure() string {
+	if s, found := r.longestMeasured(); found && len(r.Saturated())+len(r.Phases) > 0 {
+		text := s.Title + " was " + layout.Seconds(s.Seconds)
+		for i := range r.Measures {
+			if m := &r.Measures[i]; m.ID == s.Measure && m.Value != nil { // A benchmark may round its times.
+				text = r.NameSteps(m.Reading().Seen)
+			}
+		}
+		if len(s.Parts) > 0 && s.Parts[0].Seconds > mostOf*s.Seconds {
+			text += ", mostly because of " + s.Parts[0].String()
+		}
+		return text
+	}
+	if len(r.Phases) == 0 {
+		return ""
+	}
+	p := slices.MaxFunc(r.Phases, func(a, b Phase) int { return cmp.Compare(a.Max, b.Max) })
+	return fmt.Sprintf("%s took up to %s for the phase “%s”", layout.Count(p.Count, p.Noun), layout.Seconds(p.Max), p.Name)
+}
+
+// shortName is the width of a name that leaves room for a message in the same line.
+const shortName = 50
+
+// shortfall says what went wrong in a finding, without the cause.
+func (r *Report) shortfall(f *Finding) string {
+	switch {
+	case f.Undecided || r.ReadingOf(f) == nil:
+		return r.failureOf(f)
+	case r.unitOf(f) != "":
+		return r.unitOf(f) + " failed: " + r.AnswerTo(f).Text
+	}
+	return r.AnswerTo(f).Text
+}
+
+// failureOf is like shortfall, without the figures.
+func (r *Report) failureOf(f *Finding) string {
+	name := layout.Shorten(layout.OneLine(r.NameSteps(f.name())), longestName)
+	if f.Source == SourceExpectation {
+		name = "“" + name + "”"
+	}
+	switch {
+	case f.Code == CodeNotRun:
+		return "the scenario did not run"
+	case f.Source == SourceRun:
+		return "the run did not reach its end"
+	case f.Code == CodeStepUnfinished:
+		return "the run ended during " + name
+	case f.Code == CodeStepNotStarted:
+		return "the run ended before " + name + " began"
+	case f.Undecided && f.Source == SourceMeasure:
+		return "not every check could be made"
+	case f.Undecided:
+		return name + " could not be judged"
+	case f.Source == SourcePromise:
+		return f.Violation()
+	case f.isStatedByProgram():
+		return name + " " + f.Message
+	case f.Source == SourceController:
+		return name + " broke down"
+	case f.Source == SourceStep:
+		return cmp.Or(r.unitOf(f), name) + " failed"
+	case f.Code == CodeExpectationVacuous, f.Code == CodeExpectationNeverCame:
+		return name + " has checked nothing"
+	case f.Code == CodeExpectationError:
+		return name + " could not be evaluated"
+	case f.Source == SourceExpectation:
+		return name + " was not met"
+	case f.Source == SourceMeasure:
+		return "a measure could not be taken"
+	case f.Code == CodeNotReady:
+		return "the run ended with " + name + " not ready"
+	case f.Code == CodeIneffective:
+		return name + " has no effect"
+	case f.Code == CodeInactive:
+		return "no simulated component handles " + name
+	}
+	return f.called(name)
+}
+
+// summarizeSuite sets the first lines of a suite's sheet, which has its findings. The first scenario is the worst.
+func summarizeSuite(s *sheet.Sheet, all []*group, runs []*Report) {
+	total, scenarios := countRuns(runs), map[Verdict]int{}
+	for _, g := range all {
+		scenarios[countRuns(g.runs).verdict()]++
+	}
+	s.Reason = runCounts{all: len(all), held: scenarios[Held], failed: scenarios[Failed], undecided: scenarios[NotSeen]}.share("scenario")
+	if len(all) == 1 {
+		s.Reason, s.HarmFirst = total.share("run"), true
+	}
+	if scenarios[Held] == len(all) {
+		s.Also = unjudgedClients(runs...)
+	} else {
+		all[0].addWorst(s, len(all) == 1)
+	}
+	if total.notRun > 0 {
+		s.Also = append(s.Also, layout.Count(total.notRun, "seed")+" did not run")
+	}
+	if slices.ContainsFunc(all, func(g *group) bool { return len(g.saturation()) > 0 }) {
+		s.Also = append(s.Also, wasSaturated)
+	}
+}
+
+// addWorst says what went wrong in a scenario of a suite.
+func (g *group) addWorst(s *sheet.Sheet, isAlone bool) {
+	c := g.causes()[0][0]
+	f := &c.findings[0]
+	text := c.run.shortfall(f)
+	isInFinding := strings.Contains(s.Findings[0].Text, text) //wording:allow It only avoids saying the same twice.
+	standsForHarm := slices.ContainsFunc(c.run.lostRequests(), func(h sheet.Harm) bool { return h.InReason })
+	switch {
+	case f.Source == SourceRun && s.Status == sheet.Undecided:
+		s.Lead("not all runs reached their end")
+		return
+	case f.Source == SourceRun:
+		return
+	case isAlone && len(g.runs) == 1:
+		s.Reason = text
+	case isAlone:
+		s.Lead(text)
+	case standsForHarm, !isInFinding:
+		s.Also = append(s.Also, "in “"+g.name+"”, "+text)
+	}
+	c.run.omitReading(&s.Findings[0], f)
+}

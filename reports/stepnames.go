@@ -1,0 +1,59 @@
+package reports
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+)
+
+// StepTitle returns the title of the step with an ID, or the ID if there is no such step.
+func (r *Report) StepTitle(id string) string {
+	if i := slices.IndexFunc(r.Timeline, func(s Step) bool { return s.ID == id }); i >= 0 {
+		return r.Timeline[i].Title()
+	}
+	return id
+}
+
+// quotedStep returns the name of a step, or else what it does, in quotation marks.
+func (r *Report) quotedStep(id string) string {
+	return "“" + strings.Trim(r.NameSteps(id), "“”") + "”"
+}
+
+// NameSteps puts the names of steps in quotation marks. It replaces the IDs of steps without a name, which are hashes, by what the
+// steps do.
+func (r *Report) NameSteps(text string) string {
+	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
+		//wording:allow It only shows the step in place of its derived ID.
+		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
+			for _, verb := range []string{" begins: ", " ran “"} {
+				text = strings.ReplaceAll(text, "step "+s.ID+verb, "a step"+verb) //wording:allow It only avoids saying the same twice.
+			}
+			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")
+		}
+	}
+	return r.quoteSteps(text)
+}
+
+// quoteSteps puts the longest name of a step that follows the word "step" in quotation marks.
+func (r *Report) quoteSteps(text string) string {
+	const noun = "step "
+	parts := strings.Split(text, noun) //wording:allow It only adds quotation marks.
+	for i := 1; i < len(parts); i++ {
+		name := ""
+		for j := range r.Timeline {
+			if id := r.Timeline[j].ID; len(id) > len(name) && beginsWithName(parts[i], id) {
+				name = id
+			}
+		}
+		if name != "" {
+			parts[i] = "“" + name + "”" + parts[i][len(name):]
+		}
+	}
+	return strings.Join(parts, noun)
+}
+
+func beginsWithName(text, name string) bool {
+	rest, found := strings.CutPrefix(text, name) //wording:allow It only adds quotation marks.
+	return found && (rest == "" || strings.ContainsAny(rest[:1], " ,.:;)"))
+}
