@@ -29,7 +29,7 @@ func (r *Report) NameSteps(text string) string {
 			for _, verb := range []string{" begins: ", " ran “"} {
 				text = strings.ReplaceAll(text, "step "+s.ID+verb, "a step"+verb) //wording:allow It only avoids saying the same twice.
 			}
-			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”")
+			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”") //wording:allow for display
 		}
 	}
 	return r.quoteSteps(text)

@@ -23,7 +23,7 @@ func TestOneFailureStaysOneFailure(t *testing.T) {
 		{
 			name: "a stuck hook", root: application("a", "") + application("b", ""),
 			files:  files{"a/all.yaml": stuckHook + settings, "b/all.yaml": other},
-			causes: []string{"only the later step application argocd/a: Sync creates it"}, ready: otherReady,
+			causes: []string{"only the later step “application argocd/a: Sync” creates it"}, ready: otherReady,
 		},
 		{
 			name: "a hook that gets its object from another Application", root: application("a", "") + application("b", ""),

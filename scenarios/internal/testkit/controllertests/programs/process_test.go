@@ -75,7 +75,7 @@ var processCases = []processCase{
 		name: "a client has no program", actions: "always", note: "program-missing",
 		step: "{kubectl: apply -f -, manifest: '{apiVersion: v1, kind: Pod, metadata: {name: other}, " +
 			"spec: {restartPolicy: Never, containers: [{name: c, image: forgotten}]}}'}",
-		want: []string{"the exit code of forgotten was not judged", "warning: the image forgotten"},
+		want: []string{"the exit code of forgotten:latest was not judged", "warning: the image forgotten"},
 	},
 	{name: "Always", actions: "always, violate, exit", lead: reports.CodeAssertionFailed, want: []string{"bank.go:7", `{"balance":-1}`}},
 	{name: "Unreachable", actions: "unreachable", lead: reports.CodeAssertionFailed},
