@@ -83,7 +83,7 @@ func (r *run) report() *reports.Report {
 func (r *run) result() *verdict.Result {
 	end := &verdict.Result{
 		Cluster: r.cluster, Stored: r.stored(), Startup: r.startup, Missing: r.missing, Convergence: map[string]*float64{},
-		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, Ledger: r.ledger,
+		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, Ledger: r.ledger, Elapsed: map[string]float64{},
 	}
 	for id, s := range r.byID { //sim:unordered fills a map
 		end.Convergence[id] = cmp.Or(s.convergence, s.lateConvergence)
@@ -91,6 +91,12 @@ func (r *run) result() *verdict.Result {
 	for _, s := range r.steps {
 		if s.disturbs() {
 			end.Disturbing = append(end.Disturbing, s.ID)
+		}
+		if s.hasBegan {
+			end.Elapsed[s.ID] = r.simulation.Now().Sub(s.began).Seconds()
+		}
+		if !s.hasEnded && r.options.Duration > 0 {
+			end.CutOff = true
 		}
 	}
 	return end

@@ -67,6 +67,8 @@ func (r *Result) Measure(m *format.Measure) reports.Measure {
 		row.Verdict, row.Message, row.Problem = reports.Failed, err.Error(), r.problem(reports.CodeMeasureMissing)
 		if r.Broken {
 			row.Verdict = reports.NotSeen
+		} else if r.CutOff && !r.isOverdue(m, row.Step) {
+			row.Verdict, row.Message = reports.NotSeen, row.Title()+" had no value when the run was cut off"
 		}
 		return row
 	}
@@ -80,6 +82,11 @@ func (r *Result) Measure(m *format.Measure) reports.Measure {
 		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), value, ">=", m.Min.Value)
 	}
 	return row
+}
+
+// isOverdue reports whether the time that a measure allows for converging after a step has passed.
+func (r *Result) isOverdue(m *format.Measure, step string) bool {
+	return m.Metric == measures.Convergence && m.Max.Set && r.Elapsed[step] > m.Max.Value
 }
 
 // outOfBounds adds the comparison that a measure has failed.

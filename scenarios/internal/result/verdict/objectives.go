@@ -80,7 +80,7 @@ func (r *Result) objective(m *format.Measure) reports.Measure {
 	if !found {
 		row.Verdict, row.Message = reports.Failed, "nothing was measured for "+o.name
 		row.Problem = r.problem(reports.CodeMeasureMissing)
-		if r.Broken {
+		if r.Broken || r.CutOff {
 			row.Verdict = reports.NotSeen
 		}
 		return row

@@ -29,6 +29,10 @@ type Result struct {
 	At *float64
 	// Broken is true if the run ended early. A measure without a value is then undecided, and has not failed.
 	Broken bool
+	// CutOff is true if the user's limit of time has ended the run before its last step.
+	CutOff bool
+	// Elapsed has the seconds from the beginning of a step to the end of the run, by the step's ID.
+	Elapsed map[string]float64
 }
 
 // problem returns a problem that is found at the end.
