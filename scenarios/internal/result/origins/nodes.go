@@ -114,7 +114,8 @@ func (q *nodeQuestions) onLostNode(pod *corev1.Pod, at sim.Time) *trails.Trail {
 		return stalled
 	}
 	fate, isNoticed := "was on "+node, !lost.Known() || at.Sub(lost.Source.At) >= nodeNoticed
-	if isNoticed {
+	mayBeBrief := !lost.Known() && !q.isLost(node, max(at.Add(-nodeNoticed), q.Began)) // A kubelet may only have missed a heartbeat.
+	if isNoticed && !mayBeBrief {
 		fate = q.fateOnLostNode(pod, at)
 	}
 	found := lost.Then(trails.Link{At: lostAt, About: decision.Of(pod), Text: fate})
