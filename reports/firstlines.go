@@ -10,7 +10,23 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// wasSaturated is always said, because saturation may explain everything else.
+// SaturationSummary says what was saturated in any of the runs. It is always said, because saturation may explain everything else.
+func SaturationSummary(runs ...*Report) string {
+	text := wasSaturated
+	for _, r := range runs {
+		for i := range r.Saturation {
+			switch s := &r.Saturation[i]; {
+			case s.isOfBoot():
+			case s.Resource == RateLimit && s.Component == "kubelet":
+				text = "kubelets reached their rate limit for API requests"
+			default:
+				return wasSaturated
+			}
+		}
+	}
+	return text
+}
+
 const wasSaturated = "the control plane was saturated"
 
 // summarize sets the first lines of the run's sheet, which has its findings.
@@ -28,7 +44,7 @@ func (r *Report) summarize(s *sheet.Sheet) {
 		}
 	}
 	if len(r.Saturated()) > 0 {
-		s.Also = append(s.Also, wasSaturated)
+		s.Also = append(s.Also, SaturationSummary(r))
 	}
 }
 
@@ -50,17 +66,21 @@ func (r *Report) summarizeFailure(s *sheet.Sheet, lead *Finding) {
 // omitReading takes the figures that the first line has out of what a finding has seen. The name of the check and the time remain.
 func (r *Report) omitReading(shown *sheet.Finding, f *Finding) {
 	reading := r.ReadingOf(f)
-	i := slices.Index(shown.Facts, sheet.Fact{Label: "seen", Text: r.inWords(f)})
-	if reading == nil || f.Undecided || i < 0 {
+	if reading == nil || f.Undecided {
 		return
 	}
-	if f.Source == SourceMeasure {
-		shown.Facts = slices.Delete(shown.Facts, i, i+1)
-		return
-	}
-	shown.Facts[i].Text = r.failureOf(f)
+	seen, brief := r.inWords(f), r.failureOf(f)
 	if reading.When != "" {
-		shown.Facts[i].Text += " (" + reading.When + ")"
+		brief += " (" + reading.When + ")"
+	}
+	where, isHeadline := strings.CutSuffix(shown.Text, seen) //wording:allow It only avoids saying the same twice.
+	switch i := slices.Index(shown.Facts, sheet.Fact{Label: "seen", Text: seen}); {
+	case i >= 0 && f.Source == SourceMeasure:
+		shown.Facts = slices.Delete(shown.Facts, i, i+1)
+	case i >= 0:
+		shown.Facts[i].Text = brief
+	case isHeadline && f.Source == SourceExpectation:
+		shown.Text = where + brief
 	}
 }
 
@@ -159,6 +179,8 @@ func (r *Report) failureOf(f *Finding) string {
 		return "a measure could not be taken"
 	case f.Code == CodeNotReady:
 		return "the run ended with " + name + " not ready"
+	case f.Code == CodeFailedAndRemoved:
+		return name + " failed, and was then removed"
 	case f.Code == CodeIneffective:
 		return name + " has no effect"
 	case f.Code == CodeInactive:
@@ -186,7 +208,7 @@ func summarizeSuite(s *sheet.Sheet, all []*group, runs []*Report) {
 		s.Also = append(s.Also, layout.Count(total.notRun, "seed")+" did not run")
 	}
 	if slices.ContainsFunc(all, func(g *group) bool { return len(g.saturation()) > 0 }) {
-		s.Also = append(s.Also, wasSaturated)
+		s.Also = append(s.Also, SaturationSummary(runs...))
 	}
 }
 
@@ -209,6 +231,8 @@ func (g *group) addWorst(s *sheet.Sheet, isAlone bool) {
 		s.Lead(text)
 	case standsForHarm, !isInFinding:
 		s.Also = append(s.Also, "in “"+g.name+"”, "+text)
+	default: // Only the finding has the figures.
+		return
 	}
 	c.run.omitReading(&s.Findings[0], f)
 }

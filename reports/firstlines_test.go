@@ -40,3 +40,25 @@ func TestMeasuresAreNamedInWords(t *testing.T) {
 		}
 	}
 }
+
+func TestKubeletsAreNotCalledTheControlPlane(t *testing.T) {
+	kubelet := Saturation{Resource: RateLimit, Component: "kubelet", From: 5, To: 30}
+	duringBoot := Saturation{Resource: RateLimit, Component: "kube-scheduler", From: -5, To: 1}
+	limited := &Report{Saturation: []Saturation{duringBoot, kubelet}}
+	if got := SaturationSummary(limited); got != "kubelets reached their rate limit for API requests" {
+		t.Errorf("kubelets alone: %s", got)
+	}
+	slow := &Report{Saturation: []Saturation{{Resource: Disk, Component: "etcd", To: 30}}}
+	if got := SaturationSummary(limited, slow); got != wasSaturated {
+		t.Errorf("with a slow disk in another run: %s", got)
+	}
+}
+
+func TestAFindingDoesNotRepeatTheFiguresOfTheFirstLine(t *testing.T) {
+	reading := &Reading{Subject: "deployment default/web", Seen: "no replica served", Wanted: "1 was wanted", When: "at 5s"}
+	r := &Report{Expectations: []Expectation{{ID: "it serves", Kind: "always", Verdict: Failed, Reading: reading}}}
+	s := r.Sheet()
+	if s.Reason != "no replica served; 1 was wanted" || s.Findings[0].Text != "“it serves” was not met (at 5s)" {
+		t.Errorf("got %q and %q", s.Reason, s.Findings[0].Text)
+	}
+}

@@ -37,7 +37,7 @@ func (r *Report) Harms() []sheet.Harm {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
 	if len(r.Saturated()) > 0 {
-		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: wasSaturated, InReason: true})
+		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: SaturationSummary(r), InReason: true})
 	}
 	return all
 }

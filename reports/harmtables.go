@@ -23,7 +23,7 @@ func (g *group) harms(lead *Report) []sheet.Harm {
 	for i := range worst {
 		switch n := harmed[worst[i].Severity]; {
 		case n > 1:
-			worst[i].Text += fmt.Sprintf(" (the worst of %d such runs)", n)
+			worst[i].Text += fmt.Sprintf(" (at worst; seen in %d of %d runs)", n, len(g.runs))
 		case len(g.runs) > 1:
 			worst[i].Text += fmt.Sprintf(" (in 1 of %d runs)", len(g.runs))
 		}

@@ -62,7 +62,7 @@ const CodeSaturated Code = "saturated"
 func SaturationNotes(all []Saturation) (notes []Note) {
 	for _, resource := range Resources() {
 		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool {
-			return s.Resource != resource || resource == RateLimit && s.From < 0 && s.To < 2
+			return s.Resource != resource || s.isOfBoot()
 		})
 		if len(same) == 0 {
 			continue
@@ -85,6 +85,8 @@ func SaturationNotes(all []Saturation) (notes []Note) {
 	}
 	return notes
 }
+
+func (s *Saturation) isOfBoot() bool { return s.Resource == RateLimit && s.From < 0 && s.To < 2 }
 
 // String says who ran out of what, and when.
 func (s *Saturation) String() string {

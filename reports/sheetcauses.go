@@ -243,7 +243,7 @@ func (c runCause) affected() (names []string) {
 			name = "“" + name + "”"
 		}
 		if m := slices.IndexFunc(c.run.Measures, func(m Measure) bool { return m.ID == f.Subject }); m >= 0 && f.Source == SourceMeasure {
-			name = c.run.Measures[m].Title()
+			name = c.run.NameSteps(c.run.Measures[m].Title())
 		}
 		if f.Undecided {
 			name += " (not decided)"

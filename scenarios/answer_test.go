@@ -80,6 +80,15 @@ func TestAnswers(t *testing.T) {
 			`steps: [` + up + `, {kubectl: apply -f -, manifest: "` + budget + `"}, {kubectl: drain n-0 --ignore-daemonsets, within: 20s}]`,
 			`^1 pod remained on node n-0; none was wanted$`, `minAvailable: 2.* needs 2 healthy pods and has 2`,
 		},
+		"serving replicas": {
+			finally("serving(" + web + ") == 3"), `^2 replicas of deployment default/web served; 3 were wanted$`, `with replicas: 2$`,
+		},
+		"no endpoint": {
+			`steps: [{kubectl: create service clusterip none --tcp=80}]
+  expect: [{name: e, finally: "list('EndpointSlice', 'default', 'kubernetes.io/service-name=none')` +
+				`.exists(s, s.endpoints.exists(e, e.conditions.ready))"}]`,
+			`^service default/none had no ready endpoint$`, `default/none`,
+		},
 		"a count": {
 			finally("size(list('Pod', 'default', 'app=web')) < 2"),
 			`^“e” was not met: 2 pods matched; fewer than 2 were wanted$`,

@@ -84,7 +84,7 @@ func reportMeasures(r *run, end *verdict.Result, report *reports.Report) {
 	for i := range r.plan.scenario.Spec.Measure {
 		row := end.Measure(&r.plan.scenario.Spec.Measure[i])
 		if row.Verdict == reports.Held && row.Value == nil {
-			text := row.Metric + " was not measured: " + row.Message
+			text := row.Title() + " was not measured: " + row.Message
 			report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotMeasured, Subject: row.Metric, Message: text})
 		}
 		report.Measures = slices.Insert(report.Measures, i, row)

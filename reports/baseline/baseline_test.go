@@ -231,7 +231,7 @@ func TestMarkdownBeginsWithTheRegressions(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
 	const heading = "## failed: baseline: for a, scheduling p50 rose from 6 ms to 12 ms (100 % more)"
 	if lines[0] != heading || lines[2] != "- this is the worst of 22 regressions" ||
-		!strings.HasPrefix(lines[4], "### 1. a: scheduling p50 is 100 % worse") {
+		!strings.HasPrefix(lines[4], "### 1. a: the result is worse than in the baseline (8 seeds, from 83 % to 117 %)") {
 		t.Errorf("the summary has %d lines:\n%s", len(lines), text.String())
 	}
 }

@@ -13,6 +13,7 @@ import (
 // Sheet returns the comparison for people. Its harms are the regressions, and those of the later runs.
 func (r *Result) Sheet() *sheet.Sheet {
 	s := r.sheet()
+	r.omitWorst(s)
 	own := r.harms
 	if r.broke() { // The reason names a run that has failed.
 		own = slices.DeleteFunc(slices.Clone(own), func(h sheet.Harm) bool { return h.Severity == sheet.FailedRuns })
@@ -81,11 +82,22 @@ func (r *Result) summarize(s *sheet.Sheet) {
 	}
 }
 
+// omitWorst takes what the first line says out of the first finding, if both are about the worst metric.
+func (r *Result) omitWorst(s *sheet.Sheet) {
+	all := r.collect((*Scenario).worse, worstFirst)
+	if len(all) == 0 || slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Problems) > 0 }) {
+		return
+	}
+	s.Findings[0].Text = all[0].scenario.Name + ": " + all[0].supplement()
+}
+
 // AddTo adds the comparison to the sheet of the runs that were compared, which gets the worse of the two verdicts.
 func (r *Result) AddTo(s *sheet.Sheet) {
 	own := r.sheet()
 	if len(s.Findings) > 0 {
 		r.tabulateFailures(own)
+	} else if s.Status == sheet.Held {
+		r.omitWorst(own)
 	}
 	if s.Status != sheet.Held && r.broke() { // The reason names the failure already.
 		own.Reason, own.Also, own.Harms = "the suite has "+r.headline(), nil, nil

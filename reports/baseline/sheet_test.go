@@ -43,6 +43,7 @@ func TestEveryWorsePercentileIsShown(t *testing.T) {
 	for _, want := range []string{
 		"failed new.json against old.json: p99.9 latency of step “buy” rose from 40 ms to 60 ms (50 % more), " +
 			"and p50 from 24 ms to 34 ms",
+		": the result is worse than in the baseline (8 seeds)",
 		"p50 latency of step “buy” 24 ms 34 ms 42 % more p90 latency of step “buy” 30 ms 40 ms 33 % more p99 latency",
 	} {
 		if !strings.Contains(text, want) {

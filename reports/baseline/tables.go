@@ -13,7 +13,7 @@ import (
 func (r *Result) changes() []sheet.Section {
 	worse := r.table("Worse than in the baseline", (*Scenario).worse)
 	failed := r.table("Changes in runs that failed, which are not judged", (*Scenario).unjudged)
-	large := r.table("Clear changes that are no regressions", (*Scenario).clear)
+	large := r.table("Other clear changes, which do not fail the comparison", (*Scenario).clear)
 	excused := r.table("Increases that are no regressions", (*Scenario).excused)
 	small := r.table("Changes within the threshold or within chance", (*Scenario).small)
 	if !r.isNamed() || len(worse.Table)+len(failed.Table)+len(large.Table)+len(excused.Table) > 0 {

@@ -54,7 +54,29 @@ func (c *Change) sentence() string {
 		text = fmt.Sprintf("%s is %s worse than in the baseline", c.shownName(), percent(share))
 	}
 	was, is := c.amounts()
-	text += fmt.Sprintf(": %s, was %s (%s)", is, was, c.evidence())
+	return text + fmt.Sprintf(": %s, was %s", is, was) + c.circumstances()
+}
+
+// supplement has what sentence says and brief does not.
+func (c *Change) supplement() string {
+	if c.moreWork != "" { // The comparison with the work needs the figures.
+		return c.sentence()
+	}
+	if c.isBriefWithoutAmounts() {
+		was, is := c.amounts()
+		return fmt.Sprintf("it took %s instead of %s", is, was) + c.circumstances()
+	}
+	return "the result is worse than in the baseline" + c.circumstances()
+}
+
+func (c *Change) isBriefWithoutAmounts() bool {
+	share := c.share(c.Difference)
+	return c.awaited != "" && share > 0 && share < manyTimes
+}
+
+// circumstances ends a sentence with the seeds, and with the step at which the change began.
+func (c *Change) circumstances() string {
+	text := " (" + c.evidence() + ")"
 	if c.moreWork != "" {
 		text += ", which is more than " + c.moreWork + " explain"
 	}
@@ -66,8 +88,8 @@ func (c *Change) sentence() string {
 
 // brief is a short form of sentence, for a heading.
 func (c *Change) brief() string {
-	if share := c.share(c.Difference); c.awaited != "" && share > 0 && share < manyTimes {
-		return fmt.Sprintf("“%s” took %s longer", c.awaited, percent(share))
+	if c.isBriefWithoutAmounts() {
+		return fmt.Sprintf("“%s” took %s longer", c.awaited, percent(c.share(c.Difference)))
 	}
 	was, is := c.amounts()
 	verb := "rose"

@@ -74,9 +74,9 @@ type Finding struct {
 
 // The labels of advice.
 const (
-	Try      = "try"       // a change with which a run was better
-	NotTried = "not tried" // a change that may help
-	Hint     = "hint"      // a way to find out more
+	Try      = "try"      // a change with which a run was better
+	NotTried = "may help" // a change that no run has tested
+	Hint     = "hint"     // a way to find out more
 )
 
 // Cause is the label of the fact that says why there is a finding.

@@ -39,7 +39,7 @@ func TestAPodThatLacksOnlyRoomIsARefusal(t *testing.T) {
 	r := twoZones().deployment("web", podSpec("1500m", ""), "a", "b").drill(t, "", Options{}, NodeLoss)
 	checkCauses(t, r, "no-room")
 	checkBasis(t, r, reports.ByRefusal)
-	checkShown(t, r, "Insufficient cpu", "not tried: add nodes")
+	checkShown(t, r, "Insufficient cpu", "may help: add nodes")
 }
 
 func TestPreemptionOfTheLastReplicaIsALackOfRoom(t *testing.T) {

@@ -98,6 +98,9 @@ func sentenceOf(f *reports.Tallied) string {
 		}
 	}
 	text := f.String()
+	if f.Code == codeNextFails { // The message names the object.
+		text = f.Message
+	}
 	for _, separator := range []string{"; ", ", since "} { // The finding has the reason and the advice.
 		start, _, _ := strings.Cut(text, separator)                 //wording:allow It only shortens the message.
 		if strings.Count(start, "(") == strings.Count(start, ")") { //wording:allow It only shortens the message.

@@ -11,6 +11,8 @@ import (
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/traits"
 	appsv1 "k8s.io/api/apps/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -175,18 +177,31 @@ func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	}
 	thing, _ := p.elementsOf(e.AsComprehension().IterRange())
 	switch {
+	case !isAll && want && thing == api.EndpointSlices.Singular && p.asksForReadyEndpoint(e):
+		return noReadyEndpoint(c, e.AsComprehension().IterRange())
 	case !isAll:
-		r := c.count(thing, " met the condition")
-		if want && thing == api.EndpointSlices.Singular && p.asksForReadyEndpoint(e) {
-			r.Topic = reports.TopicUnready
-		}
-		return r
+		return c.count(thing, " met the condition")
 	case want && isCall(macro.AsCall().Args()[1], "ready"):
 		r := c.count(thing, " %s not ready")
 		r.Topic = reports.TopicUnready
 		return r
 	}
 	return c.count(thing, " did not meet the condition")
+}
+
+// noReadyEndpoint describes a list of EndpointSlices without a ready endpoint. It names the Service if the list selects one.
+func noReadyEndpoint(c *compared, list ast.Expr) *reports.Reading {
+	r := c.count("endpoint", " %s ready")
+	r.Topic = reports.TopicUnready
+	if !isCall(list, "list@"+kindID(api.EndpointSlices)) {
+		return r
+	}
+	selected, err := labels.ConvertSelectorToLabelsMap(literalArgument(list, 2))
+	if name := selected[discoveryv1.LabelServiceName]; err == nil && name != "" && len(selected) == 1 {
+		r.Subject = "service " + api.Key(literalArgument(list, 1), name)
+		r.Seen, r.Wanted = r.Subject+" had no ready endpoint", ""
+	}
+	return r
 }
 
 // elementsOf returns what the elements of a list are called, and whether the list has all objects of their kind.
@@ -253,7 +268,7 @@ func (p *Program) describe(c *compared) *reports.Reading {
 		r = c.amount(literalArgument(root, 1))
 		r.Subject = literalArgument(root, 1)
 	case isCall(root, "serving@"):
-		r = c.count("replica", " served")
+		r = p.describeServing(c, root.AsCall())
 	case isCall(root, "size"):
 		r = p.describeSize(c, root.AsCall())
 	case len(path) > 0:
@@ -262,6 +277,18 @@ func (p *Program) describe(c *compared) *reports.Reading {
 		r = c.amount("the value")
 	}
 	r.Operand = p.textOf(c.subject)
+	return r
+}
+
+func (p *Program) describeServing(c *compared, serving ast.CallExpr) *reports.Reading {
+	workload := serving.Args()[len(serving.Args())-1]
+	resource := p.resourceOf(workload, "get@")
+	if resource == nil || literalArgument(workload, 1) == "" {
+		return c.count("replica", " served")
+	}
+	name := resource.Singular + " " + literalArgument(workload, 1)
+	r := c.count("replica", " of "+name+" served")
+	r.Subject = name
 	return r
 }
 

@@ -17,7 +17,10 @@ func TestFindingsAreClassified(t *testing.T) {
 		what    string
 		title   string
 	}{
-		{reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"}, Promise, "reads are linearizable", "violated: the guarantee that reads are linearizable"},
+		{
+			reports.Finding{Source: reports.SourcePromise, Object: "etcd", Message: "broken: reads are linearizable: got 7, want 8"},
+			Promise, "reads are linearizable", "the cluster violated the guarantee that reads are linearizable",
+		},
 		{
 			reports.Finding{Source: reports.SourceExpectation, Object: "three-ready", Message: "2 of 3"},
 			Expectation, "three-ready", "“three-ready” was not met",

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // level is how serious an annotation is. Both formats use these words.
@@ -145,7 +146,7 @@ func textOf(f *reports.Tallied) string {
 		lines = append(lines, fact.Label+": "+fact.Text)
 	}
 	if advice := f.Cause.UntriedAdvice(); advice != "" {
-		lines = append(lines, "not tried: "+advice)
+		lines = append(lines, sheet.NotTried+": "+advice)
 	}
 	if f.Repeat != "" {
 		lines = append(lines, "repeat with: "+f.Repeat)

@@ -37,7 +37,7 @@ func (f *Finding) describe() {
 func (f *Finding) String() string {
 	switch f.Class {
 	case Promise:
-		return "violated: the guarantee that " + f.What
+		return "the cluster violated the guarantee that " + f.What
 	case Unsettled:
 		return f.exactly(f.Object + ": ")
 	case Controller, Outage:

@@ -57,7 +57,7 @@ func (q *inquiry) saturation() string {
 	if len(q.report.Saturated()) == 0 {
 		return ""
 	}
-	return "the control plane was saturated"
+	return reports.SaturationSummary(q.report)
 }
 
 // settings names the settings that are not at their defaults if they are few, and otherwise returns "".
