@@ -56,14 +56,15 @@ func once(t *testing.T, f func(*rapid.T)) {
 	})
 }
 
-// Large responses come in the same pieces, or whole to those who do not allow pieces. The sizes are multiples of 1000, so
-// that no piece ends within the few bytes by which the modelled size is off.
+// Large responses come in the same pieces, or whole to those who do not allow pieces. The sizes are multiples of 2000, so
+// that no piece ends within the few bytes by which the modelled size is off. The limit of a piece is 1824 bytes above such a multiple,
+// and 25 events have at most 1498 bytes beside their values.
 func TestFragmentsEqualEtcd(t *testing.T) {
 	check(t, groups, func(w *trial) {
 		w.strict = true
 		first := w.state.revision + 1
 		for range rapid.IntRange(1, 25).Draw(w.t, "puts") {
-			size := 1000 * rapid.IntRange(1, 60).Draw(w.t, "size")
+			size := 2000 * rapid.IntRange(1, 30).Draw(w.t, "size")
 			w.do(&pb.PutRequest{Key: []byte(keys.Draw(w.t, "key")), Value: bytes.Repeat([]byte{'x'}, size)})
 		}
 		for range 2 {
