@@ -114,6 +114,9 @@ func (f family) hasRace(records []jobs.Record, before *jobs.Outcome) bool {
 				return true
 			case other.Job.Submit > ends.End || other.Start < ends.End:
 			case other.Job.Members > 1 && !f.activates:
+				if ends.Job.Members > 1 && other.Start < ends.End+tick/2 { // The timer may fire when only some members have left.
+					return true
+				}
 				byTimer++
 			default:
 				atOnce++
