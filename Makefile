@@ -372,9 +372,9 @@ fuzz:
 	  done; test $$count -gt 0 && exit $$status; }
 
 # What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
-LONG = long-cluster long-commands long-scenarios long-library long-seeds long-generated long-silence long-hunts long-operators long-growth \
-  long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy check-pages \
-  installed workflows real-plane conformance-kubernetes conformance-controller-runtime lint-conformance \
+LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-silence long-hunts long-operators \
+  long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy \
+  check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime lint-conformance \
   check-controllers race-controllers lint-controllers lint-kubernetes long-services lint-services
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
@@ -385,7 +385,7 @@ check-long:
 list-long:
 	@echo $(LONG)
 
-# The next seven targets, mutants and known-bugs together run every test of the main module.
+# The next eight targets, mutants and known-bugs together run every test of the main module.
 long-cluster:
 	$(LONG_TEST) ./sim/... ./cluster/... ./workloads/... ./reports/...
 
@@ -393,7 +393,10 @@ long-commands:
 	$(LONG_TEST) ./cmd/...
 
 long-scenarios:
-	$(LONG_TEST) $$($(GO) list -tags long ./scenarios/... | grep -vE '/scenarios/(library|generated|mutants)$$') -skip '$(MANY_SEEDS)'
+	$(LONG_TEST) $$($(GO) list -tags long ./scenarios/... | grep -vE '/scenarios/(drill|library|generated|mutants)$$') -skip '$(MANY_SEEDS)'
+
+long-drills:
+	$(LONG_TEST) ./scenarios/drill
 
 long-library:
 	$(LONG_TEST) ./scenarios/library
