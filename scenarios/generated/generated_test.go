@@ -164,8 +164,10 @@ func recovers(c generated.Case) (r result, problem string) {
 	}
 	// What did not come to rest shows in the last fault's convergence, system pods among it, which are in no finding.
 	// Of two that began at one instant, only one has it.
-	last := *slices.MaxFunc(r.report.Timeline, func(a, b reports.Step) int { return cmp.Compare(*a.Started, *b.Started) }).Started
-	cameToRest := slices.ContainsFunc(r.report.Timeline, func(s reports.Step) bool { return *s.Started == last && s.Convergence != nil })
+	isOfGoTest := func(s reports.Step) bool { return strings.HasPrefix(s.ID, "go-test") } // It only waits, so it has no convergence.
+	steps := slices.DeleteFunc(slices.Clone(r.report.Timeline), isOfGoTest)
+	last := *slices.MaxFunc(steps, func(a, b reports.Step) int { return cmp.Compare(*a.Started, *b.Started) }).Started
+	cameToRest := slices.ContainsFunc(steps, func(s reports.Step) bool { return *s.Started == last && s.Convergence != nil })
 	if r.report.Verdict() != reports.Held || !cameToRest {
 		return r, fmt.Sprintf("not everything has recovered: %v", r.report.Findings())
 	}
