@@ -31,7 +31,7 @@ spec:
     images:
       "ai/chat:*": {startup: 1s}
       "ai/model:*": {startup: 1s}
-      "ai/telemetry:*": {lists: {resource: pods, every: 1s}}
+      "ai/telemetry:*": {lists: {resource: pods, every: 1200ms}}
   steps:
   - name: up
     kubectl:
