@@ -21,6 +21,9 @@ func (r *Room) WriteTerminal(w io.Writer, screen reports.Screen) error {
 // Sheet returns the number, what stops the next replica, and where the replicas go.
 func (r *Room) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Reason: r.headline(), Findings: r.obstacle()}
+	if r.Short() {
+		s.Harms = []sheet.Harm{{Severity: sheet.Degradation, Text: s.Reason, InReason: true}}
+	}
 	if r.Stop.Cause == StopLimit {
 		s.Next = []sheet.Fact{{Label: sheet.Hint, Text: "a higher --limit, at which counting has stopped"}}
 	}
