@@ -99,7 +99,7 @@ func TestBaseline(t *testing.T) {
 	if err := Write(&b, run(15), baseline.Compare(run(10), run(15), baseline.DefaultThreshold)); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"compared with the baseline, ", "start-up time of pods p95 is 50 % worse",
+	for _, want := range []string{"compared with the baseline, ", "start-up time of pods p95 rose from 10 s to 15 s (50 % more)",
 		"change from baseline: 50 % more, was 10 s<",
 		`<span class="badge failed">failed</span>`} {
 		if !strings.Contains(b.String(), want) {
