@@ -10,10 +10,13 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-// SaturationSummary says what was saturated in any of the runs. It is always said, because saturation may explain everything else.
+// SaturationSummary says what was saturated in any of the runs. It returns "" if nothing was, apart from the boot.
 func SaturationSummary(runs ...*Report) string {
-	text := wasSaturated
+	text := ""
 	for _, r := range runs {
+		if text == "" && len(r.Saturated()) > 0 {
+			text = wasSaturated
+		}
 		for i := range r.Saturation {
 			switch s := &r.Saturation[i]; {
 			case s.isOfBoot():

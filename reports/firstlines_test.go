@@ -48,6 +48,9 @@ func TestKubeletsAreNotCalledTheControlPlane(t *testing.T) {
 	if got := SaturationSummary(limited); got != "kubelets reached their rate limit for API requests" {
 		t.Errorf("kubelets alone: %s", got)
 	}
+	if got := SaturationSummary(&Report{Saturation: []Saturation{duringBoot}}); got != "" {
+		t.Errorf("the boot alone: %s", got)
+	}
 	slow := &Report{Saturation: []Saturation{{Resource: Disk, Component: "etcd", To: 30}}}
 	if got := SaturationSummary(limited, slow); got != wasSaturated {
 		t.Errorf("with a slow disk in another run: %s", got)
@@ -60,5 +63,12 @@ func TestAFindingDoesNotRepeatTheFiguresOfTheFirstLine(t *testing.T) {
 	s := r.Sheet()
 	if s.Reason != "no replica served; 1 was wanted" || s.Findings[0].Text != "“it serves” was not met (at 5s)" {
 		t.Errorf("got %q and %q", s.Reason, s.Findings[0].Text)
+	}
+}
+
+func TestTheFirstLineSaysThatAFailedJobWasRemoved(t *testing.T) {
+	f := &Finding{Source: SourceObject, Code: CodeFailedAndRemoved, Object: "job default/backup"}
+	if got := new(Report).failureOf(f); got != "job default/backup failed, and was then removed" {
+		t.Errorf("got %q", got)
 	}
 }
