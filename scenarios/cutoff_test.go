@@ -8,33 +8,35 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-func TestARunThatIsCutOffFailsAThresholdOnlyAfterItsTime(t *testing.T) {
-	const text = `
-apiVersion: fauxkube.dev/v1alpha1
-kind: Scenario
-metadata: {name: late}
-spec:
-  steps:
-  - {name: grow, at: 30s, kubectl: create deployment web --image=web --replicas=2}
-  - {name: shrink, at: 5m, kubectl: scale deployment web --replicas=1}
-  measure:
-  - {metric: convergence_seconds, fault: grow, max: 2s}
-`
-	for duration, want := range map[time.Duration]reports.Verdict{
-		10 * time.Second: reports.NotSeen,
-		31 * time.Second: reports.NotSeen,
-		33 * time.Second: reports.Failed,
+func TestARunThatIsCutOffJudgesAThresholdOnlyAfterItsTime(t *testing.T) {
+	const (
+		grow   = "  - {name: it, at: 30s, kubectl: create deployment web --image=web --replicas=2}\n"
+		shrink = "  - {at: 5m, kubectl: scale deployment web --replicas=1}\n"
+		outage = "  - {name: it, at: 30s, chaos: {kind: NodeChaos, spec: {action: zone-outage, zone: b, duration: 3m}}}\n"
+		delay  = "  - {name: it, at: 30s, chaos: {kind: NetworkChaos, spec: {action: delay, mode: all, " +
+			"selector: {labelSelectors: {app: web}}, delay: {latency: 1ms}, duration: 3m}}}\n"
+		deploy  = "  - {kubectl: create deployment web --image=web}\n"
+		measure = "  measure: [{metric: convergence_seconds, fault: it, max: 200ms}]\n"
+	)
+	for _, c := range []struct {
+		name, steps string
+		seconds     float64
+		want        reports.Verdict
+	}{
+		{"before the step", grow + shrink, 10, reports.NotSeen},
+		{"within the threshold", grow + shrink, 30.1, reports.NotSeen},
+		{"after the threshold", grow + shrink, 33, reports.Failed},
+		{"within the threshold of the last step", grow, 30.1, reports.NotSeen},
+		{"after the threshold of the last step", grow, 33, reports.Failed},
+		{"during a fault", outage + shrink, 150, reports.NotSeen},
+		{"within the threshold after a fault", outage, 210.1, reports.NotSeen},
+		{"after the threshold after a fault", outage, 210.3, reports.Failed},
+		{"during a fault that has done no harm yet", deploy + delay, 150, reports.NotSeen},
+		{"after a harmless fault", deploy + delay, 240, reports.Held},
 	} {
-		s, err := scenarios.Decode("late.yaml", []byte(text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		report, err := scenarios.Run(t.Context(), s[0], scenarios.Options{Seed: 1, Duration: duration})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := report.Measures[0]; got.Verdict != want {
-			t.Errorf("after %v: got %s (%s), want %s", duration, got.Verdict, got.Message, want)
+		report := run(t, "\n  steps:\n"+c.steps+measure, scenarios.Options{Seed: 1, Duration: time.Duration(c.seconds * float64(time.Second))})
+		if got := report.Measures[0]; got.Verdict != c.want {
+			t.Errorf("%s: got %s (%s), want %s", c.name, got.Verdict, got.Message, c.want)
 		}
 	}
 }

@@ -84,6 +84,7 @@ func (r *run) result() *verdict.Result {
 	end := &verdict.Result{
 		Cluster: r.cluster, Stored: r.stored(), Startup: r.startup, Missing: r.missing, Convergence: map[string]*float64{},
 		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, Ledger: r.ledger, Elapsed: map[string]float64{},
+		CutOff: isCutOff(r),
 	}
 	for id, s := range r.byID { //sim:unordered fills a map
 		end.Convergence[id] = cmp.Or(s.convergence, s.lateConvergence)
@@ -92,14 +93,22 @@ func (r *run) result() *verdict.Result {
 		if s.disturbs() {
 			end.Disturbing = append(end.Disturbing, s.ID)
 		}
-		if s.hasBegan {
-			end.Elapsed[s.ID] = r.simulation.Now().Sub(s.began).Seconds()
-		}
-		if !s.hasEnded && r.options.Duration > 0 {
-			end.CutOff = true
+		if end.CutOff && s.convergesAfterFault(r.steps) {
+			end.Convergence[s.ID] = nil
+		} else if s.hasEnded {
+			end.Elapsed[s.ID] = r.simulation.Now().Sub(s.settleFrom).Seconds()
 		}
 	}
 	return end
+}
+
+// isCutOff reports whether the user's limit of time has ended the run while steps, faults or the cluster were still at work.
+func isCutOff(r *run) bool {
+	if r.options.Duration == 0 {
+		return false
+	}
+	_, settled := r.settling.Since()
+	return !r.stepsDone() || r.lifts > 0 || !settled
 }
 
 // stored are the resources under which objects are stored: events.k8s.io shows the core Events.

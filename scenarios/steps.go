@@ -196,6 +196,12 @@ func (r *run) faultEnds(s *step) {
 	}
 }
 
+// convergesAfterFault reports whether the step's convergence will count from the end of a fault that still lasts.
+func (s *step) convergesAfterFault(all []*step) bool {
+	follows := func(next *step) bool { return next != s && next.disturbs() && next.hasBegan && next.began >= s.ended }
+	return s.holds > 0 && !slices.ContainsFunc(all, follows)
+}
+
 // closeSegments decides how long it took to settle after the steps whose time is over now.
 func (r *run) closeSegments() {
 	since, settled := r.settling.Since()

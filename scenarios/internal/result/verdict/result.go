@@ -29,9 +29,9 @@ type Result struct {
 	At *float64
 	// Broken is true if the run ended early. A measure without a value is then undecided, and has not failed.
 	Broken bool
-	// CutOff is true if the user's limit of time has ended the run before its last step.
+	// CutOff is true if the user's limit of time has ended the run while steps, faults or the cluster were still at work.
 	CutOff bool
-	// Elapsed has the seconds from the beginning of a step to the end of the run, by the step's ID.
+	// Elapsed has the seconds that the cluster has had to converge after a step, by the step's ID.
 	Elapsed map[string]float64
 }
 
