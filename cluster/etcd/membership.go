@@ -191,7 +191,15 @@ func (m *Member) voters() (n int) {
 const healthInterval = 5 * time.Second
 
 // reachedVoters returns the number of healthy voting members, including this one.
-func (m *Member) reachedVoters() int { return m.votersConnectedFor(healthInterval) }
+func (m *Member) reachedVoters() (n int) {
+	for _, p := range m.cluster.sorted() {
+		other := m.peers[p.ID]
+		if !p.Learner && (p.ID == m.id || other != nil && other.isHealthy(m.process.Monotonic())) {
+			n++
+		}
+	}
+	return n
+}
 
 func (m *Member) votersConnectedFor(span time.Duration) (n int) {
 	for _, p := range m.cluster.sorted() {

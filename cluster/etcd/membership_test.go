@@ -285,6 +285,26 @@ func TestLearnerAnswersSerializableReadsOnly(t *testing.T) {
 	}
 }
 
+// In etcd, followers are connected to each other, so a new leader need not wait for five seconds.
+func TestANewLeaderChangesMembersAtOnce(t *testing.T) {
+	w := newWorld(t, 1, 3)
+	defer w.close()
+	old := w.awaitLeader()
+	w.run(6 * time.Second)
+	next := (old + 1) % 3
+	w.at(old)
+	_, err := do(w, func(done func(*struct{}, error)) {
+		w.client.MoveLeader(w.members[next].ID(), func(err error) { done(nil, err) })
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.at(next)
+	if err := w.memberRemove(w.members[old].ID()); err != nil {
+		t.Errorf("removing the former leader: %v", err)
+	}
+}
+
 func TestMoveLeader(t *testing.T) {
 	w := newWorld(t, 1, 3)
 	defer w.close()

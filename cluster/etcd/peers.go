@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -24,6 +25,20 @@ type peer struct {
 	// responses.
 	remote bool
 	quiet  quiet
+	// known is when this member learned of the peer. hasFailed means that conn has broken or could not connect since then.
+	known     sim.Monotonic
+	hasFailed bool
+}
+
+// isHealthy reports whether etcd would have been connected to the peer for longer than healthInterval.
+//
+// etcd connects to all peers at its start, but a follower here connects to another one only when it campaigns. A connection that has
+// never failed therefore counts from the start. This overlooks an outage of the peer that ended just before the campaign.
+func (p *peer) isHealthy(now sim.Monotonic) bool {
+	if p.hasFailed {
+		return p.conn.ConnectedFor() > healthInterval
+	}
+	return p.conn.Connected() && now.Sub(p.known) > healthInterval
 }
 
 // snapshotTimeout is the timeout for sending a snapshot. etcd has none, so this is large.
@@ -64,9 +79,10 @@ func (m *Member) dialPeer(to network.Address) *network.Conn {
 }
 
 func (m *Member) connectPeer(p Peer) {
-	connected := &peer{Peer: p, conn: m.dialPeer(p.PeerAddress), bulk: m.dialPeer(p.PeerAddress)}
+	connected := &peer{Peer: p, conn: m.dialPeer(p.PeerAddress), bulk: m.dialPeer(p.PeerAddress), known: m.process.Monotonic()}
 	connected.conn.OnBreak(func(error) {
 		connected.quiet = quiet{}
+		connected.hasFailed = true
 		if m.Serving() {
 			m.node.ReportUnreachable(p.ID)
 		}
