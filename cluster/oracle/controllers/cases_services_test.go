@@ -46,6 +46,7 @@ func TestResourceQuotas(t *testing.T) {
 			steps: drawSteps(t, scale(api.Deployments), newImage(api.Deployments), changeService, deletePod, func(t *rapid.T) step {
 				return patch(api.ResourceQuotas, `{"spec":{"hard":{"pods":"%d","count/deployments.apps":"5"}}}`, drawSize(t))
 			}, remove(api.Services)),
+			seeds: 4 * seeds, // The status of a ReplicaSet whose pods are refused differs much between seeds.
 		}
 	})
 }
