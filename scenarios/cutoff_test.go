@@ -34,7 +34,8 @@ func TestARunThatIsCutOffJudgesAThresholdOnlyAfterItsTime(t *testing.T) {
 		{"during a fault that has done no harm yet", deploy + delay, 150, reports.NotSeen},
 		{"after a harmless fault", deploy + delay, 240, reports.Held},
 	} {
-		report := run(t, "\n  steps:\n"+c.steps+measure, scenarios.Options{Seed: 1, Duration: time.Duration(c.seconds * float64(time.Second))})
+		duration := time.Duration(c.seconds * float64(time.Second))
+		report := run(t, "\n  steps:\n"+c.steps+measure, scenarios.Options{Seed: 1, Duration: duration})
 		if got := report.Measures[0]; got.Verdict != c.want {
 			t.Errorf("%s: got %s (%s), want %s", c.name, got.Verdict, got.Message, c.want)
 		}
