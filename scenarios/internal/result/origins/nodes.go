@@ -79,7 +79,8 @@ func (q *nodeQuestions) silence(node decision.Object, at sim.Time) *trails.Trail
 		func() *trails.Trail { return q.disturbed(node, decision.Packets|decision.Cloud, at) },
 		func() *trails.Trail { return q.changes.why(q.LastWhere(node, at, (*past.Version).Deletes)) },
 		func() *trails.Trail {
-			return q.inputs.explain(q.Decided(lease, decision.Write, at.Add(-gracePeriod), at, anyEffect), nil)
+			from := max(at.Add(-gracePeriod), q.Began) // While the cluster boots, the namespace of the Leases does not exist yet.
+			return q.inputs.explain(q.Decided(lease, decision.Write, from, at, anyEffect), nil)
 		},
 		func() *trails.Trail { return q.stalls.stalled(apiServer, at.Add(-gracePeriod), at) },
 	)
