@@ -48,6 +48,7 @@ type Controller struct {
 	world      map[string][]*attachment // by volume
 	operations map[string]*operation    // those under way, and those that failed last
 	conflicts  map[string][]string      // by volume: nodes whose pods were told that another node has it
+	claimless  map[string]*claimless    // by volume
 
 	unproven map[string][]string                  // by node: volumes that count as mounted until its status changes
 	deleted  map[string][]corev1.UniqueVolumeName // by deleted node that had volumes: those that it used
@@ -62,7 +63,7 @@ type Controller struct {
 func New() controller.Controller {
 	return &Controller{
 		world: map[string][]*attachment{}, operations: map[string]*operation{}, conflicts: map[string][]string{},
-		unproven: map[string][]string{}, deleted: map[string][]corev1.UniqueVolumeName{},
+		unproven: map[string][]string{}, deleted: map[string][]corev1.UniqueVolumeName{}, claimless: map[string]*claimless{},
 	}
 }
 
@@ -103,7 +104,9 @@ func (c *Controller) watch() {
 		return client.Handler{Add: f, Update: func(_, o api.Object) { f(o) }, Delete: f}
 	}
 	c.pods.OnEvent(each(c.podChanged))
-	c.claims.OnEvent(each(func(o api.Object) { c.add(o.(*corev1.PersistentVolumeClaim).Spec.VolumeName) }))
+	claims := each(func(o api.Object) { c.add(o.(*corev1.PersistentVolumeClaim).Spec.VolumeName) })
+	claims.Delete = c.claimRemoved
+	c.claims.OnEvent(claims)
 	ended := func(o api.Object) {
 		if !o.(*storagev1.VolumeAttachment).Status.Attached {
 			c.add(volumeOf(o))
@@ -199,6 +202,7 @@ func volumeOf(o api.Object) string {
 
 // sync brings a volume to the nodes that need it: first it detaches, then it attaches.
 func (c *Controller) sync(t *sim.Task, name string) error {
+	c.reviewClaimless(name)
 	o, ok := c.volumes.Get("", name)
 	if !ok || !c.isAttachable(o.(*corev1.PersistentVolume)) {
 		return nil
@@ -246,8 +250,8 @@ func (c *Controller) isAttachable(volume *corev1.PersistentVolume) bool {
 	return !ok || api.Deref(driver.(*storagev1.CSIDriver).Spec.AttachRequired, true)
 }
 
-// neededBy returns the nodes that a volume must be attached to, with the pods that need it there.
-func (c *Controller) neededBy(volume *corev1.PersistentVolume) needs {
+// usersOf returns the pods that name the claim of a volume.
+func (c *Controller) usersOf(volume *corev1.PersistentVolume) []*corev1.Pod {
 	ref := volume.Spec.ClaimRef
 	if ref == nil {
 		return nil
@@ -256,7 +260,16 @@ func (c *Controller) neededBy(volume *corev1.PersistentVolume) needs {
 	if !ok || o.GetUID() != ref.UID || o.(*corev1.PersistentVolumeClaim).Spec.VolumeName != volume.Name {
 		return nil
 	}
-	return needsOf(controller.PodsOfClaim(c.pods, o.(*corev1.PersistentVolumeClaim)), func(node string) bool {
+	return controller.PodsOfClaim(c.pods, o.(*corev1.PersistentVolumeClaim))
+}
+
+// neededBy returns the nodes that a volume must be attached to, with the pods that need it there.
+func (c *Controller) neededBy(volume *corev1.PersistentVolume) needs {
+	pods := c.usersOf(volume)
+	if left := c.claimless[volume.Name]; left != nil {
+		pods = slices.Concat(pods, left.pods)
+	}
+	return needsOf(pods, func(node string) bool {
 		if _, wasManaged := c.deleted[node]; wasManaged {
 			return true // Until the pod garbage collector deletes its pods.
 		}

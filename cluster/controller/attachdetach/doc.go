@@ -17,6 +17,7 @@
 //
 //	controller.go   what queues a volume, and the sync of one volume: detach first, then attach
 //	state.go        who needs a volume, and what keeps it on a node (pure)
+//	claimless.go    pods that need a volume although its claim is gone
 //	world.go        what the controller believes about who has a volume
 //	operation.go    operations: one at a time, with pauses after failures, and the wait for the driver
 //	attach.go       VolumeAttachments, the nodes' status, Events

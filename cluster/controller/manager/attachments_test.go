@@ -139,3 +139,18 @@ func TestTheControllerNoticesAnAttachmentLate(t *testing.T) {
 		}
 	}
 }
+
+// The controller remembers a pod's volume. Without the claim, it notices the pod's end within a minute.
+func TestAVolumeStaysAttachedForAPodWhoseClaimIsRemoved(t *testing.T) {
+	w, pod := database(t)
+	w.c.Node(pod.Spec.NodeName).Crash()
+	claim := list[*corev1.PersistentVolumeClaim](w, api.PersistentVolumeClaims, "default")[0].Name
+	w.delete(api.PersistentVolumeClaims, "default", claim, metav1.DeletePropagationBackground)
+	patch(w, api.PersistentVolumeClaims, "default", claim, func(c *corev1.PersistentVolumeClaim) { c.Finalizers = nil })
+	w.run(10 * time.Minute)
+	if w.ordered() != pod.Spec.NodeName {
+		t.Fatalf("the VolumeAttachments are %q while the pod exists", w.ordered())
+	}
+	w.delete(api.Nodes, "", pod.Spec.NodeName, metav1.DeletePropagationBackground)
+	w.within(9*time.Minute, "the volume is detached", func() bool { return w.ordered() == "" })
+}
