@@ -44,6 +44,9 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 	path := folders.Resolve(e.Path)
 	readers := slices.DeleteFunc(slices.Concat(r.present.groups, r.old.groups), func(g group) bool { return !g.files.Has(path) })
+	if e.Present == nil && e.Row(false) != nil {
+		readers = append(readers, r.repairedBeside(path)...)
+	}
 	alone := e.Row(true)
 	if alone == nil || len(readers)+len(written) == 0 {
 		return nil
@@ -64,6 +67,10 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
 		return rows
 	}
+	if e.Old != nil && alone.NotJudged != "" && slices.ContainsFunc(readers, r.isRepaired) {
+		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: oldUnitUnread})
+		return rows
+	}
 	if len(rows) > 0 {
 		alone = diff.NewFile(e.Path, rows)
 	} else if r.dropsFlawed(e) {
@@ -71,6 +78,25 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 	}
 	r.Files = append(r.Files, alone)
 	return rows
+}
+
+const oldUnitUnread = "the old objects are not known, so their update or deletion is not tested"
+
+// isRepaired reports whether only the old version sets a group's unit aside. The cluster may still have objects of an even older one.
+func (r *comparer) isRepaired(g group) bool {
+	if g.unit == nil || g.unit.SetAside {
+		return false
+	}
+	old := g.unit.Among(r.old.units())
+	return old != nil && old.SetAside
+}
+
+// repairedBeside returns the repaired groups that read the folder of a deleted file. Their old version may have read that file.
+func (r *comparer) repairedBeside(deleted string) []group {
+	isBeside := func(path string) bool { return filepath.Dir(path) == filepath.Dir(deleted) }
+	return slices.DeleteFunc(slices.Clone(r.present.groups), func(g group) bool {
+		return !r.isRepaired(g) || !slices.ContainsFunc(g.files, isBeside)
+	})
 }
 
 func (r *comparer) dropsFlawed(e diff.Edit) bool {

@@ -74,7 +74,7 @@ type inputs struct {
 	// createdFirst are the namespaces that a step creates before the installation.
 	createdFirst []string
 	writers      writers
-	// ofSkipped is what is assumed to come from skipped sources.
+	// ofSkipped is what is assumed to come from skipped sources. It has a stub only if an object that must work needs it.
 	ofSkipped []*needs.Need
 	// platform is no part of all.
 	platform platform

@@ -85,8 +85,9 @@ func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, p *previous) err
 	}
 	objects := in.needs(s)
 	own := p.ownObjects(in)
-	lacking := slices.DeleteFunc(in.lackedFrom(skipped, objects, c), func(n *needs.Need) bool { return own[refOf(n.Object)] })
-	in.ofSkipped = lacking
+	isOwn := func(n *needs.Need) bool { return own[refOf(n.Object)] }
+	lacking := slices.DeleteFunc(in.lackedFrom(skipped, objects, c), isOwn)
+	in.ofSkipped = slices.DeleteFunc(in.lackedFrom(skipped, in.needs(&format.Scenario{}), c), isOwn)
 	in.doubtNewNeeds(p)
 	assumed, err := manifestsOf(s, lacking)
 	in.platform.objects = append(in.platform.objects, p.keepingImmutable(assumed)...)

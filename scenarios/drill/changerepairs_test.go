@@ -1,0 +1,54 @@
+package drill
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+)
+
+func TestTheRepairOfAUnitDoesNotJudgeItsUpdatesAndDeletions(t *testing.T) {
+	invalid := withArgo("", "", shop)
+	invalid["app.yaml"] = with(invalid["app.yaml"], "destination: {", "destination: {name: in-cluster, ")
+	invalid["apps/settings.yaml"] = settings
+	repaired := withArgo("", "", with(shop, "web:1", "web:2"))
+	oldRoot, root := invalid.write(t), repaired.write(t)
+	updated, deleted := filepath.Join(root, "apps/shop.yaml"), filepath.Join(root, "apps/settings.yaml")
+	old := scenarios.OldVersion{
+		Name: "main",
+		Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) },
+		Edits: []diff.Edit{
+			{Path: updated, Old: []byte(shop), Present: []byte(repaired["apps/shop.yaml"])},
+			{Path: deleted, Old: []byte(settings)},
+		},
+	}
+	options := scenarios.ManifestOptions{GitOps: &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}}}
+	s, err := scenarios.FromChange([]string{filepath.Join(root, "app.yaml")}, options, old)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := layout.OneLine(textOf(t, drillChange(t, s, Options{Skip: allBut()})))
+	if want := "not judged: " + updated + ", " + deleted + " (the old objects are not known"; !strings.Contains(text, want) {
+		t.Errorf("want %q in %s", want, text)
+	}
+}
+
+func TestARepairedRouteMayNameAServiceOfASkippedSource(t *testing.T) {
+	const ingress = `
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: site, namespace: default}
+spec: {defaultBackend: {service: {name: web, port: {number: 81}}}}`
+	broken, repaired := shop+ingress, shop+with(ingress, "name: web", "name: dashboard")
+	withSkipped := func(text string) tree {
+		return withSecondUnit(withFlux(pruning, text), "prune: true, suspend: true, targetNamespace: default", settings)
+	}
+	checkDeployments(t, []changeCase{
+		{name: "skipped", old: withSkipped(broken), present: withSkipped(repaired), says: "it now needs service"},
+		{name: "missing", old: withFlux(pruning, broken), present: withFlux(pruning, repaired), want: []string{"harmed-by-change"}},
+	})
+}
