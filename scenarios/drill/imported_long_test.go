@@ -25,9 +25,10 @@ func TestChangeFailsOnlyForWhatItMakesWorse(t *testing.T) {
 		"new workload":  {manifest("big", 2, podSpec("1", "")), NodeLoss, []string{"deployment/big not-recovered NodeLoss"}, "(fails) new"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := d.drill(t, test.change, Options{}, test.kind)
+			r := d.drill(t, test.change, Options{Full: true}, test.kind)
 			checkFindings(t, r, test.want...)
 			checkShown(t, r, test.shown, "!deployment/weak")
+			checkFindings(t, d.drill(t, test.change, Options{}, test.kind), test.want...)
 		})
 	}
 	if r := d.drill(t, manifest("web", 2, podSpec("3", "")), Options{}, NodeLoss); r.NotReady == nil || !r.Failed() {
