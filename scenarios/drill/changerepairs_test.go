@@ -52,3 +52,26 @@ spec: {defaultBackend: {service: {name: web, port: {number: 81}}}}`
 		{name: "missing", old: withFlux(pruning, broken), present: withFlux(pruning, repaired), want: []string{"harmed-by-change"}},
 	})
 }
+
+func TestARepairedWorkloadDoesNotFailForItsOldImage(t *testing.T) {
+	withImage := func(image string) string { return with(shop, "image: web:1", "image: "+image) }
+	undecodable := func(image string) tree { return plain(with(withImage(image), "env: []", "env: [{name: PORT, value: 80}]")) }
+	refused := func(image string) tree { return plain(with(withImage(image), "replicas: 3", "replicas: -1")) }
+	for name, c := range map[string]struct {
+		old   tree
+		first string
+	}{
+		"undecodable":  {undecodable("web:a:1"), "done"},
+		"refused":      {refused("web:a:1"), "done"},
+		"valid before": {undecodable("web:1"), "failed"},
+		"longer name":  {undecodable("web:a:12"), "failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			text := textOf(t, drillChange(t, changeOfTrees(t, c.old, plain(withImage("web:a:1"))), Options{Skip: allBut()}))
+			if !strings.HasPrefix(text, c.first) || !strings.Contains(text, "web:a:1") {
+				t.Errorf("want %s and the image in:\n%s", c.first, text)
+			}
+		})
+	}
+}

@@ -58,7 +58,7 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 	missing = slices.DeleteFunc(missing, func(m reports.Missing) bool {
 		return !isAccountedFor(m, before) && !v.present.in.mayBeFilled(m.Object) && !v.present.in.mayEncrypt(m.Object, before)
 	})
-	if !anyOf(k.confirmRefusals(refused), k.addParts(before, v.present.in), k.addExisting(missing...)) {
+	if !anyOf(k.confirmRefusals(refused), k.addParts(before, v.present.in), k.addExisting(missing...), k.excuseImages(before, findings)) {
 		return nil, nil
 	}
 	for _, m := range missing {
