@@ -27,11 +27,20 @@ func (c *targetChanges) linkTargets() {
 	entries = slices.DeleteFunc(entries, func(entry *project.Target) bool { return c.linked[entry] == nil })
 	for _, entry := range entries {
 		for _, other := range entries {
-			if other != entry && (!other.Search.Stray || entry.Search.Stray || c.linked[other].Removed) {
+			if other != entry && c.mayRelyOn(entry, other) {
 				c.linked[entry].Others = append(c.linked[entry].Others, c.linked[other])
 			}
 		}
 	}
+}
+
+// mayRelyOn reports whether the objects of another target count for an entry.
+func (c *targetChanges) mayRelyOn(entry, other *project.Target) bool {
+	if !other.Search.Stray || entry.Search.Stray || c.linked[other].Removed {
+		return true
+	}
+	isGone := c.linked[entry].Removed || c.project.HasLostPath(entry)
+	return isGone && other.Search.Base // Its objects may have moved there.
 }
 
 // newTarget returns nil for an entry without manifests, or with a mistake that its own drill reports.

@@ -48,5 +48,10 @@ func (p *Project) absentNotes() (notes []reports.Note) {
 	return notes
 }
 
+// HasLostPath reports whether the change deletes a file or folder that a target lists.
+func (p *Project) HasLostPath(t *Target) bool {
+	return slices.ContainsFunc(p.absent, func(a absentPath) bool { return slices.Contains(t.Origins(), a.path) })
+}
+
 // MayBeEmpty reports whether a target can be drilled without any workload or object.
 func (p *Project) MayBeEmpty(t *Target) bool { return t.AllowEmpty || len(p.absent) > 0 }

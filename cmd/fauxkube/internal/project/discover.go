@@ -21,6 +21,8 @@ type Search struct {
 	Found, Touched bool
 	// Stray says that a GitOps root or a kustomization beside it leaves it out. Other targets must not rely on its objects.
 	Stray bool
+	// Base says that it is stray only because the overlays that use it are no targets.
+	Base bool
 	// Replaced says that the search has dropped a target of the old version, and Emptied that its files are gone.
 	Replaced, Emptied bool
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -20,11 +22,21 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 		if found == "" || err != nil || isListed || IsRetired(renamed) {
 			continue
 		}
+		if p.Discover != nil && hasKustomization(found, edits) && !hasKustomization(p.Path(a.path), edits) {
+			continue // The entry cannot read it, and the search finds it as a new target.
+		}
 		p.absent[i].renamed = renamed
 		for n := range p.Targets {
 			p.Targets[n].replacePath(a.path, renamed)
 		}
 	}
+}
+
+// hasKustomization reports whether an edit is about the kustomization of a folder.
+func hasKustomization(folder string, edits []scenarios.FileEdit) bool {
+	return slices.ContainsFunc(edits, func(e scenarios.FileEdit) bool {
+		return filepath.Dir(e.Path) == folder && slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(e.Path))
+	})
 }
 
 // IsRetired matches the paths to which people move what they no longer deploy.

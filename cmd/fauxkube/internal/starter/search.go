@@ -171,6 +171,7 @@ func (c *contents) markFound() {
 		if !t.isGiven {
 			t.AllowEmpty = true
 			t.Search = project.Search{Found: true, Stray: !t.isHeir && (t.isFallback || hasGitOps && !t.isGitOpsRoot())}
+			t.Search.Base = t.isFallback && len(t.Kustomize) > 0 && !hasGitOps
 		}
 	}
 }
