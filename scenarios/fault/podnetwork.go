@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
@@ -21,13 +22,15 @@ type side struct {
 	machines []string
 	pods     []*corev1.Pod
 	external []podnetwork.End // from externalTargets
+	// withPods says that the machines were selected as nodes, and so stand for their pods too.
+	withPods bool
 }
 
 // side returns what a selector and a mode pick. Pods with hostNetwork stand for their machines.
 func (i *injection) side(s *Selector, c choice) (*side, error) {
 	if !s.namesPods() {
 		machines, err := i.machines(s, c)
-		return &side{machines: machines}, err
+		return &side{machines: machines, withPods: true}, err
 	}
 	return i.podSide(s, c)
 }
@@ -130,6 +133,34 @@ func (i *injection) ends(s *side, machines bool) []podnetwork.End {
 			}
 		}
 	}
+	if machines && s.withPods {
+		ends = append(ends, i.podAddressesOf(s.machines)...)
+	}
+	return ends
+}
+
+// podAddressesOf returns the ranges of some nodes, which cover later pods too, and the pods that have an address outside of them.
+func (i *injection) podAddressesOf(nodes []string) (ends []podnetwork.End) {
+	blocks := map[string]netip.Prefix{}
+	for _, name := range nodes {
+		o, exists := i.Cluster.Store().Get(api.Nodes, name)
+		if !exists {
+			continue
+		}
+		block, err := netip.ParsePrefix(o.(*corev1.Node).Spec.PodCIDR)
+		blocks[name] = block
+		if err == nil {
+			ends = append(ends, podnetwork.End{Address: block.String(), Block: block})
+		}
+	}
+	for _, o := range i.Cluster.Store().List(api.Pods, "", labels.Everything()) {
+		pod := o.(*corev1.Pod)
+		block, isSelected := blocks[pod.Spec.NodeName]
+		address, err := netip.ParseAddr(pod.Status.PodIP)
+		if isSelected && err == nil && !block.Contains(address) && !pod.Spec.HostNetwork {
+			ends = append(ends, podnetwork.End{Address: pod.Status.PodIP, Pod: pod.UID})
+		}
+	}
 	return ends
 }
 
@@ -174,7 +205,7 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 	}
 	between("pods", i.ends(from, false), i.ends(to, true))
 	if to != nil {
-		machines := &side{machines: from.machines}
+		machines := &side{machines: from.machines, withPods: from.withPods}
 		between("machines", i.ends(machines, true), i.ends(to, false))
 	}
 	return nil
