@@ -55,7 +55,9 @@ spec: {defaultBackend: {service: {name: web, port: {number: 81}}}}`
 
 func TestARepairedWorkloadDoesNotFailForItsOldImage(t *testing.T) {
 	withImage := func(image string) string { return with(shop, "image: web:1", "image: "+image) }
-	undecodable := func(image string) tree { return plain(with(withImage(image), "env: []", "env: [{name: PORT, value: 80}]")) }
+	undecodable := func(image string) tree {
+		return plain(with(withImage(image), "env: []", "env: [{name: PORT, value: 80}]"))
+	}
 	refused := func(image string) tree { return plain(with(withImage(image), "replicas: 3", "replicas: -1")) }
 	for name, c := range map[string]struct {
 		old   tree
