@@ -372,10 +372,10 @@ fuzz:
 	  done; test $$count -gt 0 && exit $$status; }
 
 # What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
-LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-silence long-hunts long-operators \
-  long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers mutants known-bugs fuzz accuracy \
-  check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime lint-conformance \
-  check-controllers race-controllers lint-controllers lint-kubernetes long-services lint-services
+LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-heartbeats long-silence \
+  long-hunts long-operators long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers \
+  mutants known-bugs fuzz accuracy check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime \
+  lint-conformance check-controllers race-controllers lint-controllers lint-kubernetes long-services lint-services
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
 check-long:
@@ -385,7 +385,7 @@ check-long:
 list-long:
 	@echo $(LONG)
 
-# The next eight targets, mutants and known-bugs together run every test of the main module.
+# The targets up to long-silence, mutants and known-bugs together run every test of the main module.
 long-cluster:
 	$(LONG_TEST) ./sim/... ./cluster/... ./workloads/... ./reports/...
 
@@ -406,7 +406,10 @@ long-seeds:
 	$(LONG_TEST) ./scenarios -run '$(MANY_SEEDS)'
 
 long-generated:
-	$(LONG_TEST) ./scenarios/generated
+	$(LONG_TEST) ./scenarios/generated -skip WithAndWithoutHeartbeats
+
+long-heartbeats:
+	$(LONG_TEST) ./scenarios/generated -run WithAndWithoutHeartbeats
 
 long-hunts: build
 	$(VERBOSE_TEST) ./cmd/internal/huntbench -program $(CURDIR)/bin/fauxkube -release '$(RELEASE_PROGRAM)'
