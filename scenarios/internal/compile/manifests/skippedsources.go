@@ -103,7 +103,7 @@ func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, p *previous) err
 		if c.object(refOf(o)) != nil || !mayDeployTo(skipped, o.GetNamespace()) {
 			continue
 		}
-		if what := unknownTarget(o, objects, c); what != "" {
+		if what := unknownTarget(o, objects, c); what != "" && !in.isForKnownWorkload(o, objects) {
 			s.Spec.AcceptUnready = append(slices.Clip(s.Spec.AcceptUnready), refOf(o).String())
 			note.Objects, names = append(note.Objects, refOf(o)), append(names, what+" of "+identity(m))
 		}
