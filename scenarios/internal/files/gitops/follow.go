@@ -319,7 +319,7 @@ func (f *follower) checkReferences() {
 // objects may make the next one unnecessary.
 func (f *follower) pass(s stage) (progress bool) {
 	f.stage = s
-	for _, u := range f.units {
+	for _, u := range patchersFirst(f.units) {
 		if u.expanded {
 			continue
 		}

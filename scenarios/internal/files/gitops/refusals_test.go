@@ -42,6 +42,11 @@ func installs(version string) string {
 		"spec: {distribution: {version: " + version + "}}\n---\n"
 }
 
+const mergingGenerator = "apiVersion: builtin\nkind: ConfigMapGenerator\nmetadata: {name: of-db}\nbehavior: merge\n"
+
+var patchedAndPatcher = named("a, namespace: default", built("force: true")) + named("entry, namespace: default", flux(gitRef+
+	", path: entry, patches: [{target: {kind: Kustomization, name: a}, patch: '- {op: replace, path: /spec/path, value: edited}'}]"))
+
 var moreFiles = [][2]string{
 	{"text/rules.yaml", configMap("rules", `stage: '${stage}', folder: 'C:\\temp\/', pattern: "digits \n^\\d+\n"`)},
 	{"logo/kustomization.yaml", "configMapGenerator: [{name: logo, files: [logo.png]}]"},
@@ -49,6 +54,11 @@ var moreFiles = [][2]string{
 	{"partial/kustomization.yaml", "resources: [../built, " + remote + "]\nhelmCharts: [{name: db}]\ngenerators: [plugin.yaml]\n" +
 		"patches: [" + patch("remote") + ", " + patch("web") + "]\nconfigMapGenerator: [{name: settings, behavior: merge}]"},
 	{"partial/plugin.yaml", "apiVersion: viaduct.ai/v1\nkind: ksops\nmetadata: {name: secrets}"},
+	{"merging/kustomization.yaml", "resources: [../built]\nhelmCharts: [{name: db}]\ngenerators: [settings.yaml]"},
+	{"merging/settings.yaml", "---\n" + mergingGenerator},
+	{"no-file/kustomization.yaml", "resources: [../built]\nhelmCharts: [{name: db}]\ngenerators: [settings.yaml]"},
+	{"no-file/settings.yaml", mergingGenerator + "files: [absent.conf]"},
+	{"entry/units.yaml", patchedAndPatcher},
 	{"lost/kustomization.yaml", "resources: [../built, " + remote + "]\npatches: [{path: absent.yaml}]"},
 	{"beside/kustomization.yaml", "resources: [inner, " + remote + "]"},
 	{"beside/inner/kustomization.yaml", "resources: [../../built]\npatches: [" + patch("wbe") + "]"},
@@ -168,6 +178,7 @@ func TestWhatTheToolsRefuseIsAnError(t *testing.T) {
 		{given: built("") + named("b", strings.Replace(built(""), "system", "systm", 1)), want: `systm is not in`, old: "stm", new: "stem"},
 		{given: built("dependsOn: [{name: other}]") + named("crds", built("suspend: true")), want: `other is`, old: "crds", new: "more"},
 		{given: app("path: field"), want: `hostname`, old: "field", new: "later"},
+		{given: app("path: no-file"), want: `absent.conf`, old: "no-file", new: "merging"},
 		{given: app("path: beside"), want: `wbe`, old: "beside", new: "partial"},
 		{given: app("path: absent, targetRevision: main"), want: `no folder`, old: "main", new: "v1"},
 		{given: app("path: absent, plugin: {name: p}"), want: `no folder`, old: "absent", new: "built"},
@@ -208,6 +219,8 @@ func TestAllThatIsAvailableIsRead(t *testing.T) {
 		{given: app("path: umbrella"), want: `with 1 without \[db\].*only example.com/charts/db.*web:1`},
 		{given: app("path: partial"), want: `only https://example.com/remote.yaml and plugins of kustomize and helmCharts.*"patched"`},
 		{given: strings.Replace(app("path: built"), "default", "team", 1), want: `assumed to exist.*appproject default/team.*web:1`},
+		{given: app("path: merging"), want: `only helmCharts.*web:1`},
+		{given: patchedAndPatcher, want: `web:v2`},
 		{given: app("path: jsonnet"), want: `only Jsonnet.*web:1`},
 		{given: app("path: built, plugin: {name: kustomize-with-helm}"), want: `in place of the plugin.*web:1`},
 		{given: app("path: built, plugin: {name: vault-kustomize}"), want: `not tested.*null$`},

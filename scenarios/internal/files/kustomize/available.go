@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 )
 
 // BuildAvailable is BuildSource without what needs a download or a program, which it returns in leftOut. It also omits the patches and
@@ -215,7 +216,7 @@ func (p *pruner) isPlugin(d *draft, e *entry) bool {
 
 // doubt collects the entries of a kustomization and its components that need a certain object or field.
 func (p *pruner) doubt(d *draft) {
-	for _, list := range slices.Concat(generators, referring) {
+	for _, list := range slices.Concat(generators, []string{"generators"}, referring) {
 		for _, e := range d.lists[list] {
 			if !e.omitted && !slices.Contains(p.doubtful, e) && p.needsObject(d, list, e) {
 				p.doubtful, e.mustApply = append(p.doubtful, e), e.Target != nil && !d.lacksEdits
@@ -233,9 +234,7 @@ func (p *pruner) doubt(d *draft) {
 // needsObject is false for an entry whose files are missing or no YAML, so that the build reports it.
 func (p *pruner) needsObject(d *draft, list string, e *entry) bool {
 	if slices.Contains(generators, list) {
-		return (e.Behavior == "merge" || e.Behavior == "replace") && !slices.ContainsFunc(e.FileSources, func(source string) bool {
-			return !p.files.Exists(filepath.Join(d.folder, source[strings.Index(source, "=")+1:]))
-		})
+		return p.editsObject(d, e)
 	}
 	path, text := e.Path, []byte(e.Patch+e.text)
 	if !strings.Contains(e.text, ":") {
@@ -245,7 +244,19 @@ func (p *pruner) needsObject(d *draft, list string, e *entry) bool {
 	if path != "" {
 		text, err = p.files.ReadFile(filepath.Join(d.folder, path))
 	}
+	if list == "generators" { // Leaving out a file with further generators would lose their objects.
+		generator := new(entry)
+		return err == nil && len(stream.Split(text)) == 1 && yaml.Unmarshal(text, generator) == nil && p.editsObject(d, generator)
+	}
 	return err == nil && yaml.Unmarshal(text, new(json.RawMessage)) == nil
+}
+
+// editsObject reports whether a generator changes an existing object, and has all its files.
+func (p *pruner) editsObject(d *draft, generator *entry) bool {
+	isMissing := func(source string) bool {
+		return !p.files.Exists(filepath.Join(d.folder, source[strings.Index(source, "=")+1:]))
+	}
+	return (generator.Behavior == "merge" || generator.Behavior == "replace") && !slices.ContainsFunc(generator.FileSources, isMissing)
 }
 
 // read is a folders.Read with the edits.
