@@ -16,12 +16,15 @@ func (d *drill) judgeUnits() {
 		versions = d.options.change.versions
 	}
 	for _, b := range versions.Blocked() {
-		name := nameOf(b.Units[0])
+		name, problem := nameOf(b.Units[0]), b.Text
+		if b.Field != "" {
+			problem = b.Field + ": " + problem
+		}
 		d.tally.Findings = append(d.tally.Findings, &reports.Tallied{
 			Repeat: d.options.Repeat, Seeds: []uint64{d.options.Seed},
 			Finding: reports.Finding{
 				Source: reports.SourceObject, Code: CodeHarmedByChange, Reason: reasonBlocked, Subject: name, Object: name,
-				Objects: b.Units, Place: b.Place, Message: "the change keeps it from syncing; " + b.Field + ": " + b.Text,
+				Objects: b.Units, Place: b.Place, Message: "the change keeps it from syncing; " + problem,
 			},
 		})
 	}
