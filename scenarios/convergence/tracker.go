@@ -58,6 +58,8 @@ type Tracker struct {
 	collection collection
 	// turnover has the objects that exist because of a CronJob.
 	turnover map[types.UID]*shortLived
+	// cronClaims has the keys of the claims that pods of CronJobs name. These claims stay, but their attachments are of turnover.
+	cronClaims map[string]bool
 	// departed has the removed objects of turnover, oldest first. A controller that is behind may still create dependents for them.
 	departed []departure
 	mounts   mounts
@@ -75,7 +77,8 @@ type objectKey struct {
 // NewTracker follows a cluster. changed is called when everything desired has come to hold, and when it has ceased to.
 func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker {
 	t := &Tracker{simulation: s, cluster: c, unsettled: map[objectKey]bool{}, changed: changed, watched: map[string]bool{},
-		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{}, turnover: map[types.UID]*shortLived{}}
+		tainted: map[string]sim.Time{}, health: health.Of(c), renewed: map[string]sim.Time{},
+		turnover: map[types.UID]*shortLived{}, cronClaims: map[string]bool{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.mounts = mounts{}
 	t.FindsOrphans = s.Mode() == sim.Hunt

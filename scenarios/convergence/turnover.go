@@ -39,6 +39,9 @@ func (t *Tracker) followTurnover(change *cluster.Change) {
 		}
 	case change.New != nil && t.turnover[change.New.GetUID()] == nil && t.descendsFromCronJob(change.New):
 		t.turnover[change.New.GetUID()] = &shortLived{}
+		if pod, ok := change.New.(*corev1.Pod); ok {
+			t.addCronClaims(pod)
+		}
 	case change.Old != nil && change.New == nil && t.turnover[change.Old.GetUID()] != nil:
 		now := t.simulation.Now()
 		for ; len(t.departed) > 0 && t.departed[0].until <= now; t.departed = t.departed[1:] {
@@ -48,13 +51,25 @@ func (t *Tracker) followTurnover(change *cluster.Change) {
 	}
 }
 
+func (t *Tracker) addCronClaims(pod *corev1.Pod) {
+	for i := range pod.Spec.Volumes {
+		if claim := pod.Spec.Volumes[i].PersistentVolumeClaim; claim != nil {
+			t.cronClaims[api.Key(pod.Namespace, claim.ClaimName)] = true
+		}
+	}
+}
+
 func (t *Tracker) descendsFromCronJob(o api.Object) bool {
 	switch o := o.(type) {
 	case *corev1.PersistentVolume:
 		return o.Spec.ClaimRef != nil && t.turnover[o.Spec.ClaimRef.UID] != nil
 	case *storagev1.VolumeAttachment:
 		volume, ok := t.cluster.Store().Get(api.PersistentVolumes, api.Deref(o.Spec.Source.PersistentVolumeName, ""))
-		return ok && t.turnover[volume.GetUID()] != nil
+		if !ok {
+			return false
+		}
+		claim := api.Deref(volume.(*corev1.PersistentVolume).Spec.ClaimRef, corev1.ObjectReference{})
+		return t.turnover[volume.GetUID()] != nil || t.cronClaims[api.Key(claim.Namespace, claim.Name)]
 	}
 	owner := api.ControllerOf(api.Meta(o))
 	return owner != nil && (owner.Kind == api.CronJobs.Kind || t.turnover[owner.UID] != nil)
@@ -64,6 +79,9 @@ func (t *Tracker) descendsFromCronJob(o api.Object) bool {
 func (t *Tracker) isInTurnover(o api.Object) bool {
 	known := t.turnover[o.GetUID()]
 	if known == nil {
+		return false
+	}
+	if a, ok := o.(*storagev1.VolumeAttachment); ok && a.Status.DetachError != nil {
 		return false
 	}
 	if t.isCollected(o) {
