@@ -227,6 +227,7 @@ func (s *steadiness) begin() {
 	}
 	s.began = c.simulation.Now()
 	c.simulation.BeginSteady()
+	c.simulation.World().AtSteadyEnd(func() { c.store.heartbeats.CatchUp(s.etcd.NoteEarlierRead) }) // Before etcd restarts its timers.
 	s.etcd.Begin()
 	c.simulation.World().AtSteadyEnd(func() {
 		now := c.simulation.Now()
@@ -237,6 +238,10 @@ func (s *steadiness) begin() {
 
 // skipped tells the store and the checks of a request that was left out.
 func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, server *host.Process) {
+	if server == nil && renewed == nil { // It was a read of a sleeping candidate. etcd gets its time from CatchUp.
+		s.countAnswer()
+		return
+	}
 	if server != nil {
 		etcd.NoteAnswer(server, 0)
 	}
@@ -246,12 +251,16 @@ func (s *steadiness) skipped(old, renewed *coordinationv1.Lease, by *api.User, s
 	}
 }
 
-func (s *steadiness) count(write bool) {
+func (s *steadiness) countAnswer() {
 	s.total.Requests++
-	s.etcd.NoteRequest(write)
 	if f := s.cluster.topology.OnResponse; f != nil {
 		f(http.StatusOK)
 	}
+}
+
+func (s *steadiness) count(write bool) {
+	s.etcd.NoteRequest(write)
+	s.countAnswer()
 	if write {
 		for _, observe := range s.observers {
 			observe()

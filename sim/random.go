@@ -43,15 +43,28 @@ func (r *Stream) Uint64(p Purpose) uint64 {
 	}
 	ordinal := r.ordinals[p]
 	r.ordinals[p]++
-	return mix(mix(s.epoch^r.id, uint64(s.now)), uint64(p)<<32|uint64(ordinal))
+	return r.draw(p, s.now, ordinal)
+}
+
+func (r *Stream) draw(p Purpose, at Time, ordinal uint32) uint64 {
+	return mix(mix(r.simulation.epoch^r.id, uint64(at)), uint64(p)<<32|uint64(ordinal))
 }
 
 // Int63n returns a number in [0, n). It panics if n <= 0.
-func (r *Stream) Int63n(p Purpose, n int64) int64 {
+func (r *Stream) Int63n(p Purpose, n int64) int64 { return scaleBelow(r.Uint64(p), n) }
+
+// Int63nAgo returns what the first call of Int63n would have returned some time ago, in the current epoch. It is for code that
+// works out afterwards what skipped events would have done.
+func (r *Stream) Int63nAgo(p Purpose, n int64, ago time.Duration) int64 {
+	return scaleBelow(r.draw(p, r.simulation.now.Add(-ago), 0), n)
+}
+
+// scaleBelow maps 64 random bits to a number in [0, n).
+func scaleBelow(random uint64, n int64) int64 {
 	if n <= 0 {
 		panic("sim: Int63n of a number that is not positive")
 	}
-	high, _ := bits.Mul64(r.Uint64(p), uint64(n))
+	high, _ := bits.Mul64(random, uint64(n))
 	return int64(high)
 }
 

@@ -23,7 +23,7 @@ type standby struct {
 
 // awaitNextTry pauses between two attempts to acquire the Lease.
 func (e *LeaderElection) awaitNextTry(t *sim.Task) {
-	pause := e.drawPause()
+	pause := e.drawPause(0)
 	if s := newStandby(e, pause); s != nil {
 		s.sleep(t)
 		pause = max(s.next.Sub(e.process.Monotonic()), 0)
@@ -31,8 +31,11 @@ func (e *LeaderElection) awaitNextTry(t *sim.Task) {
 	t.For(electionPause).Wait(pause, &e.stop)
 }
 
-func (e *LeaderElection) drawPause() time.Duration {
-	return jitter(e.draws, purposeElection, e.config.RetryPeriod, electionJitterMilli)
+// drawPause returns the pause after an attempt that ended some time ago. Draws depend on their time, and a candidate must get the same
+// pauses whether it sleeps or not.
+func (e *LeaderElection) drawPause(ago time.Duration) time.Duration {
+	span := max(int64(e.config.RetryPeriod)/1000*electionJitterMilli, 1)
+	return e.config.RetryPeriod + time.Duration(e.draws.Int63nAgo(purposeElection, span, ago))
 }
 
 // newStandby returns nil unless both the candidate's reads and the leader's renewals are being left out.
@@ -62,6 +65,14 @@ func (s *standby) sleep(t *sim.Task) {
 	s.woken.Set()
 }
 
+// CatchUp accounts for the reads of the sleeping candidates, and reports how long ago the last read of each was.
+func (h *Heartbeats) CatchUp(read func(ago time.Duration)) {
+	for _, s := range h.standbys {
+		s.catchUp()
+		read(s.election.process.Monotonic().Sub(s.last))
+	}
+}
+
 // wake is called at the end of the steady period, before a fault has any effect. served is that of Heartbeats.End.
 func (s *standby) wake(served func(server *host.Process, ago time.Duration)) {
 	if s.woken.IsSet() {
@@ -84,7 +95,8 @@ func (s *standby) catchUp() {
 	now := c.process.Monotonic()
 	for s.next < now {
 		s.last = s.next
-		s.next = s.last.Add(c.pulse.took + s.election.drawPause())
+		answered := s.last.Add(c.pulse.took)
+		s.next = answered.Add(s.election.drawPause(now.Sub(answered)))
 		c.heartbeats.Skipped(s.beat.skipped, nil, c.config.User, nil)
 		c.metrics.answered(api.VerbGet, 1, nil)
 		s.observe(now.Sub(s.last))

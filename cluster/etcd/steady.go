@@ -71,6 +71,11 @@ func (s *Steady) NoteRequest(write bool) {
 	}
 }
 
+// NoteEarlierRead is NoteRequest for a read that was due some time ago.
+func (s *Steady) NoteEarlierRead(ago time.Duration) {
+	s.lastRequest = max(s.lastRequest, s.leader.monotonic().Add(-ago))
+}
+
 // clients has the newest client of each process.
 type clients map[*host.Process]*Client
 

@@ -113,6 +113,21 @@ func TestAFrozenListIsJudgedEquallyWithAndWithoutHeartbeats(t *testing.T) {
 	runBothWays(t, generated.Case{Source: string(source), Seed: 9}, 30*time.Second, instantaneous(t))
 }
 
+// The candidates for leader sleep when the first fault begins. The time of their election decides whether the second fault meets a write.
+func TestSleepingCandidatesAreElectedEquallyWithAndWithoutHeartbeats(t *testing.T) {
+	source, err := os.ReadFile("testdata/short-disk-fault.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	for _, seed := range []uint64{52, 20} { // With 20, a candidate's read is the last that etcd's followers hear of their leader.
+		c := generated.Case{Source: string(source), Seed: seed}
+		if difference := runBothWays(t, c, 11*time.Minute, instantaneous(t)); difference != "" {
+			t.Error(difference)
+		}
+	}
+}
+
 // A short fault of a disk is idle unless it meets a sync, so the syncs that follow a write must happen even if the write was left out.
 func TestDisksSyncEquallyAfterASteadyPeriod(t *testing.T) {
 	instant := instantaneous(t)
