@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"time"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -20,6 +22,9 @@ func (c *Cluster) keepPromises() {
 		SkippedRenewal: c.store.heartbeats.SkippedAt, Unfiltered: c.topology.Scheduler != nil && !c.topology.Scheduler.Filters(),
 		ControllerManager: judgedManagerSettings(c), Scheduler: c.topology.schedulerSettings(),
 		ManagerLease: ManagerLease(c), SchedulerLease: c.SchedulerLease(),
+	})
+	client.ObserveBackOffs(c.simulation, func(p *host.Process, r *api.Resource, wait time.Duration) {
+		c.store.checks.BacksOff(p, r, c.simulation.Now(), wait)
 	})
 }
 

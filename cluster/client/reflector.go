@@ -246,7 +246,11 @@ func (r *reflector) endCycle() { r.afterBackoff(r.listAndWatch) }
 
 // afterBackoff does next after a back-off, keeping in mind whether initial events or a watch come next.
 func (r *reflector) afterBackoff(next func()) {
-	r.after(r.backoff.step(r.now(), r.draws), next)
+	wait := r.backoff.step(r.now(), r.draws)
+	for _, observe := range *backOffObserversOf(r.client.process.Process) {
+		observe(r.client.process, r.informer.resource, wait)
+	}
+	r.after(wait, next)
 }
 
 // after does next when d has passed, unless the reflector is stopped meanwhile.

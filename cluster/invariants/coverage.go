@@ -15,7 +15,7 @@ type Reason string
 const (
 	LeaderChanged       Reason = "LeaderChanged"       // a component has a new leader, or a former leader has written
 	LeaseLate           Reason = "LeaseLate"           // a leader has not renewed its Lease in time
-	WatchHeld           Reason = "WatchHeld"           // a fault holds back watches of the component
+	WatchHeld           Reason = "WatchHeld"           // a fault or a back-off holds back watches of the component
 	CacheStale          Reason = "CacheStale"          // an API server lags behind etcd
 	ResponseLost        Reason = "ResponseLost"        // the component got no response to a write
 	ClockWrong          Reason = "ClockWrong"          // a fault has set a clock wrong

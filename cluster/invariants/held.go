@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-// heldWatch is a fault that holds back, or has held back, the watches of a component.
+// heldWatch is a fault or a back-off that holds back, or has held back, the watches of a component.
 type heldWatch struct {
 	machine   string          // "" means all machines
 	resources []*api.Resource // none means all
@@ -65,11 +65,31 @@ func (c *Checker) hold(all *heldWatches, machine string, resources []*api.Resour
 			h.since = min(h.since, other.since)
 		}
 	}
-	if len(*all) == cap(*all) {
-		*all = slices.DeleteFunc(*all, func(other *heldWatch) bool { return !other.isRecent(c.now, keepHeld) })
-	}
-	*all = append(*all, h)
+	*all = all.with(h, c.now)
 	return func() { h.lifted, h.ended = true, c.now }
+}
+
+// BacksOff records that an informer waits before it watches again. After repeated broken connections, that can take a minute, during
+// which a leader renews its Lease in time and acts on an old cache.
+func (c *Checker) BacksOff(p *host.Process, r *api.Resource, now sim.Time, wait time.Duration) {
+	if wait <= staleness {
+		return
+	}
+	h := &heldWatch{machine: p.Machine().Name(), resources: []*api.Resource{r}, since: now, ended: now.Add(wait), lifted: true}
+	switch p.Program() {
+	case "kube-controller-manager":
+		c.managers.held = c.managers.held.with(h, now)
+	case "kube-scheduler":
+		c.schedulers.held = c.schedulers.held.with(h, now)
+	}
+}
+
+// with adds an entry, and may drop old ones.
+func (all heldWatches) with(h *heldWatch, now sim.Time) heldWatches {
+	if len(all) == cap(all) {
+		all = slices.DeleteFunc(all, func(other *heldWatch) bool { return !other.isRecent(now, keepHeld) })
+	}
+	return append(all, h)
 }
 
 func (h *heldWatch) isOn(machine string) bool {
