@@ -35,6 +35,20 @@ func readSome(c net.Conn) (string, error) {
 	return string(data[:n]), err
 }
 
+// fill writes until the buffers are full and a deadline passes. On a busy machine, the deadline can pass before the write begins.
+// Then fill tries again.
+func fill(c net.Conn, limit time.Duration) (written int, err error) {
+	data := make([]byte, 64<<20)
+	for range 10 {
+		c.SetWriteDeadline(time.Now().Add(limit))
+		written, err = c.Write(data)
+		if written > 0 || !os.IsTimeout(err) {
+			break
+		}
+	}
+	return written, err
+}
+
 // sockets uses its connections twice. In a pod, the second ones pass through the Service that SERVICE names.
 func sockets() {
 	listen, host := "127.0.0.1:0", "127.0.0.1"
@@ -73,8 +87,7 @@ func socketData(pair func() (client, server *net.TCPConn)) {
 	showSocket("read")(readSome(client))
 	client.SetReadDeadline(time.Now().Add(time.Millisecond))
 	showSocket("read until the deadline")(readSome(client))
-	client.SetWriteDeadline(time.Now().Add(200 * time.Millisecond))
-	written, err := client.Write(make([]byte, 64<<20))
+	written, err := fill(client, 200*time.Millisecond)
 	showSocket("write without a reader")(err)
 	client.Close()
 	read, err := io.Copy(io.Discard, server)
@@ -128,8 +141,7 @@ func socketLimits(pair func() (client, server *net.TCPConn)) {
 		return n == 2 || tries == 100
 	})
 	showSocket("wait for more data")(tries < 100)
-	server.SetWriteDeadline(time.Now().Add(100 * time.Millisecond))
-	written, _ := server.Write(make([]byte, 64<<20))
+	written, _ := fill(server, 100*time.Millisecond)
 	server.Close()
 	settle()
 	read, err := io.Copy(io.Discard, client)
