@@ -190,7 +190,8 @@ func checkChanges(t *testing.T, cases []changeCase) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := drillChange(t, changeOfTrees(t, c.old, c.present), Options{Skip: allBut(RollOut)})
-			if got, text := verdictOf(r), textOf(t, r); !slices.Equal(got, c.want) || !strings.Contains(text, c.says) {
+			got, text := verdictOf(r), textOf(t, r)
+			if unwrapped := strings.ReplaceAll(text, "\n  ", " "); !slices.Equal(got, c.want) || !strings.Contains(text+unwrapped, c.says) {
 				t.Errorf("got %q, want %q with %q:\n%s", got, c.want, c.says, text)
 			}
 		})

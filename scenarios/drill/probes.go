@@ -12,7 +12,7 @@ import (
 
 // A simulated container passes a probe of any port, so a run cannot show that a change has given a probe the wrong one.
 
-// judgeProbes reports the probes whose ports a change has replaced. Other new probes of undeclared ports leave their workload not judged.
+// judgeProbes reports the probes whose ports a change has replaced. Other stray probes leave their workload not judged.
 func (d *drill) judgeProbes(before []api.Object, c *cluster.Cluster) {
 	for _, probe := range destruction.Between(before, destruction.Stored(c.Store())).StrayProbes() {
 		if _, isBuilt := cluster.ProgramPorts(c, probe.Image); isBuilt { // The program has answered.
@@ -41,7 +41,11 @@ func (d *drill) doubtProbe(probe destruction.StrayProbe) {
 	if d.result.Diff == nil {
 		return
 	}
+	why := "which it does not declare"
+	if probe.ServedPort != 0 {
+		why = fmt.Sprintf("but its Service has moved to port %d", probe.ServedPort)
+	}
 	for _, row := range diff.Rows(d.result.Diff, probe.Workload) {
-		row.NotJudged = fmt.Sprintf("its %s uses port %d, which it does not declare; check that it listens there", probe.Field, probe.Port)
+		row.NotJudged = fmt.Sprintf("its %s uses port %d, %s; check that it listens on %[2]d", probe.Field, probe.Port, why)
 	}
 }

@@ -7,6 +7,7 @@ func TestProbesOfPortsThatAChangeDoesNotDeclare(t *testing.T) {
 	moved := with(numbered, "containerPort: 8080", "containerPort: 9090")
 	stray := with(numbered, "port: 8080}", "port: 8081}")
 	extended := with(numbered, "containerPort: 8080}", "containerPort: 8080}, {containerPort: 9090}")
+	patched := with(numbered, "{name: http, containerPort: 8080}", "{name: http, containerPort: 9090}, {containerPort: 8080}")
 	const held, doubted = "judged 1 of 1 changed object", "its readinessProbe uses port 8081, which it does not declare"
 	checkChanges(t, []changeCase{
 		{name: "port moves alone", old: plain(numbered), present: plain(moved), want: []string{"harmed-by-change"},
@@ -15,5 +16,7 @@ func TestProbesOfPortsThatAChangeDoesNotDeclare(t *testing.T) {
 		{name: "probe moves alone", old: plain(numbered), present: plain(stray), says: doubted},
 		{name: "undeclared before", old: plain(stray), present: plain(with(stray, "web:1", "web:2")), says: held},
 		{name: "further port", old: plain(numbered), present: plain(extended), says: held},
+		{name: "Service moves alone", old: plain(numbered), present: plain(patched), says: "its Service has moved to port 9090"},
+		{name: "new workload", old: plain(shop), present: plain(shop + "\n---" + with(stray, "web", "other")), says: doubted},
 	})
 }

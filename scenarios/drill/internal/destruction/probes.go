@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// StrayProbe is a probe of a port that its container does not declare, although it declares others.
+// StrayProbe is a probe of a port on which its container may not listen.
 type StrayProbe struct {
 	Workload reports.Ref
 	Image    string
@@ -19,19 +19,25 @@ type StrayProbe struct {
 	Port  int32
 	// NewPort is not 0 if the container has declared Port before, and now declares this one in its place.
 	NewPort int32
+	// ServedPort is not 0 if the container still declares Port, but its Services now lead to this new one in its place.
+	ServedPort int32
 }
 
-// StrayProbes returns the first such probe that the change gives each container of a remaining workload.
+// StrayProbes returns the first such probe that the change gives each container of a workload.
 func (d *Deletion) StrayProbes() (all []StrayProbe) {
-	after := byRef(d.After)
-	for _, o := range d.Before {
-		present := after[refs.Of(o)]
-		if present == nil || !isLastingWorkload(o) || api.PodSpecOf(present) == nil {
+	before := byRef(d.Before)
+	for _, o := range d.After {
+		if !isLastingWorkload(o) {
 			continue
 		}
-		spec := api.PodSpecOf(present)
-		for _, old := range api.PodSpecOf(o).Containers {
-			if probe, found := newStrayProbe(&old, spec); found {
+		spec := api.PodSpecOf(o)
+		for _, c := range spec.Containers {
+			old := containerOf(before[refs.Of(o)], c.Name)
+			probe, found := undeclaredProbe(&old, &c, spec)
+			if !found && old.Name != "" {
+				probe, found = abandonedProbe(&old, &c, servedPorts(d.Before, before[refs.Of(o)]), servedPorts(d.After, o))
+			}
+			if found {
 				probe.Workload = refs.Of(o)
 				all = append(all, probe)
 			}
@@ -40,12 +46,24 @@ func (d *Deletion) StrayProbes() (all []StrayProbe) {
 	return all
 }
 
-func newStrayProbe(old *corev1.Container, spec *corev1.PodSpec) (_ StrayProbe, found bool) {
-	i := slices.IndexFunc(spec.Containers, func(c corev1.Container) bool { return c.Name == old.Name })
-	if i < 0 || len(spec.Containers[i].Ports) == 0 {
+// containerOf returns the zero value if the workload is nil or lacks the container.
+func containerOf(workload api.Object, name string) corev1.Container {
+	if workload == nil || api.PodSpecOf(workload) == nil {
+		return corev1.Container{}
+	}
+	for _, c := range api.PodSpecOf(workload).Containers {
+		if c.Name == name {
+			return c
+		}
+	}
+	return corev1.Container{}
+}
+
+// undeclaredProbe finds a probe of a port that a pod does not declare, although the container declares others.
+func undeclaredProbe(old, c *corev1.Container, spec *corev1.PodSpec) (_ StrayProbe, found bool) {
+	if len(c.Ports) == 0 {
 		return StrayProbe{}, false
 	}
-	c := &spec.Containers[i]
 	inPod := declaredPorts(slices.Concat(spec.InitContainers, spec.Containers)...)
 	wasDeclared := declaredPorts(*old)
 	for _, probe := range probesOf(c) {
@@ -53,13 +71,43 @@ func newStrayProbe(old *corev1.Container, spec *corev1.PodSpec) (_ StrayProbe, f
 		if slices.Contains(inPod, probe.Port) || wasProbed && !slices.Contains(wasDeclared, probe.Port) {
 			continue
 		}
-		added := slices.DeleteFunc(declaredPorts(*c), func(port int32) bool { return slices.Contains(wasDeclared, port) })
-		if len(added) > 0 && slices.Contains(wasDeclared, probe.Port) {
+		if added := addedPorts(old, c); len(added) > 0 && slices.Contains(wasDeclared, probe.Port) {
 			probe.NewPort = added[0]
 		}
 		return probe, true
 	}
 	return StrayProbe{}, false
+}
+
+// abandonedProbe finds a probe of a port that the Services have left for a new one. A strategic merge patch keeps the old port declared.
+func abandonedProbe(old, c *corev1.Container, wasServed, served []int32) (_ StrayProbe, found bool) {
+	added := slices.DeleteFunc(addedPorts(old, c), func(port int32) bool { return !slices.Contains(served, port) })
+	for _, probe := range probesOf(c) {
+		if len(added) > 0 && slices.Contains(wasServed, probe.Port) && !slices.Contains(served, probe.Port) {
+			probe.ServedPort = added[0]
+			return probe, true
+		}
+	}
+	return StrayProbe{}, false
+}
+
+func addedPorts(old, c *corev1.Container) []int32 {
+	wasDeclared := declaredPorts(*old)
+	return slices.DeleteFunc(declaredPorts(*c), func(port int32) bool { return slices.Contains(wasDeclared, port) })
+}
+
+// servedPorts returns the ports of a workload to which the Services among some objects lead.
+func servedPorts(objects []api.Object, workload api.Object) (all []int32) {
+	pod := podOf(workload)
+	for _, s := range ofType[*corev1.Service](objects) {
+		if !selects(s, pod) {
+			continue
+		}
+		for _, port := range s.Spec.Ports {
+			all = append(all, numberOf(port, pod))
+		}
+	}
+	return all
 }
 
 func declaredPorts(containers ...corev1.Container) (all []int32) {
