@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -12,6 +13,9 @@ import (
 // requireWorkload returns an error if a step skips a workload, and nothing else in the scenario may start pods.
 func (p *plan) requireWorkload() error {
 	if len(p.skipped) == 0 || p.cluster.Existing != nil || slices.ContainsFunc(p.addOns.manifests, isWorkloadManifest) || slices.ContainsFunc(p.steps, makesOwnPods) {
+		return nil
+	}
+	if slices.ContainsFunc(p.steps, isOfManifests) { // Their reader has checked them. It knows whether they need a workload.
 		return nil
 	}
 	for _, step := range p.steps {
@@ -25,6 +29,8 @@ func (p *plan) requireWorkload() error {
 	}
 	return nil
 }
+
+func isOfManifests(step *plannedStep) bool { return step.Role == roles.Apply }
 
 func isWorkloadManifest(m kubectl.Manifest) bool {
 	custom, ok := m.Object().(*api.Custom)
