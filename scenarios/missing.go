@@ -3,6 +3,9 @@ package scenarios
 import (
 	"slices"
 
+	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/reports"
@@ -10,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/wording"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/missing"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -22,8 +26,9 @@ func (r *run) reportMissing(report *reports.Report) {
 	if !p.scenario.Spec.AssumeAddOns || !r.started || endedEarly(r) || r.lastFault != 0 { // A fault may have taken things away.
 		return
 	}
+	objects := resumedIfStarted(p.appliedObjects(), r.cluster.Store())
 	list := missing.Find(missing.Run{
-		Store: r.cluster.Store(), Objects: needs.Of(p.appliedObjects(), p.isExcused), Written: p.writtenSecrets(),
+		Store: r.cluster.Store(), Objects: needs.Of(objects, p.isExcused), Written: p.writtenSecrets(),
 		Namespaces: p.checkedNamespaces(), MayLaunch: p.mayLaunch(),
 	})
 	list.AddTo(report, func(f reports.Finding) reports.Finding { return wording.Finding(seenNow(r, f)) })
@@ -37,6 +42,23 @@ func (p *plan) appliedObjects() (all []api.Object) {
 		}
 	}
 	return all
+}
+
+// resumedIfStarted replaces each CronJob that has a Job by one that is not suspended. A step may have started it by hand.
+func resumedIfStarted(objects []api.Object, store *cluster.Store) []api.Object {
+	for i, o := range objects {
+		cronJob, isCronJob := o.(*batchv1.CronJob)
+		if !isCronJob || !api.Deref(cronJob.Spec.Suspend, false) {
+			continue
+		}
+		isOwn := func(job api.Object) bool { return health.OwnerOf(store, job).Ref == refs.Of(o) }
+		if slices.ContainsFunc(store.List(api.Jobs, o.GetNamespace(), nil), isOwn) {
+			resumed := cronJob.DeepCopy()
+			resumed.Spec.Suspend = nil
+			objects[i] = resumed
+		}
+	}
+	return objects
 }
 
 // isExcused reports whether the user accepts that an object does not work.

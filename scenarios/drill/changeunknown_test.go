@@ -133,3 +133,17 @@ func TestAKindWithAnotherSingularNameIsAssumedToWork(t *testing.T) {
 		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "does not make the workload worse"},
 	})
 }
+
+func TestAChangeOfOnlyAChartOfK3sIsNotJudged(t *testing.T) {
+	const chart = "{apiVersion: helm.cattle.io/v1, kind: HelmChart, metadata: {name: proxy}, spec: {chart: proxy, version: v1.0}}"
+	checkChanges(t, []changeCase{
+		{name: "new version", old: plain(chart), present: plain(with(chart, "v1.0", "v1.1")), says: "its kind is not simulated"},
+	})
+}
+
+func TestTheResultSaysWhyAnOldWorkloadDoesNotWork(t *testing.T) {
+	stuck := with(shop, "      containers:", "      schedulerName: other\n      containers:")
+	checkChanges(t, []changeCase{
+		{name: "scheduler", old: plain(stuck), present: plain(with(stuck, "web:1", "web:2")), says: "does not work here either: "},
+	})
+}

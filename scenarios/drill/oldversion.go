@@ -97,6 +97,9 @@ func (d *drill) withFurtherAssumptions(ctx context.Context, o Options) (*drill, 
 			next = c.versions.Tolerating(d.waitingJobs, needsNodeOfVolume)
 		}
 		if next == nil && err == nil {
+			next = c.versions.ToleratingSuspended(findings)
+		}
+		if next == nil && err == nil {
 			next, err = c.assumingUpgrade(ctx, findings)
 		}
 		if next == nil || err != nil {

@@ -335,6 +335,7 @@ func (l *learner) addUnready(counts func(reports.Finding) bool) bool {
 		for i, o := range objects {
 			if i == 0 || f.Source == reports.SourceObject && refOf(o).Kind == f.Objects[0].Kind {
 				l.tolerate(refOf(o), stableRef(o))
+				l.causes = append(l.causes, doubt{refOf(o), withCause(reasonUnready, f)})
 			}
 		}
 	}
@@ -371,6 +372,7 @@ func (l *learner) addCreated() bool {
 		}
 		if f.Cause != nil && l.given[f.Cause.Object] != nil {
 			l.tolerate(f.Cause.Object)
+			l.causes = append(l.causes, doubt{f.Cause.Object, withCause(reasonUnready, f)})
 		}
 		isOther := func(ref reports.Ref) bool { return ref.Kind != api.PersistentVolumeClaims.Kind }
 		l.tolerate(slices.DeleteFunc(slices.Clone(f.Objects), isOther)...)

@@ -24,6 +24,8 @@ type known struct {
 	inactive []string
 	unready  []reports.Ref
 	refused  []refusal
+	// causes say why some of the unready objects do not work.
+	causes []doubt
 	// newKinds are the custom kinds without a definition that only the present version has.
 	newKinds []string
 	// doubts are about the objects whose needs are only guessed to exist.
@@ -42,6 +44,8 @@ type allowances struct {
 	earlyNamespaces []string
 	// pulling are the workloads that pull all their images. unusual are the Services with node ports outside of the default range.
 	pulling, unusual []reports.Ref
+	// suspended are the CronJobs that are tried although they are suspended.
+	suspended []reports.Ref
 }
 
 // addTo returns a source that assumes all this.
@@ -96,6 +100,7 @@ func (k known) clipped() *known {
 	k.existing, k.inactive = slices.Clip(k.existing), slices.Clip(k.inactive)
 	k.unready, k.stuck = slices.Clip(k.unready), slices.Clip(k.stuck)
 	k.doubts = slices.Clip(k.doubts)
+	k.causes = slices.Clip(k.causes)
 	return &k
 }
 

@@ -203,7 +203,7 @@ func (in *inputs) addExpectations(s *format.Scenario, o Options, within time.Dur
 		created = workloadsFirst(created)
 	}
 	s.Spec.Expect = readiness(s, created, within, s.Spec.AcceptUnready, in.writers)
-	steps, expect, notes := tryCronJobs(objects, within, o.AcceptUnready, run)
+	steps, expect, notes := tryCronJobs(objects, within, o, run)
 	s.Spec.Steps, s.Spec.Expect = append(s.Spec.Steps, steps...), append(s.Spec.Expect, expect...)
 	s.AddNote(notes...)
 	for i := range s.Spec.Expect {

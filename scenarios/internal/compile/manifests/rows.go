@@ -47,6 +47,8 @@ type comparer struct {
 	applied map[reports.Ref]bool
 	// inactive and newKinds are those of known.
 	inactive, newKinds []string
+	// causes are those of known.
+	causes []doubt
 }
 
 // Rows returns nil unless the manifests are compared with an old version. v may be nil, and c is nil if no change is deployed.
@@ -56,6 +58,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	}
 	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
 	r.newKinds = v.known.newKinds
+	r.causes = v.known.causes
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: r.compareUpgraded()}
 	r.mergeUnknownFields()
 	r.addUnblocked(v.earlier.edits)
@@ -152,12 +155,29 @@ func (r *comparer) explain(o *diff.Object) {
 	case o.Action == diff.Dropped:
 		o.NotJudged = "it has left the manifests, but nothing prunes it"
 	case slices.Contains(r.change.Unready, o.Ref):
-		o.NotJudged = "the old one does not work here either"
+		o.NotJudged = r.whyUnready(o.Ref)
 		r.Unready = append(r.Unready, o)
 	default:
 		r.Open = append(r.Open, o)
 	}
 	diff.JudgeThrough(o, diff.Rows(r.Diff, configured...))
+}
+
+const reasonUnready = "the old one does not work here either"
+
+func (r *comparer) whyUnready(ref reports.Ref) string {
+	if i := slices.IndexFunc(r.causes, func(d doubt) bool { return d.ref == ref }); i >= 0 {
+		return r.causes[i].reason
+	}
+	return reasonUnready
+}
+
+// withCause adds the cause of a finding to a reason.
+func withCause(reason string, f reports.Finding) string {
+	if f.Cause == nil || f.Cause.Text == "" {
+		return reason
+	}
+	return reason + ": " + f.Cause.Text
 }
 
 // isNowSkipped reports whether the present version skips the unit or the file that had an object.

@@ -132,6 +132,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if err := v.present.in.checkReplacedSources(before.in); err != nil {
 		return nil, err
 	}
+	k.addSuspended(before.in, v.present.in)
 	v.source, v.old, v.From, v.known = present, &past, old.Name, k
 	s = v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))

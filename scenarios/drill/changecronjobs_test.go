@@ -1,0 +1,27 @@
+package drill
+
+import "testing"
+
+func TestSuspendedCronJobsAreTriedIfTheyChange(t *testing.T) {
+	const restore = `
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: restore, namespace: default}
+spec:
+  schedule: "0 0 * * *"
+  suspend: true
+  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: restore, image: "restore:1", env: []}]}}}}`
+	const judged, incomplete = "judged 1 of 1 changed object", "it is suspended, and does not complete if it is started by hand"
+	withSecret := with(restore, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	tooLarge := with(restore, "env: []", "resources: {requests: {cpu: 900}}")
+	checkChanges(t, []changeCase{
+		{name: "new image", old: plain(shop + restore), present: plain(shop + with(restore, ":1", ":2")), says: judged},
+		{name: "new", old: plain(shop), present: plain(shop + restore), says: judged},
+		{name: "known Secret", old: plain(shop + withSecret), present: plain(shop + with(withSecret, ":1", ":2")), says: judged},
+		{name: "new Secret", old: plain(shop + restore), present: plain(shop + withSecret), says: incomplete},
+		{name: "too large", old: plain(shop + restore), present: plain(shop + tooLarge), says: incomplete},
+		{name: "resumed", old: plain(shop + tooLarge), present: plain(shop + with(tooLarge, "suspend: true", "suspend: false")),
+			want: []string{"not-ready", "expectation-overdue"}},
+	})
+}
