@@ -186,10 +186,15 @@ type changeCase struct {
 
 func checkChanges(t *testing.T, cases []changeCase) {
 	t.Helper()
+	checkCases(t, cases, RollOut)
+}
+
+func checkCases(t *testing.T, cases []changeCase, trials ...TrialKind) {
+	t.Helper()
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			r := drillChange(t, changeOfTrees(t, c.old, c.present), Options{Skip: allBut(RollOut)})
+			r := drillChange(t, changeOfTrees(t, c.old, c.present), Options{Skip: allBut(trials...)})
 			got, text := verdictOf(r), textOf(t, r)
 			if unwrapped := strings.ReplaceAll(text, "\n  ", " "); !slices.Equal(got, c.want) || !strings.Contains(text+unwrapped, c.says) {
 				t.Errorf("got %q, want %q with %q:\n%s", got, c.want, c.says, text)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -74,15 +73,7 @@ func renderFolders(c scenarios.GitOpsChart) (all []byte, err error) {
 // checkDeployments is checkChanges without trials.
 func checkDeployments(t *testing.T, cases []changeCase) {
 	t.Helper()
-	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			r := drillChange(t, changeOfTrees(t, c.old, c.present), Options{Skip: allBut()})
-			if got, text := verdictOf(r), textOf(t, r); !slices.Equal(got, c.want) || !strings.Contains(text, c.says) {
-				t.Errorf("got %q, want %q with %q:\n%s", got, c.want, c.says, text)
-			}
-		})
-	}
+	checkCases(t, cases)
 }
 
 func TestToolsPruneInTheirOrder(t *testing.T) {

@@ -60,3 +60,11 @@ func TestACronJobMayShareAVolumeAsBefore(t *testing.T) {
 		}
 	}
 }
+
+func TestTheGuessedClassFailsNoNewTarget(t *testing.T) {
+	stored := with(withSharedClaim(shop, "files"), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", "replicas: 1")
+	r := drillChange(t, changeOfTrees(t, tree{}, plain(stored)), Options{Skip: allBut(RollOut)})
+	if r.Failed() || len(verdictOf(r)) == 0 {
+		t.Errorf("want only a defect:\n%s", textOf(t, r))
+	}
+}

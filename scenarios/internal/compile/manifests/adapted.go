@@ -22,25 +22,32 @@ import (
 
 const codePreloaded reports.Code = "image-preloaded"
 
-// adaptation replaces a field in one element of a list.
+// adaptation replaces a field of a spec, or of one element of a list.
 type adaptation struct {
 	ref reports.Ref
-	// list is a key in the spec of the object's pods, or in its own.
+	// list is a key in the spec of the object's pods, or in its own. It is empty for a field of the object's spec.
 	list  string
 	index int
 	key   string
-	// written and deployed are JSON.
+	// written and deployed are JSON. written is nil for a field of the spec that is not set.
 	written, deployed json.RawMessage
 }
 
 func (a adaptation) set(document fields, text json.RawMessage) {
+	var value any
+	_ = json.Unmarshal(text, &value) // It is a result of jsonOf, or nil.
+	if spec := document.at("spec"); a.list == "" && spec != nil {
+		spec[a.key] = value
+		if text == nil {
+			delete(spec, a.key)
+		}
+		return
+	}
 	for _, spec := range specsOf(document) {
 		list, _ := spec[a.list].([]any)
 		if a.index >= len(list) {
 			continue
 		}
-		var value any
-		_ = json.Unmarshal(text, &value) // It is a result of jsonOf.
 		if element, isMap := list[a.index].(map[string]any); isMap {
 			element[a.key] = value
 		}
@@ -58,7 +65,7 @@ func (r *reader) adapted(objects []kubectl.Manifest) []kubectl.Manifest {
 		if m.Object() == nil || !r.variant.adapts {
 			continue
 		}
-		for _, a := range slices.Concat(r.preloadedImages(m.Object()), r.unusualNodePorts(m.Object())) {
+		for _, a := range slices.Concat(r.preloadedImages(m.Object()), r.unusualNodePorts(m.Object()), r.variant.adaptationsOf(m.Object())) {
 			edited, err := objects[i].Edited(func(document map[string]any) { a.set(document, a.deployed) })
 			if err != nil {
 				r.problems = append(r.problems, err)

@@ -73,6 +73,9 @@ func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string 
 	if isAccountedFor(m, old) || v.present.in.mayBeFilled(m.Object) || v.present.in.mayEncrypt(m.Object, old) {
 		return "it needs " + m.Object.String() + ", whose contents are not known"
 	}
+	if m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old) {
+		return "it needs nodes that the old version does not use; check that your cluster has them"
+	}
 	if creator, found := c.of(m.Object); found {
 		return "it needs " + m.Object.String() + "; check that " + creator.String() + " creates that"
 	}
@@ -163,7 +166,7 @@ func (l *learner) learn() bool {
 		return f.Source == reports.SourceExpectation || f.Reason == reports.ReasonTimedOut
 	}
 	addedKinds := l.addKinds()
-	return anyOf(l.addMissing(), l.addNamespaces()) || l.addWebhooks() || l.addRefused() || l.addVolumes() ||
+	return anyOf(l.addMissing(), l.addNamespaces()) || l.addWebhooks() || l.addRefused() || l.addVolumes() || l.addNodes() ||
 		l.addUnready(isAboutState) || addedKinds || l.addUnready(isAboutWait) || l.addCreated() || l.addStuckUnits()
 }
 
@@ -322,6 +325,25 @@ func claimsOfTemplate(set *appsv1.StatefulSet, template *corev1.PersistentVolume
 		all = append(all, &c)
 	}
 	return all
+}
+
+// addNodes adds nodes for the pods that fit on none, although an autoscaler seemed to be able to launch some.
+func (l *learner) addNodes() bool {
+	var all []reports.Missing
+	for _, n := range (&holdings{deployment: deployment{in: l.old}}).specialNodes() {
+		first := refOf(n.Objects()[0])
+		isKnown := slices.ContainsFunc(l.existing, func(m reports.Missing) bool { return m.Object == first })
+		if !isKnown && slices.ContainsFunc(n.Users, l.fitsNowhere) {
+			all = append(all, reports.Missing{Object: first, NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
+		}
+	}
+	return l.addExisting(all...)
+}
+
+func (l *learner) fitsNowhere(workload reports.Ref) bool {
+	return slices.ContainsFunc(l.findings, func(f reports.Finding) bool {
+		return f.Cause != nil && f.Cause.Kind == reports.CauseScheduling && slices.Contains(f.Objects, workload)
+	})
 }
 
 // addUnready adds the first given object of each finding that counts. A finding about states may stand for more objects of that kind.

@@ -46,6 +46,7 @@ type allowances struct {
 	pulling, unusual []reports.Ref
 	// suspended are the CronJobs that are tried although they are suspended.
 	suspended []reports.Ref
+	bindings
 }
 
 // addTo returns a source that assumes all this.

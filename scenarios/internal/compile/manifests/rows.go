@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -177,7 +178,8 @@ func withCause(reason string, f reports.Finding) string {
 	if f.Cause == nil || f.Cause.Text == "" {
 		return reason
 	}
-	return reason + ": " + f.Cause.Text
+	start, _, _ := strings.Cut(f.Cause.Text, "; ") //wording:allow It only shortens the message.
+	return reason + ": " + start
 }
 
 // isNowSkipped reports whether the present version skips the unit or the file that had an object.

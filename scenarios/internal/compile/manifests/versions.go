@@ -57,6 +57,12 @@ func VersionsOf(s *format.Scenario) *Versions {
 // HasOld reports whether the manifests are a change of an old version that is to be installed first. v may be nil.
 func (v *Versions) HasOld() bool { return v != nil && v.old != nil }
 
+// IsChange reports whether the manifests are compared with an old version, even if that has none of them. v may be nil.
+func (v *Versions) IsChange() bool { return v != nil && v.earlier != nil }
+
+// Written returns the objects of the present version.
+func (v *Versions) Written() []api.Object { return objectsIn(v.present.in.all()) }
+
 func (from source) build() (deployment, error) {
 	s, in, err := build(from.files, from.options, from.run)
 	if err != nil {
@@ -171,7 +177,7 @@ func readOld(from source) (d deployment, k known, err error) {
 	k.flaws = flaws.Any()
 	for {
 		d, err = k.addTo(from).buildAccepting()
-		if k.addUndefined(d, err) || k.addRefusals(from.refusalsOf(d, err)...) || err == nil && k.addLargeNodes(d) {
+		if k.addUndefined(d, err) || k.addRefusals(from.refusalsOf(d, err)...) || err == nil && anyOf(k.addLargeNodes(d), k.addBindings(d.in)) {
 			continue
 		}
 		if err == nil {

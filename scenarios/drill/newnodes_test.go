@@ -1,0 +1,47 @@
+package drill
+
+import "testing"
+
+func onNodes(text, selector string) string {
+	return with(text, "      containers:", "      nodeSelector: {"+selector+"}\n      containers:")
+}
+
+func TestANewWorkloadMayAskForOtherNodes(t *testing.T) {
+	old := onNodes(shop, "example.com/pool: general")
+	added := func(selector string) tree {
+		return plain(old + "\n---" + onNodes(with(shop, "web", "other"), selector))
+	}
+	const reason = "check that your cluster has them"
+	checkDeployments(t, []changeCase{
+		{name: "other pool", old: plain(old), present: added("example.com/pool: batch"), says: reason},
+		{name: "named node", old: plain(old), present: added("kubernetes.io/hostname: nas"), says: reason},
+	})
+	checkFirstRun(t, "misspelled value", plain(old), added("example.com/pool: genreal"), true)
+	checkFirstRun(t, "misspelled key", plain(old), added("kubernetes.io/hostnam: nas"), true)
+	checkFirstRun(t, "old workload", plain(old), plain(with(old, "general", "batch")), true)
+}
+
+func TestOnlyASingleNewReplicaMayBePinned(t *testing.T) {
+	for replicas, fails := range map[string]bool{"replicas: 1": false, "replicas: 3": true} {
+		t.Run(replicas, func(t *testing.T) {
+			t.Parallel()
+			added := onNodes(with(shop, "web", "other", "replicas: 3", replicas), "kubernetes.io/hostname: nas")
+			r := drillChange(t, changeOfTrees(t, plain(shop), plain(shop+"\n---"+added)), Options{Skip: allBut(NodeLoss)})
+			if r.Failed() != fails || len(verdictOf(r)) == 0 {
+				t.Errorf("want a weakness, and a failure: %t\n%s", fails, textOf(t, r))
+			}
+		})
+	}
+}
+
+func TestTheOldVersionGetsNodesThatKarpenterDoesNotLaunch(t *testing.T) {
+	const pool = `
+---
+{apiVersion: karpenter.sh/v1, kind: NodePool, metadata: {name: burst}, spec: {template: {metadata: {labels: {platform: aws}},
+  spec: {nodeClassRef: {group: karpenter.k8s.aws, kind: EC2NodeClass, name: default}, requirements: [],
+    taints: [{key: burst, effect: NoSchedule}]}}}}`
+	old := onNodes(shop, "platform: aws") + pool
+	checkDeployments(t, []changeCase{
+		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
+	})
+}

@@ -1,0 +1,53 @@
+package manifests
+
+import (
+	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+)
+
+// Manifests show only those nodes of a cluster that their workloads ask for. A new workload may ask for others.
+
+// mayHaveNodes reports whether only new workloads need some missing nodes, and nothing suggests a mistake.
+func (v *Versions) mayHaveNodes(m reports.Missing, old *inputs) bool {
+	existed := refSet(old.all())
+	if !v.present.scenario.DefaultNodes || slices.ContainsFunc(m.NeededBy, func(user reports.Ref) bool { return existed[user] }) {
+		return false
+	}
+	known := (&holdings{deployment: deployment{in: old}}).specialNodes()
+	return !slices.ContainsFunc((&holdings{deployment: v.present}).specialNodes(), func(n *needs.Nodes) bool {
+		isMissing := slices.ContainsFunc(n.Users, func(user reports.Ref) bool { return slices.Contains(m.NeededBy, user) })
+		return isMissing && misspellsNodes(n, known)
+	})
+}
+
+// misspellsNodes reports whether the name or a label of some nodes is nearly one that is known.
+func misspellsNodes(n *needs.Nodes, known []*needs.Nodes) bool {
+	words := slices.Clone(usualNodeWords)
+	for _, other := range known {
+		words = append(words, wordsOf(other)...)
+	}
+	return slices.ContainsFunc(wordsOf(n), func(word string) bool {
+		isMeant := func(other string) bool { return gitops.IsMisspelling(other, word) }
+		return !slices.Contains(words, word) && slices.ContainsFunc(words, isMeant)
+	})
+}
+
+var usualNodeWords = []string{
+	"kubernetes.io/hostname", "kubernetes.io/os", "kubernetes.io/os=linux", "kubernetes.io/arch", "kubernetes.io/arch=amd64",
+	"kubernetes.io/arch=arm64", "topology.kubernetes.io/zone", "node-role.kubernetes.io/control-plane",
+}
+
+// wordsOf returns the name of some nodes, the keys of their labels, and the labels.
+func wordsOf(n *needs.Nodes) (all []string) {
+	if n.Name != "" {
+		all = append(all, n.Name)
+	}
+	for _, key := range api.SortedKeys(n.Labels) {
+		all = append(all, key, key+"="+n.Labels[key])
+	}
+	return all
+}
