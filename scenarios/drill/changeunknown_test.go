@@ -147,3 +147,18 @@ func TestTheResultSaysWhyAnOldWorkloadDoesNotWork(t *testing.T) {
 		{name: "scheduler", old: plain(stuck), present: plain(with(stuck, "web:1", "web:2")), says: "does not work here either: "},
 	})
 }
+
+func TestAUnitThatRunsIsAssumedToDecrypt(t *testing.T) {
+	const secret = `
+---
+{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default},
+  stringData: {key: "ENC[AES256_GCM,data:YQ==,type:str]"}, sops: {mac: "ENC[AES256_GCM,data:Yg==,type:str]"}}`
+	const decrypting = pruning + ", decryption: {provider: sops}"
+	old, refused := withFlux(pruning, shop+secret), []string{"harmed-by-change"}
+	checkDeployments(t, []changeCase{
+		{name: "new image", old: old, present: withFlux(pruning, with(shop, "web:1", "web:2")+secret), says: "judged 1 of 1 changed object"},
+		{name: "further Secret", old: old, present: withFlux(pruning, shop+secret+with(secret, "login", "other")), says: "spec.decryption"},
+		{name: "first Secret", old: withFlux(pruning, shop), present: old, want: refused},
+		{name: "field removed", old: withFlux(decrypting, shop+secret), present: old, want: refused},
+	})
+}

@@ -77,11 +77,12 @@ func (f *follower) kustomization(u *Unit) ([]Object, error) {
 	if u.replaceByOwn(objects) {
 		return f.expand(u)
 	}
-	if spec.Decryption != nil {
+	decrypts := spec.Decryption != nil || f.decryptedBefore(u, objects)
+	if decrypts {
 		objects = u.withoutOpaque(objects)
 	}
 	for _, o := range objects {
-		if err := f.decrypt(u, o, spec.Decryption != nil); err != nil {
+		if err := f.decrypt(u, o, decrypts); err != nil {
 			return nil, err
 		}
 		if err := v.substitute(o); err != nil {

@@ -17,12 +17,23 @@ func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
 	if o.text("sops", "mac") == "" {
 		return nil
 	}
-	if !configured && !o.marked("decrypt", "disabled") {
+	if !configured && needsDecryption(o) {
 		return refusedError{u.Problem("spec.decryption", "%s is encrypted with SOPS, which Flux refuses without this field", o)}
 	}
 	f.warnings.add(codeUnknown, "values that SOPS has encrypted are replaced by \""+placeholder+"\"", o.String())
 	o.redact()
 	return nil
+}
+
+func needsDecryption(o Object) bool {
+	return o.text("sops", "mac") != "" && !o.marked("decrypt", "disabled")
+}
+
+// decryptedBefore reports whether a unit has lacked spec.decryption for its objects in the old version of a change too. That version
+// runs, so the unit in the cluster has the field.
+func (f *follower) decryptedBefore(u *Unit, objects []Object) bool {
+	const text = "it is assumed to be set in the cluster; without it, Flux refuses the objects that SOPS has encrypted"
+	return slices.ContainsFunc(objects, needsDecryption) && f.ignores(u.Reference(), u.Problem("spec.decryption", text))
 }
 
 // withoutOpaque leaves out the objects of which even the kind is encrypted. They are taken for Secrets with unknown names.
