@@ -132,6 +132,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	edited := editsBetween(past, present, old.Edits)
 	v, err := k.readHolding(&present, before.in, edited)
 	if err != nil {
+		placeInChange(err, edited, before.in)
 		placeUnknownFields(err, old.Edits)
 		return nil, err
 	}

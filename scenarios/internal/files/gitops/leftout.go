@@ -115,7 +115,9 @@ func Advice(units []*Unit, remote bool) error {
 		flags = append(flags, "--skip-source "+Remote)
 	}
 	for _, ref := range f.refused {
-		flags = append(flags, "--skip-source "+quote(f.shortName(ref)))
+		if f.Flaws == nil { // Otherwise a change has made the mistake, and has to correct it.
+			flags = append(flags, "--skip-source "+quote(f.shortName(ref)))
+		}
 	}
 	if len(flags) == 0 {
 		return nil

@@ -1,0 +1,94 @@
+package manifests
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// The errors of kustomize and helm name the folder that was built. If only the new version has them, an edit has caused them.
+
+// placeInChange places the mistakes without a line at the edit that has caused them, if that is evident.
+func placeInChange(err error, files editedFiles, old *inputs) {
+	read := slices.Clone(old.given.files)
+	for _, u := range old.units() {
+		read = append(read, u.Files...)
+	}
+	edits := slices.DeleteFunc(files.among(read), func(e diff.Edit) bool { return e.Present == nil || e.Row(true) == nil })
+	placeMistakes([]error{err}, func(e *format.Error) reports.Place {
+		switch {
+		case hasLine(e):
+			return reports.Place{}
+		case errors.Is(e, fs.ErrNotExist):
+			return files.listingOf(e.File)
+		}
+		return causingEdit(e, edits)
+	})
+}
+
+func hasLine(err error) bool {
+	for e := new(format.Error); errors.As(err, &e); err = e.Cause {
+		if e.Line > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// listingOf returns the entry for a path in the nearest kustomization above it, or the zero value.
+func (e editedFiles) listingOf(path string) reports.Place {
+	for folder := filepath.Dir(path); ; folder = filepath.Dir(folder) {
+		entry, _ := filepath.Rel(folder, path) // The path is below the folder.
+		for _, name := range konfig.RecognizedKustomizationFileNames() {
+			text, _ := e.present(filepath.Join(folder, name)) // Most folders have none.
+			if line := lineWith(text, filepath.ToSlash(entry)); line > 0 {
+				return reports.Place{File: filepath.Join(folder, name), Line: line}
+			}
+		}
+		if folder == filepath.Dir(folder) {
+			return reports.Place{}
+		}
+	}
+}
+
+// lineWith returns the first line that has a text outside of a comment, or 0.
+func lineWith(data []byte, text string) int {
+	return 1 + slices.IndexFunc(bytes.Split(data, []byte("\n")), func(line []byte) bool {
+		code, _, _ := bytes.Cut(line, []byte("#"))
+		return bytes.Contains(code, []byte(text))
+	})
+}
+
+// causingEdit returns the only edit, or the only one in the folders that kustomize names. It returns the zero value if a mistake is
+// already placed in an edited file.
+func causingEdit(e *format.Error, edits []diff.Edit) reports.Place {
+	placed, _ := errors.AsType[placedCause](e.Cause)
+	isNamed := func(edit diff.Edit) bool {
+		inFolder := filepath.ToSlash(filepath.Join(filepath.Base(filepath.Dir(edit.Path)), filepath.Base(edit.Path)))
+		isInText := strings.Contains(e.Error(), inFolder) //wording:allow It only finds a place to show.
+		return isInText || folders.Resolve(edit.Path) == folders.Resolve(placed.place.File)
+	}
+	if slices.ContainsFunc(edits, isNamed) {
+		return reports.Place{}
+	}
+	if len(edits) > 1 {
+		edits = slices.DeleteFunc(slices.Clone(edits), func(edit diff.Edit) bool {
+			quoted := "/" + filepath.Base(filepath.Dir(edit.Path)) + "'"
+			return !strings.Contains(e.What, quoted) //wording:allow It only finds a place to show.
+		})
+	}
+	if len(edits) != 1 {
+		return reports.Place{}
+	}
+	return reports.Place{File: edits[0].Path, Line: diff.Line(edits[0])}
+}
