@@ -162,3 +162,17 @@ func TestAUnitThatRunsIsAssumedToDecrypt(t *testing.T) {
 		{name: "field removed", old: withFlux(decrypting, shop+secret), present: old, want: refused},
 	})
 }
+
+func TestKubeletsAllowTheSysctlsOfTheOldVersion(t *testing.T) {
+	setting := func(name string) string {
+		return with(shop, "      containers:", "      securityContext: {sysctls: [{name: "+name+", value: '1'}]}\n      containers:")
+	}
+	old := setting("net.ipv4.ip_forward")
+	checkDeployments(t, []changeCase{
+		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
+	})
+	r := drillChange(t, changeOfTrees(t, plain(old), plain(setting("net.core.somaxconn"))), Options{Skip: allBut()})
+	if text := textOf(t, r); !r.Failed() || !strings.Contains(text, "net.core.somaxconn") {
+		t.Errorf("want a failure for another sysctl:\n%s", text)
+	}
+}
