@@ -77,3 +77,20 @@ func TestARepairedWorkloadDoesNotFailForItsOldImage(t *testing.T) {
 		})
 	}
 }
+
+func TestARepairedApplicationMayNeedItsOldNamespace(t *testing.T) {
+	in := func(namespace, path string) tree {
+		files := withArgo("", "", with(shop, ", namespace: default", ""))
+		files["app.yaml"] = with(files["app.yaml"], "namespace: default}", "namespace: "+namespace+"}", "path: apps", "path: "+path)
+		return files
+	}
+	for name, fails := range map[string]bool{"shop": false, "other": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := drillChange(t, changeOfTrees(t, in("shop", "absent"), in(name, "apps")), Options{Skip: allBut()})
+			if r.Failed() != fails {
+				t.Errorf("want a failure: %t\n%s", fails, textOf(t, r))
+			}
+		})
+	}
+}

@@ -70,7 +70,11 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 
 // excuseFor returns why the users of a missing object are not judged, or "" if they fail.
 func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string {
-	if isAccountedFor(m, old) || v.present.in.mayBeFilled(m.Object) || v.present.in.mayEncrypt(m.Object, old) {
+	isAccounted := isAccountedFor(m, old)
+	if isAccounted && m.Object.Namespace == "" {
+		return "it needs " + m.Object.String() + ", which is not in the manifests; check that it exists"
+	}
+	if isAccounted || v.present.in.mayBeFilled(m.Object) || v.present.in.mayEncrypt(m.Object, old) {
 		return "it needs " + m.Object.String() + ", whose contents are not known"
 	}
 	if m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old) {

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -138,6 +139,10 @@ func describeFlaw(f flaws.Flaw) string {
 func isAccountedFor(m reports.Missing, old *inputs) bool {
 	if old.provided()[m.Object] {
 		return false
+	}
+	wasDestination := func(u *gitops.Unit) bool { return u.SetAside && u.NamedNamespace() == m.Object.Name }
+	if m.Object.Kind == api.Namespaces.Kind && slices.ContainsFunc(old.units(), wasDestination) {
+		return true
 	}
 	name := regexp.MustCompile(`(?m)^([^#\n]*[^#\w./-])?` + regexp.QuoteMeta(m.Object.Name) + `($|[^\w./-])`)
 	return slices.ContainsFunc(slices.Concat(old.flaws.Found(), old.refused), func(f flaws.Flaw) bool {
