@@ -1,6 +1,9 @@
 package drill
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestTheLastOfTwoApplicationsWithOneNameCounts(t *testing.T) {
 	child := func(path string) string {
@@ -18,4 +21,19 @@ func TestTheLastOfTwoApplicationsWithOneNameCounts(t *testing.T) {
 			want: []string{"destroyed-by-change"}, says: "is given twice"},
 		{name: "added first", old: old, present: repository(child("second") + "---" + child("first")), says: "is given twice"},
 	})
+}
+
+func TestAHookInterruptsItsServiceWithAnyDeployment(t *testing.T) {
+	const hook = "annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}, name: web, namespace"
+	hooked := strings.Replace(shop, "name: web, namespace", hook, 1)
+	chart := func(text string) tree { return tree{"chart": text} }
+	old, present := chart(hooked+settings), chart(hooked+with(settings, "a: b", "a: c"))
+	r := drillChange(t, changeOfTrees(t, old, present), Options{Skip: allBut()})
+	if r.Failed() {
+		t.Errorf("the old version does the same:\n%s", textOf(t, r))
+	}
+	r = drillChange(t, changeOfTrees(t, chart(shop+settings), present), Options{Skip: allBut()})
+	if !r.Failed() {
+		t.Errorf("the change makes it a hook:\n%s", textOf(t, r))
+	}
 }

@@ -68,9 +68,12 @@ func (d *drill) hasLike(f *reports.Finding) bool {
 	return slices.ContainsFunc(all, func(known *reports.Tallied) bool { return isSameFinding(&known.Finding, f) })
 }
 
-// gapsIn leaves out the Services that a stub has replaced, because their new pods are not known.
+// gapsIn leaves out the Services that a stub has replaced, because their new pods are not known, and the gaps that a hook has left
+// before the change too.
 func gapsIn(record *transition.Record, c *manifests.Change) []transition.Gap {
-	return slices.DeleteFunc(record.Gaps(), func(gap transition.Gap) bool { return slices.Contains(c.OfSkipped, gap.Service) })
+	return slices.DeleteFunc(record.Gaps(), func(gap transition.Gap) bool {
+		return slices.Contains(c.OfSkipped, gap.Service) || !gap.Lasts && c.AreHooks(gap.Workloads)
+	})
 }
 
 func resetsIn(record *transition.Record, c *manifests.Change) []transition.Reset {

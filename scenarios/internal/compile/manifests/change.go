@@ -43,6 +43,17 @@ type Change struct {
 	// deployed is the present version as an upgrade has it. doubts are those of both deployments.
 	deployed *inputs
 	doubts   []doubt
+	// versions is nil unless this is a result of Versions.Change.
+	versions *Versions
+}
+
+// AreHooks reports whether some objects are hooks in both versions. Each deployment replaces them, with or without the change.
+func (c *Change) AreHooks(objects []reports.Ref) bool {
+	if c.versions == nil || len(objects) == 0 {
+		return false
+	}
+	old, present := c.versions.earlier.documents(), c.versions.present.documents()
+	return !slices.ContainsFunc(objects, func(ref reports.Ref) bool { return !old.isHook(ref) || !present.isHook(ref) })
 }
 
 // Written returns the objects of the present version. c must be a result of Versions.Change.
@@ -65,6 +76,7 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 		return nil, err
 	}
 	c := forward.change()
+	c.versions = v
 	c.Moved = v.options.variant.moved
 	for _, o := range v.recreatedOf(old.in) {
 		c.Recreated = append(c.Recreated, refOf(o))
