@@ -73,3 +73,34 @@ func TestFilesThatNoTargetReads(t *testing.T) {
 		}
 	}
 }
+
+func TestChangesWhoseHarmNoRunShows(t *testing.T) {
+	container := func(fields string) string { return "spec: {containers: [{name: web, " + fields + "}]}" }
+	limit := func(amount string) string { return container("resources: {limits: {memory: " + amount + "}}") }
+	probe := func(fields string) string { return container("livenessProbe: {" + fields + "}") }
+	mount := func(path string) string { return container("volumeMounts: [{name: data, mountPath: " + path + "}]") }
+	for _, c := range []struct{ kind, old, present, want string }{
+		{"Pod", limit("1Gi"), limit("512Mi"), "limits.memory: 512Mi"},
+		{"Pod", limit("512Mi"), limit("1Gi"), ""},
+		{"Pod", container(""), limit("1Gi"), "limits.memory: 1Gi"},
+		{"Pod", limit("1Gi"), container(""), ""},
+		{"Pod", probe("initialDelaySeconds: 60"), probe("initialDelaySeconds: 5"), "livenessProbe.initialDelaySeconds: 5"},
+		{"Pod", probe("initialDelaySeconds: 5"), probe("initialDelaySeconds: 60"), ""},
+		{"Pod", probe("timeoutSeconds: 5, periodSeconds: 9"), probe("periodSeconds: 9"), "livenessProbe.timeoutSeconds 5 is removed"},
+		{"Pod", mount("/data"), mount("/var/data"), "mountPath: /var/data"},
+		{"Pod", container(""), mount("/data"), ""},
+		{"Pod", "spec: {}", "spec: {hostNetwork: true}", "hostNetwork: true"},
+		{"Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", "type: ClusterIP"},
+		{"Service", "spec: {type: ClusterIP}", "spec: {type: NodePort}", ""},
+		{"Ingress", "spec: {ingressClassName: a}", "spec: {ingressClassName: b}", "ingressClassName: b"},
+	} {
+		d := &Diff{Objects: Compare([]Document{document(t, c.kind, c.old)}, []Document{document(t, c.kind, c.present)})}
+		var want []string
+		if c.want != "" {
+			want = []string{d.Objects[0].Ref.String() + " (" + c.want + ")"}
+		}
+		if got := untested(d); !slices.Equal(got, want) {
+			t.Errorf("%s to %s: got %q, want %q", c.old, c.present, got, want)
+		}
+	}
+}

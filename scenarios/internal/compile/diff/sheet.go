@@ -92,7 +92,7 @@ func (d *Diff) Reservation() string {
 	switch {
 	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
 		return "a part of the change cannot be judged"
-	case len(settings(d, isValue))+len(settings(d, isLimit)) > 0:
+	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d)) > 0:
 		return "the application's new settings are not tested"
 	}
 	return ""
@@ -105,6 +105,22 @@ func settings(d *Diff, counts func(Field) bool) (all []string) {
 	for _, o := range d.Objects {
 		fields := slices.DeleteFunc(slices.Clone(o.Fields), func(f Field) bool { return !counts(f) })
 		if names := settingsOf(fields); len(names) > 0 && (isJudged(o) || o.NotJudged == ForApplication) {
+			all = appendNew(all, fmt.Sprintf("%s (%s)", o.Ref, format.Abridge(names)))
+		}
+	}
+	return all
+}
+
+// untested names the judged objects with changes whose harm no run can show.
+func untested(d *Diff) (all []string) {
+	for _, o := range d.Objects {
+		var names []string
+		for _, f := range o.Fields {
+			if isUntested(f) {
+				names = appendNew(names, nameOfUntested(f))
+			}
+		}
+		if len(names) > 0 && isJudged(o) {
 			all = appendNew(all, fmt.Sprintf("%s (%s)", o.Ref, format.Abridge(names)))
 		}
 	}
@@ -140,6 +156,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 	add("images from another registry or owner, assumed to exist", movedImages(d))
 	add("values that only the application reads", settings(d, isValue))
 	add("security settings whose effect on the application is not tested", settings(d, isLimit))
+	add("not tested with your programs and clients", untested(d))
 	add("not judged, and only a version label differs", namesOf(unjudged(d.Objects), hasOnlyVersionLabels))
 	if hasSkipped(d) {
 		add(sheet.Hint, []string{"--download gets remote charts and bases, so that they can be judged"})

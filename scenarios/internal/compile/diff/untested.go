@@ -1,0 +1,57 @@
+package diff
+
+import (
+	"fmt"
+	"regexp"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+)
+
+// The simulation applies some fields, but cannot show whether the user's programs and clients work with their new values.
+
+// untestedField says which changes of some fields may do harm that no run shows.
+type untestedField struct {
+	// path matches the path of a Field.
+	path    *regexp.Regexp
+	mayHarm func(old, present string) bool
+}
+
+var untestedFields = []untestedField{
+	{regexp.MustCompile(`\.resources\.limits\.(cpu|memory|ephemeral-storage)$|\.emptyDir\.sizeLimit$`), isNewOrLower},
+	{regexp.MustCompile(`\.(liveness|startup)Probe\.(\w+Seconds|failureThreshold)$`), isGoneOrLower},
+	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.hostPath\.path$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), differs},
+	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$|^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
+	{regexp.MustCompile(`^spec\.type$`), func(old, _ string) bool { return old == "LoadBalancer" || old == "NodePort" }},
+}
+
+// isUntested reports whether the change of a field may do such harm.
+func isUntested(f Field) bool {
+	for _, u := range untestedFields {
+		if u.path.MatchString(f.Path) {
+			return u.mayHarm(f.Old, f.New)
+		}
+	}
+	return false
+}
+
+func differs(old, present string) bool { return old != present }
+func wasSet(old, _ string) bool        { return old != "" }
+
+func isNewOrLower(old, present string) bool  { return old == "" || isLower(old, present) }
+func isGoneOrLower(old, present string) bool { return present == "" || isLower(old, present) }
+
+func isLower(old, present string) bool {
+	before, oldErr := resource.ParseQuantity(old)
+	after, presentErr := resource.ParseQuantity(present)
+	return oldErr == nil && presentErr == nil && after.Cmp(before) < 0
+}
+
+var lastKeys = regexp.MustCompile(`((limits|\w+Probe|hostPath)\.)?[\w-]+$`)
+
+// nameOfUntested returns a short name such as "limits.memory", with the new value.
+func nameOfUntested(f Field) string {
+	if f.New == "" {
+		return lastKeys.FindString(f.Path) + " " + f.Old + " is removed"
+	}
+	return fmt.Sprintf("%s: %s", lastKeys.FindString(f.Path), f.New)
+}
