@@ -35,7 +35,7 @@ func (d *Deletion) EmptiedIngresses() (all []EmptiedIngress) {
 		if slices.ContainsFunc(d.After, mayTakeOver) {
 			continue
 		}
-		for _, ref := range servicesNeededBy(old) {
+		for _, ref := range needs.Backends(old) {
 			s, remains := after[ref].(*corev1.Service)
 			i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return remains && selects(s, pod) })
 			if i >= 0 {
@@ -79,14 +79,4 @@ func namesHostOf(route api.Object, ingress *networkingv1.Ingress) bool {
 	text, _ := json.Marshal(route) // It is a stored object.
 	words := hostName.FindAllString(string(text), -1)
 	return slices.ContainsFunc(ingress.Spec.Rules, func(rule networkingv1.IngressRule) bool { return slices.Contains(words, rule.Host) })
-}
-
-func servicesNeededBy(o api.Object) (all []reports.Ref) {
-	alone := needs.Of([]api.Object{o}, func(api.Object) bool { return false })
-	for _, n := range alone.Needs(func(reports.Ref) bool { return false }).All {
-		if api.ResourceOf(n.Object) == api.Services {
-			all = append(all, refs.Of(n.Object))
-		}
-	}
-	return all
 }

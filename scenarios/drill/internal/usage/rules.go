@@ -73,7 +73,7 @@ func (r *Record) Judge(rows *manifests.Rows) {
 		case row.Action == diff.Deleted && row.Ref.Kind == api.Namespaces.Kind:
 			row.NotJudged = unless(r.used[row.Ref], "it may hold objects or data that are not simulated")
 		case row.Action == diff.Deleted && row.Ref.Kind == api.PersistentVolumeClaims.Kind: // Its volume decides, also without a pod.
-		case len(backendsOf(o)) > 0 && slices.ContainsFunc(row.Fields, replacesAddress):
+		case len(needs.Backends(o)) > 0 && slices.ContainsFunc(row.Fields, replacesAddress):
 			row.NotJudged = "clients may still use its old hosts or paths"
 		default:
 			row.NotJudged = r.ofOther(o)
@@ -84,7 +84,7 @@ func (r *Record) Judge(rows *manifests.Rows) {
 // isRepaired is for an object whose old version does not work.
 func (r *Record) isRepaired(o api.Object) bool {
 	ref, kind := refs.Of(o), api.ResourceOf(o)
-	if kind == api.Services || kind == api.PersistentVolumeClaims || len(backendsOf(o)) > 0 {
+	if kind == api.Services || kind == api.PersistentVolumeClaims || len(needs.Backends(o)) > 0 {
 		return r.ofOther(o) == "" && len(transition.DanglingOf(r.cluster.Store(), []reports.Ref{ref})) == 0
 	}
 	return r.started[ref] && kind.IsReady(o)
@@ -167,7 +167,7 @@ func (r *Record) ofOther(o api.Object) string {
 	if target, least := needs.ScaleTarget(o); least > 0 {
 		return unless(r.used[target], "no pod of its target has run")
 	}
-	if backends := backendsOf(o); len(backends) > 0 {
+	if backends := needs.Backends(o); len(backends) > 0 {
 		return unless(slices.ContainsFunc(backends, func(ref reports.Ref) bool { return r.used[ref] }), "it leads to no simulated pod")
 	}
 	switch o := o.(type) {
@@ -186,15 +186,6 @@ func (r *Record) ofOther(o api.Object) string {
 	}
 	isOwn := func(result apiserver.PolicyResult) bool { return result.Policy.GetUID() == o.GetUID() }
 	return unless(r.used[refs.Of(o)] || slices.ContainsFunc(r.cluster.PolicyResults(), isOwn), noUser)
-}
-
-func backendsOf(o api.Object) (all []reports.Ref) {
-	for _, n := range needsOf(o) {
-		if api.ResourceOf(n.Object) == api.Services {
-			all = append(all, refs.Of(n.Object))
-		}
-	}
-	return all
 }
 
 func (r *Record) selectsPod(b *policyv1.PodDisruptionBudget) bool {

@@ -83,7 +83,7 @@ func (r *Record) addPod(pod *corev1.Pod) []reports.Ref {
 	r.known[pod.UID] = true
 	r.pods = append(r.pods, pod)
 	r.used[refs.To(api.Namespaces, pod.Namespace)] = true
-	for _, n := range needsOf(pod) {
+	for _, n := range needs.OfOne(pod) {
 		ref := refs.Of(n.Object)
 		r.used[ref] = true
 		r.keys[ref] = append(r.keys[ref], n.Keys()...)
@@ -95,10 +95,6 @@ func (r *Record) addPod(pod *corev1.Pod) []reports.Ref {
 	owners := r.withOwners(pod)
 	mark(r.used, owners)
 	return owners
-}
-
-func needsOf(o api.Object) []*needs.Need {
-	return needs.Of([]api.Object{o}, func(api.Object) bool { return false }).Needs(func(reports.Ref) bool { return false }).All
 }
 
 func (r *Record) withOwners(o api.Object) (all []reports.Ref) {

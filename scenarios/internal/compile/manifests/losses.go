@@ -101,8 +101,7 @@ func mountsClaim(workload api.Object, name string) bool {
 
 // needsOf returns the objects that an object names.
 func needsOf(o api.Object) (all []reports.Ref) {
-	list := needs.Of([]api.Object{o}, func(api.Object) bool { return false }).Needs(func(reports.Ref) bool { return false })
-	for _, n := range list.All {
+	for _, n := range needs.OfOne(o) {
 		all = append(all, refOf(n.Object))
 	}
 	if template, _ := needs.ScaleTarget(o); api.IsRollout(api.ResourceOf(o)) && template.Name != "" {
