@@ -15,10 +15,18 @@ func TestTheLastOfTwoApplicationsWithOneNameCounts(t *testing.T) {
 		files["second/settings.yaml"] = settings
 		return files
 	}
+	stateless := func(children string) tree {
+		files := repository(children)
+		files["first/shop.yaml"] = shop
+		return files
+	}
 	old := repository(child("first"))
 	checkChanges(t, []changeCase{
 		{name: "added last", old: old, present: repository(child("first") + "---" + child("second")),
 			want: []string{"destroyed-by-change"}, says: "is given twice"},
+		{name: "without data", old: stateless(child("first")), present: stateless(child("first") + "---" + child("second")),
+			want: []string{"destroyed-by-change"}, says: "the change deletes it, because application argocd/child is given twice"},
+		{name: "moved on purpose", old: stateless(child("first")), present: stateless(child("second"))},
 		{name: "added first", old: old, present: repository(child("second") + "---" + child("first")), says: "is given twice"},
 	})
 }

@@ -43,6 +43,9 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	for _, loss := range c.replacedSets() {
 		d.addLoss(loss, c.placeOf(loss.Others...))
 	}
+	for _, one := range c.Displaced() {
+		d.addLoss(destruction.Loss{Object: one.Workload, Others: []reports.Ref{one.Unit}, Text: "it, because " + one.Why}, c.placeOf(one.Unit))
+	}
 	d.judgeCuts(deletion)
 	d.judgeIngresses(deletion, store)
 	for _, ref := range c.Recreated {
