@@ -157,6 +157,7 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 	}
 	s.Status, s.Reason, s.Digest = r.status(), why+", so no fault was tried", ""
 	s.Also = nil
+	shortenRefusedValues(s)
 	r.addDestruction(s)
 	return s
 }
