@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"bytes"
 	"context"
 	"maps"
 	"path"
@@ -75,6 +76,13 @@ var (
 	hasPlaceholder = regexp.MustCompile(`(?m)^[ -]*(image|name|namespace|replicas|host): [^#\n]*(\$\{?[A-Z]|\{\{|<[\w -]+>|__[A-Z])`)
 )
 
+// needsValues reports whether manifests have a placeholder. The descriptions in definitions can look like one.
+func needsValues(text []byte) bool {
+	return slices.ContainsFunc(bytes.Split(text, []byte("\n---")), func(document []byte) bool {
+		return hasPlaceholder.Match(document) && !bytes.Contains(document, []byte("\nkind: CustomResourceDefinition"))
+	})
+}
+
 // skips reports whether a candidate is given already, or may be no deployment.
 func (s *search) skips(c *candidate) bool {
 	isListed := func(root *candidate) bool {
@@ -90,7 +98,7 @@ func (s *search) skips(c *candidate) bool {
 		return false
 	}
 	isInUse := func(file string) bool { return !isSample.MatchString(file) && !isRetired(file) }
-	isUnfilled := func(file string) bool { return !c.mayDeployOthers && hasPlaceholder.Match(c.folder.tree.text(file)) }
+	isUnfilled := func(file string) bool { return !c.mayDeployOthers && needsValues(c.folder.tree.text(file)) }
 	return !slices.ContainsFunc(c.own, isInUse) || len(c.Values) > 0 && !isInUse(c.Values[0]) || slices.ContainsFunc(c.own, isUnfilled)
 }
 
