@@ -9,24 +9,39 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
-// Many teams create their Secrets by hand. Their repository then cannot show whether the Secret of a new workload exists.
+// Many teams create their Secrets by hand. Their repository then cannot show whether a further Secret exists.
 
-// unknownSecrets returns the missing Secrets that only new workloads need, if the repository keeps its Secrets elsewhere.
+// unknownSecrets returns the missing Secrets that replace no others, if the repository keeps its Secrets elsewhere.
 func (t *Target) unknownSecrets() []*needs.Need {
 	own := slices.Concat(t.past().ownSecrets(), t.present().ownSecrets())
 	outside := t.past().outsideSecrets()
 	all := slices.DeleteFunc(t.present().lacking(), func(n *needs.Need) bool {
 		ref := refOf(n.Object)
-		hasOldUser := slices.ContainsFunc(n.Users, func(user reports.Ref) bool { return t.past().has[user] })
-		if ref.Kind != api.Secrets.Kind || hasOldUser || mayMeanAnother(ref, own, outside) {
+		if ref.Kind != api.Secrets.Kind || slices.ContainsFunc(n.Users, t.dropsSecret) || mayMeanAnother(ref, own, outside) {
 			return true
 		}
 		return slices.ContainsFunc(t.Others, func(other *Target) bool { return other.vouchesFor(n, t) || other.hasSecretNamed(ref.Name) })
 	})
-	if len(all) == 0 || !t.keepsSecretsElsewhere() {
+	if len(all) == 0 || !t.keepsSecretsElsewhere() && !t.isNewChartWithoutValues() {
 		return nil
 	}
 	return all
+}
+
+// isNewChartWithoutValues reports whether a target is a chart whose users may have to provide Secrets.
+func (t *Target) isNewChartWithoutValues() bool {
+	return t.Options.Chart != "" && len(t.Options.Values) == 0 && len(t.past().has) == 0
+}
+
+// dropsSecret reports whether the old version of a workload needs a Secret that the present one does not.
+func (t *Target) dropsSecret(workload reports.Ref) bool {
+	old, present := t.past().needs().Get(workload), t.present().needs().Get(workload)
+	if old == nil || present == nil {
+		return false
+	}
+	kept := needsOf(present)
+	isDropped := func(ref reports.Ref) bool { return ref.Kind == api.Secrets.Kind && !slices.Contains(kept, ref) }
+	return slices.ContainsFunc(needsOf(old), isDropped)
 }
 
 // mayMeanAnother reports whether the manifests have Secrets in the namespace of a missing one, or need one with nearly its name.
