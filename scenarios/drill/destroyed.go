@@ -44,7 +44,8 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 		d.addLoss(loss, c.placeOf(loss.Others...))
 	}
 	for _, one := range c.Displaced() {
-		d.addLoss(destruction.Loss{Object: one.Workload, Others: []reports.Ref{one.Unit}, Text: "it, because " + one.Why}, c.placeOf(one.Unit))
+		loss := destruction.Loss{Object: one.Workload, Others: []reports.Ref{one.Unit}, Text: "it, because " + one.Why}
+		d.addLoss(loss, c.placeOf(one.Unit))
 	}
 	d.judgeCuts(deletion)
 	d.judgeIngresses(deletion, store)

@@ -1,6 +1,9 @@
 package drill
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func onNodes(text, selector string) string {
 	return with(text, "      containers:", "      nodeSelector: {"+selector+"}\n      containers:")
@@ -44,4 +47,17 @@ func TestTheOldVersionGetsNodesThatKarpenterDoesNotLaunch(t *testing.T) {
 	checkDeployments(t, []changeCase{
 		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
 	})
+}
+
+func TestASingleNewReplicaMayHaveALocalVolume(t *testing.T) {
+	const local = `
+---
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: local}, provisioner: zfs.csi.openebs.io,
+  volumeBindingMode: WaitForFirstConsumer}`
+	added := with(withSharedClaim(shop, "files"), "web", "other", "replicas: 3", "replicas: 1")
+	added = with(added, "[ReadWriteMany]", "[ReadWriteOnce], storageClassName: local")
+	r := drillChange(t, changeOfTrees(t, plain(shop+local), plain(shop+local+"\n---"+added)), Options{Skip: allBut(NodeLoss)})
+	if text := textOf(t, r); r.Failed() || !strings.Contains(text, "only the lost machines can reach") {
+		t.Errorf("want only a defect:\n%s", text)
+	}
 }

@@ -18,7 +18,7 @@ import (
 // restsOnGuess reports whether a workload that a change adds is harmed only by these guesses.
 func (d *drill) restsOnGuess(found weakness) bool {
 	isChange := d.hasOldVersion() || manifests.VersionsOf(d.scenario).IsChange()
-	isPinned := found.kind == CausePinned && found.workload.Replicas == 1
+	isPinned := (found.kind == CausePinned || found.kind == CauseLocalVolume) && found.workload.Replicas == 1
 	return isChange && d.scenario.DefaultNodes && (isPinned || d.isUsualStorage(found))
 }
 

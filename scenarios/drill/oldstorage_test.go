@@ -68,3 +68,11 @@ func TestTheGuessedClassFailsNoNewTarget(t *testing.T) {
 		t.Errorf("want only a defect:\n%s", textOf(t, r))
 	}
 }
+
+func TestTheDriverOfAnOldClassExists(t *testing.T) {
+	const class = "\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: own}, provisioner: csi.example.com}"
+	added := with(withSharedClaim(shop, "files"), "web", "other", "replicas: 3", "replicas: 1")
+	added = "\n---" + with(added, "[ReadWriteMany]", "[ReadWriteOnce], storageClassName: own")
+	checkFirstRun(t, "old class", plain(shop+class), plain(shop+class+added), false)
+	checkFirstRun(t, "new class", plain(shop), plain(shop+class+added), true)
+}

@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -19,16 +21,29 @@ import (
 // This file has the nodes and drivers that the old version shows the user's cluster to have, without a run.
 
 func (k *known) addDrivers(old deployment) {
-	for _, o := range objectsIn(old.in.all()) {
-		pv, ok := o.(*corev1.PersistentVolume)
-		if !ok || pv.Spec.CSI == nil {
-			continue
-		}
-		name := pv.Spec.CSI.Driver
+	objects := objectsIn(old.in.all())
+	for _, o := range objects {
+		name := driverOf(o, objects)
 		if !volume.TraitsOf(name).Known && len(name) <= longestDriverName && len(validation.IsDNS1123Subdomain(name)) == 0 {
 			k.drivers = appendNew(k.drivers, name)
 		}
 	}
+}
+
+// driverOf returns the driver of a volume or of an unused class, or "". The claims of a class get volumes from the learner.
+func driverOf(o api.Object, all []api.Object) string {
+	switch o := o.(type) {
+	case *corev1.PersistentVolume:
+		if o.Spec.CSI != nil {
+			return o.Spec.CSI.Driver
+		}
+	case *storagev1.StorageClass:
+		isUser := func(user api.Object) bool { return slices.Contains(classesOf(user), o.Name) }
+		if !isDefaultClass(o) && !slices.ContainsFunc(all, isUser) {
+			return volume.DriverFor(o.Provisioner)
+		}
+	}
+	return ""
 }
 
 // addLargeNodes reports whether it has added any.
