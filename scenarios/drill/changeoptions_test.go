@@ -156,7 +156,7 @@ func TestToolsUpgradeReleasesAndDefinitions(t *testing.T) {
 		{name: "storage", old: old, present: withHelmRelease("storageNamespace: kube-system", first, shop, ""), want: cutOff},
 		{name: "same version", old: old, present: withHelmRelease("", first, with(shop, "8080", "9090"), ""), says: "version is raised"},
 		{name: "next version", old: old, present: withHelmRelease("", second, with(shop, "8080", "9090"), ""), want: cutOff},
-		{name: "new definition", old: old, present: withHelmRelease("", second, shop+widget, widgetDefinition), want: []string{"inactive"}},
+		{name: "new definition", old: old, present: withHelmRelease("", second, shop+widget, widgetDefinition), says: "widget/default/w (the effect"},
 		{name: "definition that stays", old: defining, present: withHelmRelease("", second, tinted, wider), want: refused, says: "tint"},
 		{name: "CreateReplace", old: defining, present: withHelmRelease(replacing, second, tinted, wider)},
 		{name: "new field", old: plain(all), present: plain(tinted + wider)},

@@ -176,3 +176,19 @@ func TestKubeletsAllowTheSysctlsOfTheOldVersion(t *testing.T) {
 		t.Errorf("want a failure for another sysctl:\n%s", text)
 	}
 }
+
+func TestTheFirstObjectOfAnOperatorIsNotJudged(t *testing.T) {
+	const reason = "widget/default/w (the effect of its kind is not tested)"
+	defined := shop + widgetDefinition
+	inNamespace := with(widget, "name: w", "name: w, namespace: default")
+	checkDeployments(t, []changeCase{
+		{name: "old definition", old: plain(defined), present: plain(defined + widget), says: reason},
+		{name: "in a unit", old: withFlux(pruning, shop), present: withFlux(pruning, defined+inNamespace), says: reason},
+		{name: "new target", old: tree{}, present: plain(defined + widget), says: reason},
+		{name: "beside harm", old: plain(defined), present: plain(with(defined, "8080", "9090") + widget), want: []string{"service-cut-off"}},
+	})
+	r := drillChange(t, changeOfTrees(t, plain(shop), plain(shop+brokenObjects["unknown scheduler"])), Options{Skip: allBut()})
+	if !r.Failed() {
+		t.Errorf("want a failure for an unknown scheduler:\n%s", textOf(t, r))
+	}
+}

@@ -109,6 +109,11 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if d, err = d.withFurtherAssumptions(ctx, o); err != nil {
 		return nil, err
 	}
+	if next, err := d.acceptingOperators(s); err != nil {
+		return nil, err
+	} else if next != nil {
+		return run(ctx, next, o)
+	}
 	if d.result.NotReady != nil {
 		traceFirstRun(ctx, d)
 		return d.finish(), nil
