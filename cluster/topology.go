@@ -85,6 +85,8 @@ type Topology struct {
 	CSIDrivers []string
 	// AppliedCSIDrivers are those of CSIDrivers whose CSIDriver objects the user creates, each with its attachRequired.
 	AppliedCSIDrivers map[string]bool
+	// AllowedSysctls are the unsafe sysctls that all kubelets allow.
+	AllowedSysctls []string
 	// Images describes container images by reference; what it does not name is 100 MiB, starts in 1 s, answers every
 	// probe and exits 1 s after SIGTERM.
 	Images map[string]runtime.Image

@@ -47,9 +47,6 @@ func demandOf(pod *corev1.Pod) demand {
 // because the scheduler may have used outdated data (pkg/kubelet/lifecycle/predicate.go). A critical pod is never rejected for lack of
 // resources: if it lacks only those, admit returns them, and other pods must go.
 func admit(node *corev1.Node, pod *corev1.Pod, others []*corev1.Pod) (*rejection, shortages) {
-	if r := forbiddenSysctl(pod); r != nil {
-		return r, nil
-	}
 	if os := pod.Spec.OS; os != nil && string(os.Name) != node.Status.NodeInfo.OperatingSystem {
 		return &rejection{"PodOSNotSupported", "Failed to admit pod as the OS field doesn't match node OS"}, nil
 	}

@@ -53,6 +53,8 @@ type Config struct {
 
 	// Settings are the kubelet's configuration; nil means DefaultSettings.
 	Settings *Settings
+	// AllowedSysctls is the argument --allowed-unsafe-sysctls, without patterns.
+	AllowedSysctls []string
 
 	// OnEviction, if set, is called before a pod is evicted because the node is short of a resource. It gets all pods from which the
 	// kubelet has chosen, and must not change the simulation.

@@ -24,8 +24,8 @@ var safeSysctls = []string{
 	"net.ipv4.tcp_wmem",
 }
 
-// forbiddenSysctl rejects a pod that sets an unsafe sysctl, or one in a namespace that it shares with the host.
-func forbiddenSysctl(pod *corev1.Pod) *rejection {
+// forbiddenSysctl rejects a pod that sets an unsafe sysctl which is not allowed, or one in a namespace that it shares with the host.
+func forbiddenSysctl(pod *corev1.Pod, allowed []string) *rejection {
 	if pod.Spec.SecurityContext == nil {
 		return nil
 	}
@@ -36,7 +36,7 @@ func forbiddenSysctl(pod *corev1.Pod) *rejection {
 		}
 		why := ""
 		switch {
-		case !slices.Contains(safeSysctls, name):
+		case !slices.Contains(safeSysctls, name) && !slices.Contains(allowed, s.Name):
 			why = "not allowlisted"
 		case pod.Spec.HostNetwork && strings.HasPrefix(name, "net."):
 			why = "not allowed with host net enabled"

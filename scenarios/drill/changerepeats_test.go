@@ -40,8 +40,11 @@ func TestAHookInterruptsItsServiceWithAnyDeployment(t *testing.T) {
 	if r.Failed() {
 		t.Errorf("the old version does the same:\n%s", textOf(t, r))
 	}
-	r = drillChange(t, changeOfTrees(t, chart(shop+settings), present), Options{Skip: allBut()})
-	if !r.Failed() {
-		t.Errorf("the change makes it a hook:\n%s", textOf(t, r))
-	}
+	tracked := with(hooked, "selector: {app: web}, ports", "selector: {app: web, track: one}, ports")
+	cutOff := []string{"service-cut-off"}
+	checkDeployments(t, []changeCase{
+		{name: "new hook", old: chart(shop + settings), present: present, want: []string{"ineffective"}},
+		{name: "slower start", old: old, present: chart(with(hooked, "Seconds: 20", "Seconds: 200") + settings), want: cutOff},
+		{name: "ignored annotation", old: plain(tracked), present: plain(with(tracked, "one", "two")), want: cutOff},
+	})
 }

@@ -171,6 +171,11 @@ func TestKubeletsAllowTheSysctlsOfTheOldVersion(t *testing.T) {
 	checkDeployments(t, []changeCase{
 		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
 	})
+	const namespace = `
+---
+{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {pod-security.kubernetes.io/enforce: baseline}}}`
+	checkFirstRun(t, "Pod Security", plain(old), plain(with(old, "web:1", "web:2")+namespace), true)
+	checkFirstRun(t, "host network", plain(old), plain(with(old, "      containers:", "      hostNetwork: true\n      containers:")), true)
 	r := drillChange(t, changeOfTrees(t, plain(old), plain(setting("net.core.somaxconn"))), Options{Skip: allBut()})
 	if text := textOf(t, r); !r.Failed() || !strings.Contains(text, "net.core.somaxconn") {
 		t.Errorf("want a failure for another sysctl:\n%s", text)

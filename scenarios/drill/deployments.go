@@ -72,7 +72,7 @@ func (d *drill) hasLike(f *reports.Finding) bool {
 // before the change too.
 func gapsIn(record *transition.Record, c *manifests.Change) []transition.Gap {
 	return slices.DeleteFunc(record.Gaps(), func(gap transition.Gap) bool {
-		return slices.Contains(c.OfSkipped, gap.Service) || !gap.Lasts && c.AreHooks(gap.Workloads)
+		return slices.Contains(c.OfSkipped, gap.Service) || !gap.Lasts && gap.Reason == transition.Pods && c.AreOldHooks(gap.Workloads)
 	})
 }
 

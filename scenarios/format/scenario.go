@@ -163,6 +163,9 @@ type ClusterSpec struct {
 
 	Applications []Application `json:"applications,omitempty" jsonschema_description:"How containers handle requests. A container uses the first entry that selects it."`
 	Webhooks     []Webhook     `json:"webhooks,omitempty" jsonschema_description:"What webhooks answer. A call gets the first entry that applies to it, and is otherwise allowed."`
+
+	// AllowedSysctls are the unsafe sysctls that the kubelets allow. Only the drill of a change sets them.
+	AllowedSysctls []string `json:"-"`
 }
 
 // ComponentArguments configure a component of the control plane as kubeadm does.

@@ -25,7 +25,7 @@ const codePreloaded reports.Code = "image-preloaded"
 // adaptation replaces a field of a spec, or of one element of a list.
 type adaptation struct {
 	ref reports.Ref
-	// list is a key in the spec of the object's pods, or in its own. It is empty for a field of that spec itself.
+	// list is a key in the spec of the object's pods, or in its own. It is empty for a field of the object's spec.
 	list  string
 	index int
 	key   string
@@ -37,7 +37,11 @@ func (a adaptation) set(document fields, text json.RawMessage) {
 	var value any
 	_ = json.Unmarshal(text, &value) // It is a result of jsonOf, or nil.
 	if a.list == "" {
-		a.setInSpec(document, value)
+		spec := document.at("spec")
+		spec[a.key] = value
+		if value == nil {
+			delete(spec, a.key)
+		}
 		return
 	}
 	for _, spec := range specsOf(document) {
@@ -48,15 +52,6 @@ func (a adaptation) set(document fields, text json.RawMessage) {
 		if element, isMap := list[a.index].(map[string]any); isMap {
 			element[a.key] = value
 		}
-	}
-}
-
-func (a adaptation) setInSpec(document fields, value any) {
-	specs := specsOf(document)
-	spec := specs[max(0, slices.IndexFunc(specs, func(spec fields) bool { return spec["containers"] != nil }))]
-	spec[a.key] = value
-	if value == nil {
-		delete(spec, a.key)
 	}
 }
 
@@ -72,7 +67,7 @@ func (r *reader) adapted(objects []kubectl.Manifest) []kubectl.Manifest {
 			continue
 		}
 		o := m.Object()
-		for _, a := range slices.Concat(r.preloadedImages(o), r.unusualNodePorts(o), r.allowedSysctls(o), r.variant.adaptationsOf(o)) {
+		for _, a := range slices.Concat(r.preloadedImages(o), r.unusualNodePorts(o), r.variant.adaptationsOf(o)) {
 			edited, err := objects[i].Edited(func(document map[string]any) { a.set(document, a.deployed) })
 			if err != nil {
 				r.problems = append(r.problems, err)
@@ -128,27 +123,6 @@ func (r *reader) unusualNodePorts(o api.Object) (all []adaptation) {
 	return all
 }
 
-// allowedSysctls removes the sysctls that the old version sets. Its kubelets allow them, but the simulated ones have the default list.
-func (r *reader) allowedSysctls(o api.Object) []adaptation {
-	written := sysctlsOf(o)
-	isAllowed := func(s corev1.Sysctl) bool { return r.variant.isOld || slices.Contains(r.variant.sysctls, s.Name) }
-	if !slices.ContainsFunc(written, isAllowed) || api.PodSpecOf(o).HostNetwork { // No kubelet lets such a pod change the host's network.
-		return nil
-	}
-	security := api.PodSpecOf(o).SecurityContext
-	deployed := *security
-	deployed.Sysctls = slices.DeleteFunc(slices.Clone(written), isAllowed)
-	return []adaptation{{ref: refOf(o), key: "securityContext", written: jsonOf(security), deployed: jsonOf(deployed)}}
-}
-
-func sysctlsOf(o api.Object) []corev1.Sysctl {
-	spec := api.PodSpecOf(o)
-	if spec == nil || spec.SecurityContext == nil {
-		return nil
-	}
-	return spec.SecurityContext.Sysctls
-}
-
 // decrypted gives placeholders to the objects that SOPS has encrypted and no unit of Flux decrypts. A script or a plugin may do that.
 func (r *reader) decrypted(file folders.File) folders.File {
 	if !r.variant.adapts || !bytes.Contains(file.Data, []byte("ENC[AES256_GCM,")) {
@@ -168,15 +142,8 @@ func (r *reader) decrypted(file folders.File) folders.File {
 
 // addAdaptations records what the old version shows about them.
 func (k *known) addAdaptations(old *inputs) {
-	for _, a := range old.adaptations {
-		var security corev1.PodSecurityContext
-		_ = json.Unmarshal(a.written, &security) // Other fields have no sysctls.
-		for _, s := range security.Sysctls {
-			k.sysctls = appendNew(k.sysctls, s.Name)
-		}
-	}
 	for _, o := range objectsIn(old.all()) {
-		isAdapted := slices.ContainsFunc(old.adaptations, func(a adaptation) bool { return a.ref == refOf(o) && a.list != "" })
+		isAdapted := slices.ContainsFunc(old.adaptations, func(a adaptation) bool { return a.ref == refOf(o) })
 		if api.PodSpecOf(o) != nil && !isAdapted {
 			k.pulling = append(k.pulling, refOf(o))
 		}

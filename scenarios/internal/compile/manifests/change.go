@@ -47,15 +47,6 @@ type Change struct {
 	versions *Versions
 }
 
-// AreHooks reports whether some objects are hooks in both versions. Each deployment replaces them, with or without the change.
-func (c *Change) AreHooks(objects []reports.Ref) bool {
-	if c.versions == nil || len(objects) == 0 {
-		return false
-	}
-	old, present := c.versions.earlier.documents(), c.versions.present.documents()
-	return !slices.ContainsFunc(objects, func(ref reports.Ref) bool { return !old.isHook(ref) || !present.isHook(ref) })
-}
-
 // Written returns the objects of the present version. c must be a result of Versions.Change.
 func (c *Change) Written() []api.Object { return objectsIn(c.deployed.all()) }
 
@@ -241,7 +232,7 @@ func (v *Versions) withSettings(s, built *format.Scenario) *format.Scenario {
 	return &result
 }
 
-// addNodes gives a cluster the nodes and drivers that another version needs beyond the first pool.
+// addNodes gives a cluster the nodes, drivers and sysctls that another version needs beyond the first pool.
 func addNodes(c, other *format.ClusterSpec) {
 	c.NodePools, c.CSIDrivers = slices.Clip(c.NodePools), slices.Clip(c.CSIDrivers)
 	for i, pool := range other.NodePools {
@@ -255,6 +246,9 @@ func addNodes(c, other *format.ClusterSpec) {
 			pool.Name += "-old"
 		}
 		c.NodePools = append(c.NodePools, pool)
+	}
+	if len(other.AllowedSysctls) > 0 {
+		c.AllowedSysctls = other.AllowedSysctls
 	}
 	for _, name := range other.CSIDrivers {
 		c.CSIDrivers = appendNew(c.CSIDrivers, name)

@@ -148,14 +148,6 @@ func (d *documents) has(ref reports.Ref) bool {
 	return exists
 }
 
-func (d *documents) isHook(ref reports.Ref) bool {
-	if !d.has(ref) {
-		return false
-	}
-	annotations := fields(d.all[d.index[ref]].Content).at("metadata", "annotations")
-	return cmp.Or(annotations.text(helmHook), annotations.text(argoHook)) != ""
-}
-
 // rename does nothing unless the old name is in use and the new one is not.
 func (d *documents) rename(from, to reports.Ref) {
 	i, exists := d.index[from]

@@ -30,6 +30,16 @@ func (k *known) addDrivers(old deployment) {
 	}
 }
 
+// addSysctls lets the kubelets allow the sysctls that the old version sets.
+func (k *known) addSysctls(old deployment) {
+	for _, o := range objectsIn(old.in.all()) {
+		spec := api.Deref(api.PodSpecOf(o), corev1.PodSpec{})
+		for _, s := range api.Deref(spec.SecurityContext, corev1.PodSecurityContext{}).Sysctls {
+			k.sysctls = appendNew(k.sysctls, s.Name)
+		}
+	}
+}
+
 // driverOf returns the driver of a volume or of an unused class, or "". The claims of a class get volumes from the learner.
 func driverOf(o api.Object, all []api.Object) string {
 	switch o := o.(type) {

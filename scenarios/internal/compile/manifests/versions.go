@@ -71,6 +71,7 @@ func (from source) build() (deployment, error) {
 	for _, name := range from.options.variant.drivers {
 		s.Spec.Cluster.CSIDrivers = appendNew(slices.Clip(s.Spec.Cluster.CSIDrivers), name)
 	}
+	s.Spec.Cluster.AllowedSysctls = from.options.variant.sysctls
 	in.doubtLeftOut()
 	in.doubts = append(in.doubts, from.options.variant.doubts...)
 	s.AddNote(in.holds.notes...)
@@ -184,6 +185,7 @@ func readOld(from source) (d deployment, k known, err error) {
 		if err == nil {
 			k.flaws = flaws.SetOf(d.in.flaws.Found())
 			k.addDrivers(d)
+			k.addSysctls(d)
 			k.addAdaptations(d.in)
 		}
 		return d, k, err

@@ -104,6 +104,7 @@ func (b *Builder) Topology(traffic bool) (cluster.Topology, error) {
 		t.APIServer.PodSecurity, err = podSecurity(c.ControlPlane.PodSecurity)
 		note("spec.cluster.controlPlane.podSecurity", err)
 	}
+	t.AllowedSysctls = c.AllowedSysctls
 	t.CSIDrivers, err = csiDrivers(c.CSIDrivers)
 	note("spec.cluster.csiDrivers", err)
 	note("spec.cluster.controlPlane.kubeletConfiguration", b.controlPlaneNodes(&c.ControlPlane, &t.ControlPlane))
