@@ -21,6 +21,7 @@ spec:
 		{name: "known Secret", old: plain(shop + withSecret), present: plain(shop + with(withSecret, ":1", ":2")), says: judged},
 		{name: "new Secret", old: plain(shop + restore), present: plain(shop + withSecret), says: incomplete},
 		{name: "too large", old: plain(shop + restore), present: plain(shop + tooLarge), says: incomplete},
+		{name: "suspended", old: plain(shop + with(restore, "true", "false")), present: plain(shop + restore), says: "no longer runs"},
 		{name: "resumed", old: plain(shop + tooLarge), present: plain(shop + with(tooLarge, "suspend: true", "suspend: false")),
 			want: []string{"not-ready", "expectation-overdue"}},
 	})

@@ -117,6 +117,8 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 	switch {
 	case !r.used[row.Ref]:
 		return "none of its pods has run"
+	case slices.ContainsFunc(row.Fields, suspends):
+		return "it is now suspended, and no longer runs on its schedule"
 	case slices.ContainsFunc(row.Fields, tightensUser) && dependsOnImageUser(api.PodSpecOf(r.object(row.Ref))):
 		return "it now has runAsNonRoot without runAsUser, so it starts only if its image names a user by number"
 	case slices.ContainsFunc(row.Fields, inTemplate):
@@ -136,6 +138,8 @@ func hasOnlyTiming(row *diff.Object) bool {
 	isOther := func(f diff.Field) bool { return !slices.Contains(timingFields, f.Path) }
 	return len(row.Fields) > 0 && !slices.ContainsFunc(row.Fields, isOther)
 }
+
+func suspends(f diff.Field) bool { return f.Path == "spec.suspend" && f.New == "true" }
 
 func tightensUser(f diff.Field) bool {
 	return strings.HasSuffix(f.Path, ".runAsNonRoot") && f.New != "false" || strings.HasSuffix(f.Path, ".runAsUser") && f.New == ""

@@ -18,9 +18,13 @@ type untestedField struct {
 
 var untestedFields = []untestedField{
 	{regexp.MustCompile(`\.resources\.limits\.(cpu|memory|ephemeral-storage)$|\.emptyDir\.sizeLimit$`), isNewOrLower},
-	{regexp.MustCompile(`\.(liveness|startup)Probe\.(\w+Seconds|failureThreshold)$`), isGoneOrLower},
-	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.hostPath\.path$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), differs},
+	{regexp.MustCompile(`\.(liveness|startup)Probe\.initialDelaySeconds$`), isGoneOrLower},
+	{regexp.MustCompile(`Probe\.(periodSeconds|timeoutSeconds|failureThreshold)$`), isNotHigher},
+	{regexp.MustCompile(`\.livenessProbe\.(tcpSocket|grpc)\.port$`), isNew},
+	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), differs},
+	{regexp.MustCompile(`\.(hostPath|nfs)\.(path|server)$|\.volumeMounts\[.*\]\.subPath(Expr)?$`), differs},
 	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$|^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
+	{regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`), wasSet},
 	{regexp.MustCompile(`^spec\.type$`), func(old, _ string) bool { return old == "LoadBalancer" || old == "NodePort" }},
 }
 
@@ -37,6 +41,9 @@ func isUntested(f Field) bool {
 func differs(old, present string) bool { return old != present }
 func wasSet(old, _ string) bool        { return old != "" }
 
+func isNew(old, _ string) bool { return old == "" }
+
+func isNotHigher(old, present string) bool   { return !isLower(present, old) }
 func isNewOrLower(old, present string) bool  { return old == "" || isLower(old, present) }
 func isGoneOrLower(old, present string) bool { return present == "" || isLower(old, present) }
 
@@ -46,7 +53,7 @@ func isLower(old, present string) bool {
 	return oldErr == nil && presentErr == nil && after.Cmp(before) < 0
 }
 
-var lastKeys = regexp.MustCompile(`((limits|\w+Probe|hostPath)\.)?[\w-]+$`)
+var lastKeys = regexp.MustCompile(`((limits|\w+Probe|hostPath|nfs|tcpSocket|grpc)\.)?[\w-]+$`)
 
 // nameOfUntested returns a short name such as "limits.memory", with the new value.
 func nameOfUntested(f Field) string {
