@@ -26,6 +26,7 @@ func TestAFailedBuildIsPlacedAtItsCause(t *testing.T) {
 		want  string
 	}{
 		"missing file":  {tree{"web/kustomization.yaml": "resources:\n- app.yaml\n- other.yaml"}, "web/kustomization.yaml:3"},
+		"end of a name": {tree{"web/kustomization.yaml": "resources:\n- app.yaml\n- pp.yaml"}, "web/kustomization.yaml:3"},
 		"renamed":       {tree{"web/app.yaml": with(shop, "name: web, n", "name: site, n")}, "web/app.yaml:4"},
 		"several edits": {tree{"more/kustomization.yaml": "# none", "web/app.yaml": with(shop, ":1", ":2")}, "more/kustomization.yaml:1"},
 	} {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,7 +25,7 @@ func placeInChange(err error, files editedFiles, old *inputs) {
 	for _, u := range old.units() {
 		read = append(read, u.Files...)
 	}
-	edits := slices.DeleteFunc(files.among(read), func(e diff.Edit) bool { return e.Present == nil || e.Row(true) == nil })
+	edits := slices.DeleteFunc(files.among(read), func(e diff.Edit) bool { return e.Row(true) == nil })
 	placeMistakes([]error{err}, func(e *format.Error) reports.Place {
 		switch {
 		case hasLine(e):
@@ -51,7 +52,7 @@ func (e editedFiles) listingOf(path string) reports.Place {
 		entry, _ := filepath.Rel(folder, path) // The path is below the folder.
 		for _, name := range konfig.RecognizedKustomizationFileNames() {
 			text, _ := e.present(filepath.Join(folder, name)) // Most folders have none.
-			if line := lineWith(text, filepath.ToSlash(entry)); line > 0 {
+			if line := lineOfEntry(text, filepath.ToSlash(entry)); line > 0 {
 				return reports.Place{File: filepath.Join(folder, name), Line: line}
 			}
 		}
@@ -61,12 +62,10 @@ func (e editedFiles) listingOf(path string) reports.Place {
 	}
 }
 
-// lineWith returns the first line that has a text outside of a comment, or 0.
-func lineWith(data []byte, text string) int {
-	return 1 + slices.IndexFunc(bytes.Split(data, []byte("\n")), func(line []byte) bool {
-		code, _, _ := bytes.Cut(line, []byte("#"))
-		return bytes.Contains(code, []byte(text))
-	})
+// lineOfEntry returns the first line that has a whole path outside of a comment, or 0.
+func lineOfEntry(data []byte, path string) int {
+	hasEntry := regexp.MustCompile(`^[^#]*[\s"'=,\[](\./)?` + regexp.QuoteMeta(path) + `/?($|[\s"',\]}])`)
+	return 1 + slices.IndexFunc(bytes.Split(data, []byte("\n")), hasEntry.Match)
 }
 
 // causingEdit returns the only edit, or the only one in the folders that kustomize names. It returns the zero value if a mistake is
@@ -87,7 +86,7 @@ func causingEdit(e *format.Error, edits []diff.Edit) reports.Place {
 			return !strings.Contains(e.What, quoted) //wording:allow It only finds a place to show.
 		})
 	}
-	if len(edits) != 1 {
+	if len(edits) != 1 || edits[0].Present == nil {
 		return reports.Place{}
 	}
 	return reports.Place{File: edits[0].Path, Line: diff.Line(edits[0])}
