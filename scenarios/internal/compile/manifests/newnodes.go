@@ -3,6 +3,8 @@ package manifests
 import (
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
@@ -24,8 +26,11 @@ func (v *Versions) mayHaveNodes(m reports.Missing, old *inputs) bool {
 	})
 }
 
-// misspellsNodes reports whether the name or a label of some nodes is nearly one that is known.
+// misspellsNodes reports whether the name or a label of some nodes is nearly one that is known, or cannot exist.
 func misspellsNodes(n *needs.Nodes, known []*needs.Nodes) bool {
+	if arch := n.Labels[corev1.LabelArchStable]; arch != "" && !slices.Contains(architectures, arch) {
+		return true
+	}
 	words := slices.Clone(usualNodeWords)
 	for _, other := range known {
 		words = append(words, wordsOf(other)...)
@@ -35,6 +40,9 @@ func misspellsNodes(n *needs.Nodes, known []*needs.Nodes) bool {
 		return !slices.Contains(words, word) && slices.ContainsFunc(words, isMeant)
 	})
 }
+
+// architectures are Go's names, which kubelets use. People often write those of uname.
+var architectures = []string{"amd64", "arm", "arm64", "ppc64le", "riscv64", "s390x"}
 
 var usualNodeWords = []string{
 	"kubernetes.io/hostname", "kubernetes.io/os", "kubernetes.io/os=linux", "kubernetes.io/arch", "kubernetes.io/arch=amd64",

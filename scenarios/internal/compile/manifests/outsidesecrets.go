@@ -17,7 +17,8 @@ func (t *Target) unknownSecrets() []*needs.Need {
 	outside := t.past().outsideSecrets()
 	all := slices.DeleteFunc(t.present().lacking(), func(n *needs.Need) bool {
 		ref := refOf(n.Object)
-		if ref.Kind != api.Secrets.Kind || slices.ContainsFunc(n.Users, t.dropsSecret) || mayMeanAnother(ref, own, outside) {
+		isConfigMap := t.present().has[refs(api.ConfigMaps, ref.Namespace, ref.Name)[0]]
+		if ref.Kind != api.Secrets.Kind || isConfigMap || slices.ContainsFunc(n.Users, t.dropsSecret) || mayMeanAnother(ref, own, outside) {
 			return true
 		}
 		return slices.ContainsFunc(t.Others, func(other *Target) bool { return other.vouchesFor(n, t) || other.hasSecretNamed(ref.Name) })

@@ -75,6 +75,11 @@ func readContents(files []string, o Options, run Runner, edits []diff.Edit) (map
 	}
 	c := &contents{objects: map[string][]string{}}
 	c.addInputs(in)
+	for _, n := range s.AllNotes() {
+		if n.Code == gitops.CodeGivenTwice {
+			c.add("given twice", n.Subject)
+		}
+	}
 	documents, err := gitops.Parse(folders.File{Data: rendered.Manifests}, true) // They include the hooks of upgrades and rollbacks.
 	c.addDocuments("chart", documents...)
 	return c.objects, errors.Join(c.err, err)

@@ -48,6 +48,7 @@ func TestWhatFollowsFromOtherTargets(t *testing.T) {
 		{name: "nearly such a Secret", own: targetWith("a", outside, outside+misspelling), other: same("b", "")},
 		{name: "no such habit", own: targetWith("a", "", reader), other: same("b", db)},
 		{name: "old workload", own: targetWith("a", web, reader), other: same("b", outside), stubs: 1},
+		{name: "ConfigMap", own: targetWith("a", web, reader+strings.Replace(secret, "Secret", "ConfigMap", 1)), other: same("b", outside)},
 		{name: "replaced Secret", own: targetWith("a", strings.Replace(reader, "login", "key", 1), reader), other: same("b", outside)},
 		{name: "misspelled", own: targetWith("a", "", reader+strings.Replace(secret, "login", "logon", 1)), other: same("b", outside)},
 		{name: "nodes", own: targetWith("a", "", pod("web", selects)), other: same("b", pod("db", selects)), stubs: 3},
