@@ -93,6 +93,7 @@ func TestChangesWhoseHarmNoRunShows(t *testing.T) {
 		{"Service", "spec: {ports: [{port: 80}]}", "spec: {ports: [{port: 81}]}", "port: 81"},
 		{"Pod", mount("/data"), mount("/var/data"), "mountPath: /var/data"},
 		{"Pod", container(""), mount("/data"), ""},
+		{"Pod", "spec: {volumes: [{name: a, nfs: {path: /a}}]}", "spec: {volumes: [{name: a, nfs: {path: /b}}]}", "nfs.path: (redacted)"},
 		{"Pod", "spec: {}", "spec: {hostNetwork: true}", "hostNetwork: true"},
 		{"Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", "type: ClusterIP"},
 		{"Service", "spec: {type: ClusterIP}", "spec: {type: NodePort}", ""},

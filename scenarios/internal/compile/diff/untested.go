@@ -21,8 +21,8 @@ var untestedFields = []untestedField{
 	{regexp.MustCompile(`\.(liveness|startup)Probe\.initialDelaySeconds$`), isGoneOrLower},
 	{regexp.MustCompile(`Probe\.(periodSeconds|timeoutSeconds|failureThreshold)$`), isNotHigher},
 	{regexp.MustCompile(`\.livenessProbe\.(tcpSocket|grpc)\.port$`), isNew},
-	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), differs},
-	{regexp.MustCompile(`\.(hostPath|nfs)\.(path|server)$|\.volumeMounts\[.*\]\.subPath(Expr)?$`), differs},
+	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), always},
+	{regexp.MustCompile(`\.(hostPath|nfs)\.(path|server)$|\.volumeMounts\[.*\]\.subPath(Expr)?$`), always},
 	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$|^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
 	{regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`), wasSet},
 	{regexp.MustCompile(`^spec\.type$`), func(old, _ string) bool { return old == "LoadBalancer" || old == "NodePort" }},
@@ -38,8 +38,8 @@ func isUntested(f Field) bool {
 	return false
 }
 
-func differs(old, present string) bool { return old != present }
-func wasSet(old, _ string) bool        { return old != "" }
+func always(_, _ string) bool   { return true }
+func wasSet(old, _ string) bool { return old != "" }
 
 func isNew(old, _ string) bool { return old == "" }
 

@@ -71,7 +71,7 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 // excuseFor returns why the users of a missing object are not judged, or "" if they fail.
 func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string {
 	isAccounted := isAccountedFor(m, old)
-	if isAccounted && m.Object.Namespace == "" {
+	if isAccounted && m.Object.Namespace == "" || isProvisioned(m.Object) && !old.provided()[m.Object] {
 		return "it needs " + m.Object.String() + ", which is not in the manifests; check that it exists"
 	}
 	if isAccounted || v.present.in.mayBeFilled(m.Object) || v.present.in.mayEncrypt(m.Object, old) {

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -85,4 +86,11 @@ func (b bindings) adaptationsOf(o api.Object) []adaptation {
 		}
 	}
 	return nil
+}
+
+var provisionedName = regexp.MustCompile(`^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
+// isProvisioned reports whether a volume is named after the UID of a claim. A provisioner has created it, so manifests seldom have it.
+func isProvisioned(ref reports.Ref) bool {
+	return ref.Kind == api.PersistentVolumes.Kind && provisionedName.MatchString(ref.Name)
 }
