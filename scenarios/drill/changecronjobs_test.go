@@ -26,3 +26,10 @@ spec:
 			want: []string{"not-ready", "expectation-overdue"}},
 	})
 }
+
+func TestACronJobThatIsGivenTwiceIsTriedOnce(t *testing.T) {
+	twice := func(text string) tree { return withSecondUnit(withFlux(pruning, text+nightly), pruning, nightly) }
+	checkDeployments(t, []changeCase{
+		{name: "two units", old: twice(shop), present: twice(with(shop, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
+	})
+}

@@ -156,7 +156,8 @@ func TestAUnitThatRunsIsAssumedToDecrypt(t *testing.T) {
 	const decrypting = pruning + ", decryption: {provider: sops}"
 	old, refused := withFlux(pruning, shop+secret), []string{"harmed-by-change"}
 	checkDeployments(t, []changeCase{
-		{name: "new image", old: old, present: withFlux(pruning, with(shop, "web:1", "web:2")+secret), says: "judged 1 of 1 changed object"},
+		{name: "new image", old: old, present: withFlux(pruning, with(shop, "web:1", "web:2")+secret),
+			says: "judged 1 of 1 changed object"},
 		{name: "further Secret", old: old, present: withFlux(pruning, shop+secret+with(secret, "login", "other")), says: "spec.decryption"},
 		{name: "first Secret", old: withFlux(pruning, shop), present: old, want: refused},
 		{name: "field removed", old: withFlux(decrypting, shop+secret), present: old, want: refused},
@@ -190,7 +191,8 @@ func TestTheFirstObjectOfAnOperatorIsNotJudged(t *testing.T) {
 		{name: "old definition", old: plain(defined), present: plain(defined + widget), says: reason},
 		{name: "in a unit", old: withFlux(pruning, shop), present: withFlux(pruning, defined+inNamespace), says: reason},
 		{name: "new target", old: tree{}, present: plain(defined + widget), says: reason},
-		{name: "beside harm", old: plain(defined), present: plain(with(defined, "8080", "9090") + widget), want: []string{"service-cut-off"}},
+		{name: "beside harm", old: plain(defined), present: plain(with(defined, "8080", "9090") + widget),
+			want: []string{"service-cut-off"}},
 	})
 	r := drillChange(t, changeOfTrees(t, plain(shop), plain(shop+brokenObjects["unknown scheduler"])), Options{Skip: allBut()})
 	if !r.Failed() {

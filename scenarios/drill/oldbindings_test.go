@@ -15,7 +15,8 @@ func TestOldClaimsAreBoundToTheVolumesThatTheyName(t *testing.T) {
 	checkDeployments(t, []changeCase{
 		{name: "no default class", old: plain(named), present: plain(with(named, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
 		{name: "further pair", old: plain(named), present: plain(named + further), says: "judged 4 of 4 changed objects"},
-		{name: "rival claim", old: plain(contested), present: plain(with(contested, "web:1", "web:2")), says: "judged 1 of 1 changed object"},
+		{name: "rival claim", old: plain(contested), present: plain(with(contested, "web:1", "web:2")),
+			says: "judged 1 of 1 changed object"},
 	})
 	checkFirstRun(t, "first pair", plain(shop), plain(shop+further), true)
 }

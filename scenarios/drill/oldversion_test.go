@@ -22,6 +22,7 @@ var brokenObjects = map[string]string{
 	"invalid field":        with(migration, "Never", "Always"),
 	"invalid namespace":    with(settings, "default", "No_"),
 	"late namespace":       with(settings, "default", "late") + "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: late}}",
+	"invalid Service name": with(shop[strings.Index(shop, "\n---"):], "name: web,", "name: '${NAME}',"),
 	"unknown scheduler":    with(migration, "Never", "Never, schedulerName: other"),
 	"inline volume":        with(migration, "Never", "Never, volumes: [{name: s, csi: {driver: example.com}}]"),
 	"larger than any node": with(migration, "image:", "resources: {requests: {cpu: 48}}, image:"),

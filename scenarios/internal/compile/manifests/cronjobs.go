@@ -22,9 +22,13 @@ const trialSuffix = "-now"
 func tryCronJobs(objects []kubectl.Manifest, within time.Duration, o Options, run Runner) (
 	steps []format.Step, expect []format.Expectation, notes []reports.Note,
 ) {
+	last := lastVersions(objects)
 	for _, m := range objects {
 		c, ok := m.Object().(*batchv1.CronJob)
-		if !ok || isSuspended(c) && !slices.Contains(o.variant.suspended, refOf(c)) || tolerates(o.AcceptUnready, c) {
+		if !ok || last[refOf(c)] != m.Object() {
+			continue
+		}
+		if isSuspended(c) && !slices.Contains(o.variant.suspended, refOf(c)) || tolerates(o.AcceptUnready, c) {
 			continue
 		}
 		key := api.KeyOf(c)
@@ -45,6 +49,15 @@ func tryCronJobs(objects []kubectl.Manifest, within time.Duration, o Options, ru
 		})
 	}
 	return steps, expect, notes
+}
+
+// lastVersions has the object that counts if several units apply the same one.
+func lastVersions(objects []kubectl.Manifest) map[reports.Ref]api.Object {
+	last := map[reports.Ref]api.Object{}
+	for _, o := range objectsIn(objects) {
+		last[refOf(o)] = o
+	}
+	return last
 }
 
 // trialOf returns the Job that tries a CronJob.

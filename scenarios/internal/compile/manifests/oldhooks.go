@@ -35,7 +35,8 @@ func (in *inputs) podsOfHooks() map[reports.Ref]*corev1.PodSpec {
 // startAlike reports whether two pods need the same steps to become ready. It is false for nil.
 func startAlike(a, b *corev1.PodSpec) bool {
 	isProbedAlike := func(x, y corev1.Container) bool {
-		return equality.Semantic.DeepEqual(x.ReadinessProbe, y.ReadinessProbe) && equality.Semantic.DeepEqual(x.StartupProbe, y.StartupProbe)
+		isEqual := equality.Semantic.DeepEqual
+		return isEqual(x.ReadinessProbe, y.ReadinessProbe) && isEqual(x.StartupProbe, y.StartupProbe)
 	}
 	if a == nil || b == nil {
 		return false

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
@@ -41,6 +42,7 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 		case !acted(m.Object()):
 		case isClaim && !claims[key]: // It may wait for its first pod.
 			present = append(present, fmt.Sprintf("exists('%s', '%s')", kind, key))
+		case isService && len(validation.IsValidLabelValue(service.Name)) > 0: // The API server refuses it, and no selector can name it.
 		case isService && selectsAny(service, servers[service.Namespace]):
 			add(kind+" "+key+" has a ready endpoint", fmt.Sprintf(
 				"ready(get('Service', '%s')) && list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s').exists(s, s.endpoints.exists(e, e.conditions.ready))",

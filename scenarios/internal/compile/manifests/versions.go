@@ -179,7 +179,10 @@ func readOld(from source) (d deployment, k known, err error) {
 	k.flaws = flaws.Any()
 	for {
 		d, err = k.addTo(from).buildAccepting()
-		if k.addUndefined(d, err) || k.addRefusals(from.refusalsOf(d, err)...) || err == nil && anyOf(k.addLargeNodes(d), k.addBindings(d.in)) {
+		if k.addUndefined(d, err) || k.addRefusals(from.refusalsOf(d, err)...) {
+			continue
+		}
+		if err == nil && anyOf(k.addLargeNodes(d), k.addBindings(d.in)) {
 			continue
 		}
 		if err == nil {
