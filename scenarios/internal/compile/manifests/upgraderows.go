@@ -37,7 +37,8 @@ func (r *comparer) takeGenerated() map[reports.Ref][]diff.Field {
 		ref := refOf(m.Object())
 		i, isKnown := r.present.index[ref]
 		isData := m.Resource() == api.Secrets || m.Resource() == api.ConfigMaps
-		if !isKnown || !isData && api.PodSpecOf(m.Object()) == nil {
+		isUnreleased := slices.Contains(r.change.deployed.doubts, doubt{ref, unreleased}) // The upgrade has the old files.
+		if !isKnown || isUnreleased || !isData && api.PodSpecOf(m.Object()) == nil {
 			continue
 		}
 		upgraded := diff.Document{Content: r.change.deployed.asWritten(m)}
