@@ -155,6 +155,8 @@ func TestToolsUpgradeReleasesAndDefinitions(t *testing.T) {
 		{name: "in place", old: withHelmRelease(inPlace, first, shop, ""), present: withHelmRelease(inPlace, renamed, shop, "")},
 		{name: "storage", old: old, present: withHelmRelease("storageNamespace: kube-system", first, shop, ""), want: cutOff},
 		{name: "same version", old: old, present: withHelmRelease("", first, with(shop, "8080", "9090"), ""), says: "version is raised"},
+		{name: "ConfigMap of the same version", old: withHelmRelease("", first, shop+settings, ""),
+			present: withHelmRelease("", first, shop+with(settings, "a: b", "a: c"), ""), says: "configmap/default/settings (Flux does not"},
 		{name: "next version", old: old, present: withHelmRelease("", second, with(shop, "8080", "9090"), ""), want: cutOff},
 		{name: "new definition", old: old, present: withHelmRelease("", second, shop+widget, widgetDefinition),
 			says: "widget/default/w (the effect"},
@@ -164,4 +166,19 @@ func TestToolsUpgradeReleasesAndDefinitions(t *testing.T) {
 		{name: "new limit", old: plain(all), present: plain(with(all, "size: 1", "size: 3", "integer", "integer, maximum: 2")),
 			want: refused},
 	})
+}
+
+func TestATemplateOfApplicationsCannotHaveTextForANumber(t *testing.T) {
+	const set = `
+---
+apiVersion: argoproj.io/v1alpha1
+kind: ApplicationSet
+metadata: {name: all, namespace: argocd}
+spec:
+  generators: [{list: {elements: []}}]
+  template: {metadata: {name: a}, spec: {project: default, destination: {}, syncPolicy: {retry: {limit: "{{ .limit }}"}}}}`
+	_, err := changeOfKustomizations(t, kustomized(shop), kustomized(shop+set))
+	if err == nil || !strings.Contains(err.Error(), "retry.limit") {
+		t.Errorf("got %v, want an error about the limit", err)
+	}
 }

@@ -155,10 +155,12 @@ Application:
   revisionHistoryLimit: integer
   source: *argoSource
   sources: [*argoSource]
-  syncPolicy:
+  syncPolicy: &argoSyncPolicy
     automated: {allowEmpty: boolean, enabled: boolean, prune: boolean, selfHeal: boolean}
     retry: {limit: integer, backoff: {duration: string, factor: integer, maxDuration: string}}
 
 ApplicationSet:
   generators!: [{git: {repoURL!: string, revision!: string}, matrix: {generators!: any}, merge: {generators!: any, mergeKeys!: [string]}}]
-  template!: {metadata!: {name: string}, spec!: {project!: string, destination!: any}}
+  template!:
+    metadata!: {name: string}
+    spec!: {project!: string, destination!: any, revisionHistoryLimit: integer, syncPolicy: *argoSyncPolicy}
