@@ -199,3 +199,15 @@ func TestTheFirstObjectOfAnOperatorIsNotJudged(t *testing.T) {
 		t.Errorf("want a failure for an unknown scheduler:\n%s", textOf(t, r))
 	}
 }
+
+func TestANewIngressMayLeadToArgoCD(t *testing.T) {
+	const ingress = `
+---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: ui, namespace: argocd},
+  spec: {defaultBackend: {service: {name: argocd-server, port: {number: 80}}}}}`
+	old := withArgo("", "", shop)
+	checkDeployments(t, []changeCase{
+		{name: "its server", old: old, present: withArgo("", "", shop+ingress), says: "which Argo CD's own installation usually has"},
+	})
+	checkFirstRun(t, "another Service", old, withArgo("", "", shop+with(ingress, "argocd-server", "argo-server")), true)
+}

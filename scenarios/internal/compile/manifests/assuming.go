@@ -80,6 +80,9 @@ func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string 
 	if m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old) {
 		return "it needs nodes that the old version does not use; check that your cluster has them"
 	}
+	if c.isOfArgoCD(m.Object) {
+		return "it needs " + m.Object.String() + ", which Argo CD's own installation usually has"
+	}
 	if creator, found := c.of(m.Object); found {
 		return "it needs " + m.Object.String() + "; check that " + creator.String() + " creates that"
 	}

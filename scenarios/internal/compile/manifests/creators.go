@@ -90,6 +90,15 @@ func (c creators) isNamedLikeWorkload(custom reports.Ref) bool {
 	})
 }
 
+// isOfArgoCD reports whether a missing object is the Service of Argo CD's server, in a namespace that has Applications.
+func (c creators) isOfArgoCD(missing reports.Ref) bool {
+	isBeside := func(u *gitops.Unit) bool {
+		return u.GetKind() == gitops.Application && u.GetNamespace() == missing.Namespace
+	}
+	isServer := missing.Kind == api.Services.Kind && missing.Name == "argocd-server"
+	return isServer && !c.old.has(missing) && slices.ContainsFunc(c.present.units(), isBeside)
+}
+
 func (c creators) candidatesFor(missing reports.Ref) (all []reports.Ref) {
 	switch missing.Kind {
 	case api.Secrets.Kind, api.ConfigMaps.Kind, api.Services.Kind:
