@@ -2,6 +2,7 @@ package project
 
 import (
 	"bytes"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,8 +23,9 @@ func (p *Project) FollowRenames(edits []scenarios.FileEdit) {
 		if found == "" || err != nil || isListed || IsRetired(renamed) {
 			continue
 		}
-		if p.Discover != nil && hasKustomization(found, edits) && !hasKustomization(p.Path(a.path), edits) {
-			continue // The entry cannot read it, and the search finds it as a new target.
+		gainsKustomization := hasKustomization(found, edits) && !hasKustomization(p.Path(a.path), edits)
+		if p.Discover != nil && (gainsKustomization || hasOldFiles(found, edits)) {
+			continue // The entry may be unable to read it, and the search finds its files.
 		}
 		p.absent[i].renamed = renamed
 		for n := range p.Targets {
@@ -37,6 +39,19 @@ func hasKustomization(folder string, edits []scenarios.FileEdit) bool {
 	return slices.ContainsFunc(edits, func(e scenarios.FileEdit) bool {
 		return filepath.Dir(e.Path) == folder && slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(e.Path))
 	})
+}
+
+// hasOldFiles reports whether a folder has files that the edits do not add.
+func hasOldFiles(folder string, edits []scenarios.FileEdit) (found bool) {
+	_ = filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error { // What cannot be read is not known to be old.
+		isAdded := func(e scenarios.FileEdit) bool { return e.Old == nil && e.Path == path }
+		if err == nil && !entry.IsDir() && !slices.ContainsFunc(edits, isAdded) {
+			found = true
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
 }
 
 // IsRetired matches the paths to which people move what they no longer deploy.
