@@ -79,6 +79,7 @@ func TestChangesWhoseHarmNoRunShows(t *testing.T) {
 	limit := func(amount string) string { return container("resources: {limits: {memory: " + amount + "}}") }
 	probe := func(fields string) string { return container("livenessProbe: {" + fields + "}") }
 	mount := func(path string) string { return container("volumeMounts: [{name: data, mountPath: " + path + "}]") }
+	ofPods := func(metadata string) string { return "spec: {template: {metadata: {" + metadata + "}}}" }
 	for _, c := range []struct{ kind, old, present, want string }{
 		{"Pod", limit("1Gi"), limit("512Mi"), "limits.memory: 512Mi"},
 		{"Pod", limit("512Mi"), limit("1Gi"), ""},
@@ -97,6 +98,10 @@ func TestChangesWhoseHarmNoRunShows(t *testing.T) {
 		{"Pod", "spec: {}", "spec: {hostNetwork: true}", "hostNetwork: true"},
 		{"Service", "spec: {type: LoadBalancer}", "spec: {type: ClusterIP}", "type: ClusterIP"},
 		{"Service", "spec: {type: ClusterIP}", "spec: {type: NodePort}", ""},
+		{"Deployment", ofPods("labels: {app: a}"), ofPods("labels: {app: a, mesh.io/inject: 'true'}"), "mesh.io/inject: (redacted)"},
+		{"Deployment", ofPods("labels: {app: a}"), ofPods("labels: {app: a, tier: b, app.kubernetes.io/version: v2}"), ""},
+		{"Deployment", ofPods("annotations: {checksum/config: a}"), ofPods("annotations: {checksum/config: b}"), ""},
+		{"Deployment", ofPods("annotations: {a: b, mesh.io/on: 'true'}"), ofPods("annotations: {a: b}"), "mesh.io/on (redacted) is removed"},
 		{"Ingress", "spec: {ingressClassName: a}", "spec: {ingressClassName: b}", "ingressClassName: b"},
 	} {
 		d := &Diff{Objects: Compare([]Document{document(t, c.kind, c.old)}, []Document{document(t, c.kind, c.present)})}

@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 
@@ -35,7 +36,22 @@ func isUntested(f Field) bool {
 			return u.mayHarm(f.Old, f.New)
 		}
 	}
-	return false
+	return foreignKeyOf(f) != ""
+}
+
+var (
+	// keyOfPods matches the labels and annotations of pods that belong to some product, and labels that ask for sidecars.
+	keyOfPods = regexp.MustCompile(`template\.metadata\.\w+\[([\w-]+\.[\w.-]+/[\w.-]+)\]$|metadata\.labels[.\[]([\w./-]*inject[\w-]*)\]?$`)
+	isOwnKey  = regexp.MustCompile(`^((app|kubectl)\.kubernetes\.io|helm\.sh)/`).MatchString
+)
+
+// foreignKeyOf returns the key of a label or annotation that a webhook or controller outside of Kubernetes may act on, or "".
+func foreignKeyOf(f Field) string {
+	match := keyOfPods.FindStringSubmatch(f.Path)
+	if match == nil || isOwnKey(match[1]) {
+		return ""
+	}
+	return match[1] + match[2]
 }
 
 func always(_, _ string) bool   { return true }
@@ -57,8 +73,9 @@ var lastKeys = regexp.MustCompile(`((limits|\w+Probe|hostPath|nfs|tcpSocket|grpc
 
 // nameOfUntested returns a short name such as "limits.memory", with the new value.
 func nameOfUntested(f Field) string {
+	name := cmp.Or(foreignKeyOf(f), lastKeys.FindString(f.Path))
 	if f.New == "" {
-		return lastKeys.FindString(f.Path) + " " + f.Old + " is removed"
+		return name + " " + f.Old + " is removed"
 	}
-	return fmt.Sprintf("%s: %s", lastKeys.FindString(f.Path), f.New)
+	return fmt.Sprintf("%s: %s", name, f.New)
 }
