@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
@@ -66,6 +67,8 @@ type plan struct {
 	// skipped are the objects that were left out because their kind is not served, and skippedKinds their kinds.
 	skipped      []string
 	skippedKinds []*api.ErrNotServed
+	// undefined are those of skippedKinds that the latest deployment has used. It must not define them afterwards.
+	undefined []*api.ErrNotServed
 	// customKinds are those of skippedKinds that are not built into Kubernetes.
 	customKinds []string
 	// accepted lists the kinds whose objects may be inactive.
@@ -235,13 +238,12 @@ func (p *plan) prepareSteps() error {
 	if err != nil {
 		return err
 	}
-	for i := range steps {
-		if steps[i].Unit != "" { // Whether its definitions come in time for other units shows in the run.
-			kubectl.ExpectDefinitions([]byte(steps[i].Manifest), p.resources)
-		}
-	}
 	var problems []error
 	for i := range steps {
+		if i == 0 || steps[i].Role == roles.Rest {
+			p.undefined = nil
+			p.expectDefinitions(steps[i:])
+		}
 		step := &plannedStep{Step: &steps[i]}
 		switch {
 		case step.After.Step != "":
@@ -264,6 +266,19 @@ func (p *plan) prepareSteps() error {
 		}
 	}
 	return errors.Join(format.OncePerRepetition(problems)...)
+}
+
+// expectDefinitions adds the kinds that the units of the first deployment among some steps define. Whether they come in time for other
+// units shows in the run. Those of a later deployment do not count yet.
+func (p *plan) expectDefinitions(steps []format.Step) {
+	for i, step := range steps {
+		if i > 0 && step.Role == roles.Rest {
+			return
+		}
+		if step.Unit != "" {
+			kubectl.ExpectDefinitions([]byte(step.Manifest), p.resources)
+		}
+	}
 }
 
 // acceptInactive finds the kinds that the scenario accepts. One that is not served must be that of an object that was

@@ -61,6 +61,7 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 			step.unserved = append(step.unserved, document)
 			p.skipped = append(p.skipped, fmt.Sprintf("%v (%s)", kind, file))
 			p.skippedKinds = append(p.skippedKinds, kind)
+			p.undefined = append(p.undefined, kind)
 			if !slices.Contains(p.customKinds, kind.Kind) && !isBuiltIn(kind.APIVersion) {
 				p.customKinds = append(p.customKinds, kind.Kind)
 			}
@@ -92,10 +93,10 @@ func (k Kubectl) prepare(p *plan, step *plannedStep) (operation, error) {
 		p.managedFields = p.managedFields || c.UsesManagedFields()
 	}
 	isDefined := func(e *api.ErrNotServed) bool { return kubectl.IsDefined(e, p.resources) }
-	if i := slices.IndexFunc(p.skippedKinds, isDefined); i >= 0 {
-		late := fmt.Errorf("this defines the kind %s, which an earlier command uses: the definition must come first", p.skippedKinds[i].Kind)
+	if i := slices.IndexFunc(p.undefined, isDefined); i >= 0 {
+		late := fmt.Errorf("this defines the kind %s, which an earlier command uses: the definition must come first", p.undefined[i].Kind)
 		problems = append(problems, p.problem(step.Line, step.Field+".kubectl", late))
-		p.skippedKinds = slices.DeleteFunc(p.skippedKinds, isDefined)
+		p.undefined = slices.DeleteFunc(p.undefined, isDefined)
 	}
 	if len(problems) == 0 && stdin != nil && !used {
 		return nil, p.problem(step.ManifestLine, step.Field+".manifest", errors.New("no command reads it with -f -"))
