@@ -4,13 +4,17 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"path"
 	"reflect"
 	"slices"
+
+	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -33,7 +37,7 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 		before = searchIn(ctx, b, c.Old, old.Targets, p.Discover.Except)
 		given = before.carriedInto(p, old)
 	}
-	after := searchIn(ctx, b, c.Present, given, p.Discover.Except)
+	after := searchIn(ctx, b, c.withoutIncomplete(ctx), given, p.Discover.Except)
 	c.addBroken(ctx, before, after)
 	after.dropPartsOfIncomplete(ctx)
 	p.Targets = nil
@@ -52,6 +56,22 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 		}
 	}
 	return notes
+}
+
+// withoutIncomplete returns the present version, in which a new kustomization is unreadable if it lacks an ignored file.
+// No old version would excuse that.
+func (c Change) withoutIncomplete(ctx context.Context) *Tree {
+	present := *c.Present
+	present.Load = func(t *project.Target) (scenarios.Outline, error) {
+		outline, err := c.Present.Load(t)
+		wasThere := func(name string) bool { return c.Old.has(path.Join(t.Kustomize[0], name)) }
+		isNew := len(t.Kustomize) == 1 && !slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), wasThere)
+		if isNew && lacksIgnoredFile(ctx, err) {
+			return scenarios.Outline{}, err
+		}
+		return outline, err
+	}
+	return &present
 }
 
 // addBroken makes targets of unreadable new kustomizations, and of the folders without a workload that the change has made unreadable.

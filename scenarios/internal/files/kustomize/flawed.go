@@ -2,8 +2,13 @@ package kustomize
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/api/types"
@@ -12,8 +17,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
-// WithoutFlaws returns a Read with which a kustomization lacks the missing resources and unreadable documents that a ledger excuses.
-// It returns nil if there are none.
+// WithoutFlaws returns a Read with which a kustomization lacks the missing resources, unreadable documents and generators without files
+// that a ledger excuses. It returns nil if there are none.
 func WithoutFlaws(read folders.Read, folder string, ledger *flaws.Ledger) folders.Read {
 	if ledger == nil {
 		return nil
@@ -47,6 +52,10 @@ func (s *salvager) visitFolder(folder string) {
 		return
 	}
 	k.FixKustomization()
+	if s.dropsGenerators(&k, folder) {
+		k.MetaData = cmp.Or(k.MetaData, &types.ObjectMeta{Name: "edited"}) // The library refuses an empty kustomization.
+		s.replaced[f.path], _ = json.Marshal(k)                            // It has been decoded.
+	}
 	for _, entry := range slices.DeleteFunc(slices.Concat(k.Resources, k.Components), isRemote) {
 		path := s.pathOf(folder, entry)
 		if s.seen[path] {
@@ -59,6 +68,37 @@ func (s *salvager) visitFolder(folder string) {
 			s.visitFile(path)
 		}
 	}
+}
+
+// dropsGenerators removes the generators whose files are missing and excused, and reports whether there are any. Such files usually
+// have secrets, and are kept out of git.
+func (s *salvager) dropsGenerators(k *types.Kustomization, folder string) bool {
+	before := len(k.SecretGenerator) + len(k.ConfigMapGenerator)
+	k.SecretGenerator = slices.DeleteFunc(k.SecretGenerator, func(g types.SecretArgs) bool {
+		return s.lacksFiles(g.KvPairSources, folder)
+	})
+	k.ConfigMapGenerator = slices.DeleteFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool {
+		return s.lacksFiles(g.KvPairSources, folder)
+	})
+	return len(k.SecretGenerator)+len(k.ConfigMapGenerator) < before
+}
+
+// lacksFiles reports whether a generator has missing files, all of which are excused.
+func (s *salvager) lacksFiles(sources types.KvPairSources, folder string) (lacks bool) {
+	entries := slices.Clone(sources.EnvSources)
+	for _, source := range sources.FileSources {
+		entries = append(entries, source[strings.Index(source, "=")+1:]) // It may begin with a key.
+	}
+	for _, entry := range slices.DeleteFunc(entries, isRemote) {
+		path := s.pathOf(folder, entry)
+		if _, err := s.files.ReadFile(path); errors.Is(err, fs.ErrNotExist) {
+			if !s.ledger.Excuses(flaws.Flaw{File: outside(path), Err: err}) {
+				return false
+			}
+			lacks = true
+		}
+	}
+	return lacks
 }
 
 func (s *salvager) visitFile(path string) {
