@@ -177,7 +177,8 @@ func (d *discovery) mapSources(c *candidate) bool {
 		return false
 	}
 	r := d.read(&mapped)
-	if len(r.files) <= len(c.files) {
+	confirmsGuess := len(r.files) == len(c.files) && len(r.outline.Sources) < len(c.outline.Sources) && c.err != nil
+	if len(r.files) <= len(c.files) && !confirmsGuess {
 		return false
 	}
 	c.Target = mapped

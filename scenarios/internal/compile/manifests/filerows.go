@@ -63,8 +63,8 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: r.present.groups[held].unapplied})
 		return rows
 	}
-	if mayConfigure && slices.ContainsFunc(readers, func(g group) bool { return g.isSkipped && (g.unit == nil || !g.unit.SetAside) }) {
-		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: partSkipped})
+	if reason := whySkipped(readers); mayConfigure && reason != "" {
+		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: reason})
 		return rows
 	}
 	if e.Old != nil && alone.NotJudged != "" && slices.ContainsFunc(readers, r.isRepaired) {
@@ -119,6 +119,19 @@ func (r *comparer) addUnblocked(edits []diff.Edit) {
 }
 
 const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
+
+// whySkipped returns the reason for a file that a skipped group reads, or "".
+func whySkipped(readers []group) (reason string) {
+	for _, g := range readers {
+		switch {
+		case g.unit != nil && g.unit.LacksParameters():
+			reason = "it may configure Applications of " + unitRef(g.unit).String() + ", whose generator needs inputs from outside"
+		case g.isSkipped && (g.unit == nil || !g.unit.SetAside):
+			return partSkipped
+		}
+	}
+	return reason
+}
 
 func unlists(e diff.Edit, name string) bool {
 	return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))

@@ -34,7 +34,9 @@ func (f *follower) applicationSet(u *Unit) (all []Object, err error) {
 	}
 	for _, g := range spec.Generators {
 		sets, err := generation{f, u, &spec}.parameters(g, nil)
-		if err != nil && !errors.Is(err, errSkipped) {
+		if errors.Is(err, errSkipped) {
+			f.readPossibleValues(u, spec.templateOf(g))
+		} else if err != nil {
 			return nil, u.Problem("spec.generators", "%v", err)
 		}
 		for _, parameters := range sets {

@@ -230,9 +230,9 @@ type follower struct {
 	assumed  map[Reference]bool
 	searched folderIndex
 	flux     installation
-	// needs, guesses and refused are for the flags that get past the problems.
+	// needs, guessed and refused are for the flags that get past the problems. guessed has keys of Sources.
 	needs       map[string]need
-	guesses     []string
+	guessed     []string
 	refused     []Reference
 	conditional []conditional
 	warnings    warningList

@@ -35,6 +35,9 @@ func (f *follower) skip(u *Unit, part string) error {
 	return errSkipped
 }
 
+// LeftOut names what the flags leave out of a unit.
+func (u *Unit) LeftOut() []string { return u.leftOut }
+
 // leaveOut does without something that is not available. That is an error of the whole run, unless the flags allow it.
 func (f *follower) leaveOut(u *Unit, what string, mappable bool) error {
 	if slices.Contains(f.Skip, Remote) || slices.Contains(f.Skip, what) {
@@ -110,7 +113,10 @@ func Advice(units []*Unit, remote bool) error {
 		return nil
 	}
 	f := units[0].follower
-	flags := slices.Clone(f.guesses)
+	var flags []string
+	for _, address := range f.guessed {
+		flags = append(flags, "--source "+quote(address+"="+f.Sources[address]))
+	}
 	if (remote || len(f.needs) > 0) && !slices.Contains(f.Skip, Remote) {
 		flags = append(flags, "--skip-source "+Remote)
 	}

@@ -19,7 +19,8 @@ func (u *Unit) Cluster() (name string, isLeftOut bool) {
 func (u *Unit) UnmappedSources() map[string][]string {
 	lacking := map[string][]string{}
 	for _, s := range u.namedSources() {
-		isUndefined := u.Skipped && s.url == "" && !s.isBootstrap
+		isGuessed := slices.Contains(u.follower.guessed, s.address())
+		isUndefined := (u.Skipped || isGuessed) && s.url == "" && !s.isBootstrap
 		if s.chart == "" && (isUndefined || slices.Contains(u.leftOut, s.address())) {
 			lacking[s.address()] = append(lacking[s.address()], s.path)
 		}

@@ -128,7 +128,7 @@ func (f *follower) guess(u *Unit, s source) bool {
 		return false
 	}
 	f.Sources[s.address()] = root
-	f.guesses = append(f.guesses, "--source "+quote(s.address()+"="+root))
+	f.guessed = append(f.guessed, s.address())
 	problem := u.Problem("spec", "its source %s is not known to be this checkout, which has the folder %s", s.address(), s.path)
 	if s.url == "" && !s.isBootstrap {
 		problem = u.Fails(missingError{problem, Reference{s.object.Kind, s.object.Namespace, s.object.Name}})
