@@ -108,6 +108,15 @@ func rulesOf(store *cluster.Store) string {
 // has reports whether the baseline has a workload. It accepts nil.
 func (b *baseline) has(w *Workload) bool { return b != nil && b.workloads[w.Name] != nil }
 
+// isComparable is has, except for a single replica that gets its first volume for one node. That cannot fare as it did without the volume.
+func (b *baseline) isComparable(w *Workload) bool {
+	if !b.has(w) {
+		return false
+	}
+	old := b.workloads[w.Name]
+	return !b.sameNodes || old.Replicas != 1 || w.Replicas != 1 || len(old.storage) > 0 || len(w.storage) == 0
+}
+
 // servedInRollOut reports whether a single replica was replaced without an outage in the baseline.
 func (b *baseline) servedInRollOut(w *Workload) bool {
 	victims := victimsOf(b.trials(), w.Name, RollOut)

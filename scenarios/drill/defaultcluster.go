@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -52,6 +53,16 @@ func lacksRoom(run *reports.Report) bool {
 	return slices.ContainsFunc(run.Findings(), func(f reports.Finding) bool {
 		return f.Cause != nil && f.Cause.Kind == reports.CauseScheduling && f.Cause.Reason == corev1.PodReasonUnschedulable
 	})
+}
+
+// roomMatters reports whether pods of a first run have lacked resources, or have found nodes in a larger cluster. first may be nil.
+func roomMatters(first *reports.Report, larger *Result) bool {
+	if first == nil || !lacksRoom(first) {
+		return false
+	}
+	again := cmp.Or(larger.NotReady, larger.PartlyReady)
+	lacksResources := func(f reports.Finding) bool { return f.Cause != nil && f.Cause.Field == requestsField }
+	return again == nil || !lacksRoom(again) || slices.ContainsFunc(first.Findings(), lacksResources)
 }
 
 // enlarge gives each pool of the default cluster a number of larger nodes. The Nodes of stubs, which have names, only get larger.

@@ -72,7 +72,7 @@ func (w *weakness) fails() bool { return !w.excused && !w.warns }
 func (d *drill) judgeVictim(t *Trial, v *Victim, blockers []Blocker) {
 	w, o := d.inventory.workloads[d.inventory.index[v.Workload]], &v.Outcome
 	spot := t.Kind == PoolLoss && d.pools[t.Target].Spot
-	byConstruction, existed := !spot && (t.Total || t.Kind == PoolLoss), d.baseline.has(w)
+	byConstruction, existed := !spot && (t.Total || t.Kind == PoolLoss), d.baseline.isComparable(w)
 	all := diagnose(w, t, o, blockers)
 	if existed && !byConstruction && d.baseline.newlyNeedsRepair(w, t.Kind, o) {
 		all = append(all, weakness{workload: w, outcome: o, harm: HarmDegraded, root: root{kind: CauseNeedsRepair}, code: CodeNotRecovered})

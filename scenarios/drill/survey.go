@@ -56,7 +56,7 @@ func (d *drill) survey(ctx context.Context) error {
 		d.keepOldVolumes(failed)
 	} else if failed != nil && !d.secondNodes && d.options.change == nil { // The commands in a report look at the cluster that run has.
 		*d, d.enlargedRun = small, failed
-	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); first != nil && nodes > 0 && lacksRoom(first) {
+	} else if first := cmp.Or(small.result.NotReady, small.result.PartlyReady); nodes > 0 && roomMatters(first, d.result) {
 		if d.secondNodes {
 			nodes = d.result.Nodes
 		}
