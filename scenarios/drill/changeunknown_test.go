@@ -207,7 +207,120 @@ func TestANewIngressMayLeadToArgoCD(t *testing.T) {
   spec: {defaultBackend: {service: {name: argocd-server, port: {number: 80}}}}}`
 	old := withArgo("", "", shop)
 	checkDeployments(t, []changeCase{
-		{name: "its server", old: old, present: withArgo("", "", shop+ingress), says: "which Argo CD's own installation usually has"},
+		{name: "its server", old: old, present: withArgo("", "", shop+ingress), says: "installed outside of the manifests"},
 	})
 	checkFirstRun(t, "another Service", old, withArgo("", "", shop+with(ingress, "argocd-server", "argo-server")), true)
+}
+
+func TestAMisspelledGroupOfAnOldKindIsAnError(t *testing.T) {
+	for group, isError := range map[string]bool{"exampel.com": true, "widgets.io": false} {
+		_, err := changeOfKustomizations(t, kustomized(shop+widget), kustomized(shop+with(widget, "example.com", group)))
+		if (err != nil) != isError || isError && !strings.Contains(err.Error(), "did you mean example.com?") {
+			t.Errorf("%s: got %v, want an error: %t", group, err, isError)
+		}
+	}
+}
+
+func TestANewRemoteBaseMayCreateANamespace(t *testing.T) {
+	withBase := func(text string) tree {
+		return tree{"kustomization.yaml": "resources: [app.yaml, 'https://example.com/board.yaml']", "app.yaml": text}
+	}
+	in := func(namespace string) string {
+		return shop + with(settings, "namespace: default", "namespace: "+namespace)
+	}
+	for name, c := range map[string]struct {
+		old, present tree
+		fails        bool
+	}{
+		"new base":             {old: kustomized(shop), present: withBase(in("board"))},
+		"old base":             {old: withBase(shop), present: withBase(in("board")), fails: true},
+		"no base":              {old: kustomized(shop), present: kustomized(in("board")), fails: true},
+		"misspelled namespace": {old: kustomized(shop), present: withBase(in("defualt")), fails: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			change, err := changeOfKustomizations(t, c.old, c.present)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := drillChange(t, change, Options{Skip: allBut()})
+			if text := textOf(t, r); r.Failed() != c.fails || !c.fails && !strings.Contains(text, "remote base") {
+				t.Errorf("want a failure: %t\n%s", c.fails, text)
+			}
+		})
+	}
+}
+
+func TestAGeneratorWithoutItsFilesIsSetAside(t *testing.T) {
+	reads := with(shop, "env: []", "env: [{name: A, valueFrom: {secretKeyRef: {name: login, key: a}}}]")
+	generating := func(file, text string) tree {
+		return tree{"kustomization.yaml": "{resources: [app.yaml], secretGenerator: [{name: login, envs: [" + file + "]}]}", "app.yaml": text}
+	}
+	change, err := changeOfKustomizations(t, generating("login.env", reads), generating("login.env", with(reads, "web:1", "web:2")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := drillChange(t, change, Options{Skip: allBut()})
+	if text := textOf(t, r); r.Failed() || !strings.Contains(text, "judged 1 of 1 changed object") || !strings.Contains(text, "login.env") {
+		t.Errorf("want a judged workload, and the name of the file:\n%s", text)
+	}
+	if _, err := changeOfKustomizations(t, generating("login.env", reads), generating("other.env", reads)); err == nil {
+		t.Error("another missing file is no error")
+	}
+}
+
+func TestAChangeMayAddTheDefinitionOfAnOldKind(t *testing.T) {
+	const monitor = "\n---\n{apiVersion: monitoring.coreos.com/v1, kind: PodMonitor, metadata: {name: w}, spec: {selector: {}}}"
+	const definition = `
+---
+{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: widgets.example.com},
+  spec: {group: example.com, scope: Namespaced, names: {kind: Widget, plural: widgets}, versions: [{name: v1, served: true, storage: true,
+    schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}`
+	ofMonitor := with(definition, "example.com", "monitoring.coreos.com", "Widget", "PodMonitor", "widgets", "podmonitors")
+	checkFirstRun(t, "kind of an add-on", withArgo("", "", shop+monitor), withArgo("", "", shop+monitor+ofMonitor), false)
+	checkFirstRun(t, "unknown kind", withArgo("", "", shop+widget), withArgo("", "", shop+widget+definition), false)
+}
+
+func TestAWorkloadThatIsScaledUpMayHaveItsSecret(t *testing.T) {
+	reads := func(name string) string { return with(shop, "env: []", "envFrom: [{secretRef: {name: "+name+"}}]") }
+	old := with(reads("login"), "replicas: 3", "replicas: 0")
+	backToZero := []string{"defect going-back-fails"}
+	checkDeployments(t, []changeCase{
+		{name: "same Secret", old: plain(old), present: plain(reads("login")), want: backToZero, says: "check that it exists"},
+	})
+	checkFirstRun(t, "other Secret", plain(old), plain(reads("token")), true)
+}
+
+func TestAChangeMayUseSoftwareThatIsInstalledElsewhere(t *testing.T) {
+	route := func(namespace, service string) string {
+		return "\n---\n{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: ui, namespace: " + namespace + "},\n" +
+			"  spec: {defaultBackend: {service: {name: " + service + ", port: {number: 80}}}}}"
+	}
+	in := func(namespace string) string { return with(settings, "namespace: default", "namespace: "+namespace) }
+	const reason = "installed outside of the manifests"
+	checkDeployments(t, []changeCase{
+		{name: "system", old: plain(shop), present: plain(shop + route("kube-system", "hubble-ui")), says: reason},
+		{name: "Flux", old: withFlux(pruning, shop), present: withFlux(pruning, shop+route("flux-system", "webhook-receiver")), says: reason},
+		{name: "operator", old: plain(shop + widget), present: plain(shop + widget + in("example-system")), says: reason},
+	})
+	checkFirstRun(t, "Service of another namespace", plain(shop), plain(shop+route("kube-system", "web")), true)
+	checkFirstRun(t, "Service beside a workload", plain(shop), plain(shop+route("default", "hubble-ui")), true)
+	checkFirstRun(t, "other namespace", plain(shop+widget), plain(shop+widget+in("other-system")), true)
+}
+
+func TestAChangeMayShowWhereItsSecretComesFrom(t *testing.T) {
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	creating := func(name string) tree {
+		return plain(reads + "\n# kubectl create secret generic " + name + " --from-literal=a=b")
+	}
+	source := func(annotations string) tree {
+		return plain(reads + "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: kube-system, annotations: {" +
+			annotations + "}}}")
+	}
+	checkDeployments(t, []changeCase{
+		{name: "command", old: plain(shop), present: creating("login"), says: "seems to leave to a command"},
+		{name: "copy", old: plain(shop), present: source("kubed.appscode.com/sync: ''"), says: "check that secret/kube-system/login creates"},
+	})
+	checkFirstRun(t, "command for another one", plain(shop), creating("log-in"), true)
+	checkFirstRun(t, "wrong namespace", plain(shop), source(""), true)
 }

@@ -62,3 +62,32 @@ func TestASingleNewReplicaMayHaveALocalVolume(t *testing.T) {
 		t.Errorf("want only a defect:\n%s", text)
 	}
 }
+
+func TestAMissingLabelIsNoLackOfRoom(t *testing.T) {
+	r := drillChange(t, changeOfTrees(t, plain(shop), plain(onNodes(shop, "pool: batch"))), Options{Skip: allBut()})
+	if text := textOf(t, r); !r.Failed() || strings.Contains(text, "do not fit on the default cluster") {
+		t.Errorf("want a failure, and no warning about room:\n%s", text)
+	}
+}
+
+func TestAPinnedWorkloadMayMoveToAnotherNode(t *testing.T) {
+	on := func(node string) tree {
+		return plain(onNodes(with(shop, "replicas: 3", "replicas: 1"), "kubernetes.io/hostname: "+node))
+	}
+	checkDeployments(t, []changeCase{{name: "other name", old: on("server"), present: on("nas"), says: "check that your cluster has them"}})
+	checkFirstRun(t, "misspelled name", on("server"), on("sevrer"), true)
+}
+
+func TestASkippedPluginMayProvideDevices(t *testing.T) {
+	needy := with(shop, "env: []", "resources: {limits: {example.com/gpu: 1}}")
+	beside := func(unit, text string) tree {
+		all := withFlux(pruning, text)
+		all["app.yaml"] += "---\n{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: " + unit +
+			", namespace: flux-system},\n  spec: {interval: 1m, prune: true, suspend: true, sourceRef: {kind: GitRepository, name: shop}}}"
+		return all
+	}
+	checkDeployments(t, []changeCase{
+		{name: "plugin", old: beside("gpu-operator", shop), present: beside("gpu-operator", needy), says: "check that your cluster has them"},
+	})
+	checkFirstRun(t, "no plugin", beside("other", shop), beside("other", needy), true)
+}

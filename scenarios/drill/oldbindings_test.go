@@ -1,6 +1,10 @@
 package drill
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+)
 
 func TestOldClaimsAreBoundToTheVolumesThatTheyName(t *testing.T) {
 	const volume = `
@@ -29,4 +33,42 @@ func TestANewClaimMayNameAProvisionedVolume(t *testing.T) {
 		{name: "provisioned", old: plain(shop), present: naming("pvc-40c3f449-0000-4d7f-83ec-0912076a2d7b"), says: "check that it exists"},
 	})
 	checkFirstRun(t, "other name", plain(shop), naming("disk"), true)
+}
+
+func TestAChangeMayAddTheManifestOfAnExistingClaim(t *testing.T) {
+	whole := with(withSharedClaim(shop, "data"), "1Gi", "7Gi")
+	documents := slices.DeleteFunc(strings.Split(whole, "\n---"), func(text string) bool {
+		return strings.Contains(text, "kind: PersistentVolumeClaim")
+	})
+	old := strings.Join(documents, "\n---")
+	const reason = "it is assumed to exist already"
+	checkDeployments(t, []changeCase{
+		{name: "plain", old: plain(old), present: plain(whole), says: reason},
+		{name: "other class", old: plain(old), present: plain(with(whole, "{accessModes", "{storageClassName: nas, accessModes")), says: reason},
+		{name: "Flux", old: withFlux(pruning, old), present: withFlux(pruning, whole), says: reason},
+	})
+}
+
+func TestAChangeMayWriteDownWhatTheClusterHasFilledIn(t *testing.T) {
+	old := with(withSharedClaim(shop, "data"), "ReadWriteMany", "ReadWriteOnce", "replicas: 3", "replicas: 1")
+	setting := func(field string) string { return with(old, "{accessModes", "{"+field+", accessModes") }
+	const reason = "unless your cluster has filled in the same one"
+	checkDeployments(t, []changeCase{
+		{name: "class", old: plain(old), present: plain(setting("storageClassName: nas")), says: reason},
+		{name: "volume", old: withArgo("", "", old), present: withArgo("", "", setting("volumeName: disk")), says: reason},
+	})
+	const class = "\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: nas}, provisioner: ebs.csi.aws.com}"
+	checkFirstRun(t, "class that is no default", plain(old+class), plain(setting("storageClassName: nas")+class), true)
+	checkFirstRun(t, "other class", plain(setting("storageClassName: nas")), plain(setting("storageClassName: san")), true)
+	checkFirstRun(t, "no class", plain(old), plain(setting("storageClassName: ''")), true)
+}
+
+func TestTheDefaultClassMayHaveSharedVolumes(t *testing.T) {
+	const class = `
+---
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: ebs.csi.aws.com,
+  metadata: {name: disks, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}}`
+	added := "\n---" + with(withSharedClaim(shop, "files"), "web", "other")
+	checkDeployments(t, []changeCase{{name: "unknown class", old: plain(shop), present: plain(shop + added), says: "for several nodes"}})
+	checkFirstRun(t, "class of disks", plain(shop+class), plain(shop+class+added), true)
 }

@@ -76,3 +76,27 @@ func TestTheDriverOfAnOldClassExists(t *testing.T) {
 	checkFirstRun(t, "old class", plain(shop+class), plain(shop+class+added), false)
 	checkFirstRun(t, "new class", plain(shop), plain(shop+class+added), true)
 }
+
+func TestAReplicaWithItsFirstVolumeCountsAsNew(t *testing.T) {
+	single := with(shop, "replicas: 3", "replicas: 1")
+	stored := with(withSharedClaim(single, "files"), "ReadWriteMany", "ReadWriteOnce")
+	const class = "\n---\n{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: own}, provisioner: ebs.csi.aws.com}"
+	for name, c := range map[string]struct {
+		old, present string
+		fails        bool
+	}{
+		"Recreate":            {single, with(stored, "replicas: 1", "replicas: 1\n  strategy: {type: Recreate}"), false},
+		"class of k3s":        {single, with(stored, "{accessModes", "{storageClassName: local-path, accessModes"), false},
+		"unknown class":       {single, with(stored, "{accessModes", "{storageClassName: fast, accessModes"), true},
+		"roll-out that hangs": {single, with(stored, "{accessModes", "{storageClassName: own, accessModes") + class, true},
+		"fewer replicas":      {shop, stored, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: allBut(NodeLoss, RollOut)})
+			if r.Failed() != c.fails {
+				t.Errorf("want a failure: %t\n%s", c.fails, textOf(t, r))
+			}
+		})
+	}
+}

@@ -1,7 +1,6 @@
 package manifests
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -16,7 +15,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
 // learner extends what is known by the findings of a run of the old version. Its methods report whether they have added anything.
@@ -57,7 +55,9 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 	}
 	creators := v.creators()
 	missing = slices.DeleteFunc(missing, func(m reports.Missing) bool { return v.excuseFor(m, before, creators) == "" })
-	if !anyOf(k.confirmRefusals(refused), k.addParts(before, v.present.in), k.addExisting(missing...), k.excuseImages(before, findings)) {
+	addedVolumes := v.present.scenario.DefaultNodes && (&learner{known: k, findings: findings, present: v.present.in}).addSharedVolumes()
+	addedObjects := anyOf(k.addParts(before, v.present.in), k.addExisting(missing...))
+	if !anyOf(addedVolumes, addedObjects, k.confirmRefusals(refused), k.excuseImages(before, findings)) {
 		return nil, nil
 	}
 	for _, m := range missing {
@@ -66,27 +66,6 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 		}
 	}
 	return v.knowing(*k)
-}
-
-// excuseFor returns why the users of a missing object are not judged, or "" if they fail.
-func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string {
-	isAccounted := isAccountedFor(m, old)
-	if isAccounted && m.Object.Namespace == "" || isProvisioned(m.Object) && !old.provided()[m.Object] {
-		return "it needs " + m.Object.String() + ", which is not in the manifests; check that it exists"
-	}
-	if isAccounted || v.present.in.mayBeFilled(m.Object) || v.present.in.mayEncrypt(m.Object, old) {
-		return "it needs " + m.Object.String() + ", whose contents are not known"
-	}
-	if m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old) {
-		return "it needs nodes that the old version does not use; check that your cluster has them"
-	}
-	if c.isOfArgoCD(m.Object) {
-		return "it needs " + m.Object.String() + ", which Argo CD's own installation usually has"
-	}
-	if creator, found := c.of(m.Object); found {
-		return "it needs " + m.Object.String() + "; check that " + creator.String() + " creates that"
-	}
-	return ""
 }
 
 // Tolerating returns versions in which some objects need not become ready, and are not judged. It returns nil if they are so already.
@@ -105,20 +84,6 @@ func (v *Versions) Tolerating(objects []reports.Ref, reason string) *Versions {
 	return &next
 }
 
-// mayBeFilled reports whether a Secret has the name of an object of an unknown operator for secrets, which then decides its keys.
-func (in *inputs) mayBeFilled(ref reports.Ref) bool {
-	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.skipped, func(s skippedObject) bool {
-		meta := fields(s.raw).at("metadata")
-		return isForSecrets(s.kind.Kind) && meta.text("name") == ref.Name && cmp.Or(meta.text("namespace"), ref.Namespace) == ref.Namespace
-	})
-}
-
-// mayEncrypt reports whether a Secret may be in a new or changed file that is wholly encrypted.
-func (in *inputs) mayEncrypt(ref reports.Ref, old *inputs) bool {
-	hasOne := func(u *gitops.Unit) bool { return u.HasNewOpaque(u.Among(old.units())) }
-	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.units(), hasOne)
-}
-
 // MayBeOfUpgrade reports whether a finding is about something missing, or about a hook that an installation does not run.
 func (v *Versions) MayBeOfUpgrade(f reports.Finding) bool {
 	isOfStep := f.Code == reports.CodeStepFailed && len(f.Objects) == 1
@@ -127,7 +92,7 @@ func (v *Versions) MayBeOfUpgrade(f reports.Finding) bool {
 
 // AssumingUpgrade is like Assuming for the findings of an upgrade of the old version to itself. Only those of MayBeOfUpgrade count.
 func (v *Versions) AssumingUpgrade(findings []reports.Finding) (*Versions, error) {
-	l := &learner{known: v.known.clipped(), findings: findings}
+	l := &learner{known: v.known.clipped(), findings: findings, present: v.present.in}
 	if l.addMissing() {
 		return v.knowing(*l.known)
 	}
@@ -191,7 +156,7 @@ func (l *learner) addMissing() bool {
 	for _, f := range l.findings {
 		all = append(all, f.Missing...)
 	}
-	return l.addExisting(all...)
+	return l.addExisting(l.withAdopted(all)...)
 }
 
 // addNamespaces adds those that a step has not found. One that the manifests create too late is created first.
@@ -231,12 +196,13 @@ func (l *learner) lackedNamespaces(f reports.Finding) (names []string) {
 	return names
 }
 
-func (l *learner) addNeeds(all []*needs.Need) bool {
-	var missing []reports.Missing
+func (l *learner) addNeeds(all []*needs.Need) bool { return l.addExisting(missingOf(all)...) }
+
+func missingOf(all []*needs.Need) (missing []reports.Missing) {
 	for _, n := range all {
 		missing = append(missing, reports.Missing{Object: refOf(n.Object), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
 	}
-	return l.addExisting(missing...)
+	return missing
 }
 
 // addWebhooks sets aside the configuration of a webhook that is in the way, instead of all the objects that it checks.

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 )
 
 // A claim of the old version is bound to the volume that it names. An installation on the default cluster may end otherwise.
@@ -20,6 +21,8 @@ type bindings struct {
 	defaultClass *string
 	// owners has the claim of each volume that another claim could take first.
 	owners map[string]reports.Ref
+	// filled take those fields out of claims that the change sets, and that the cluster may have filled in with the same values.
+	filled []adaptation
 }
 
 // addBindings reports whether it has added anything.
@@ -76,6 +79,9 @@ func isDefaultClass(o api.Object) bool {
 func (b bindings) adaptationsOf(o api.Object) []adaptation {
 	switch o := o.(type) {
 	case *corev1.PersistentVolumeClaim:
+		if filled := b.filledOf(o); len(filled) > 0 {
+			return filled
+		}
 		if b.defaultClass != nil && o.Spec.VolumeName != "" && o.Spec.StorageClassName == nil {
 			return []adaptation{{ref: refOf(o), key: "storageClassName", deployed: jsonOf(*b.defaultClass)}}
 		}
@@ -93,4 +99,23 @@ var provisionedName = regexp.MustCompile(`^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9
 // isProvisioned reports whether a volume is named after the UID of a claim. A provisioner has created it, so manifests seldom have it.
 func isProvisioned(ref reports.Ref) bool {
 	return ref.Kind == api.PersistentVolumes.Kind && provisionedName.MatchString(ref.Name)
+}
+
+// addSharedVolumes adds volumes for the unbound claims of the present version that several nodes use, if their class is unknown.
+// Only the default class of the simulation is known to refuse them.
+func (l *learner) addSharedVolumes() bool {
+	if slices.ContainsFunc(objectsIn(l.present.withPlatform()), isDefaultClass) {
+		return false
+	}
+	isShared := func(mode corev1.PersistentVolumeAccessMode) bool {
+		return mode == corev1.ReadWriteMany || mode == corev1.ReadOnlyMany
+	}
+	var volumes []*needs.Need
+	for _, c := range slices.Concat(l.present.provisionedClaims()...) {
+		if c.Spec.StorageClassName == nil && claims.Class(c) == "" && slices.ContainsFunc(c.Spec.AccessModes, isShared) && l.isNamed(c) {
+			volumes = append(volumes, needs.VolumeOf(c))
+			l.doubts = appendNew(l.doubts, doubt{refOf(c), "check that the default class of your cluster has volumes for several nodes"})
+		}
+	}
+	return l.addNeeds(volumes)
 }

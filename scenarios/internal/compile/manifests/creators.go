@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -8,7 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
@@ -69,7 +69,7 @@ func (c creators) of(missing reports.Ref) (creator reports.Ref, found bool) {
 	mustBeNew := c.old.has(missing) || slices.ContainsFunc(c.unneeded, isAlike)
 	for _, ref := range c.candidatesFor(missing) {
 		if !mustBeNew || !c.old.has(ref) {
-			return ref, !c.isInEditedFile(missing)
+			return ref, ref.Kind == missing.Kind || !c.isInEditedFile(missing) // A copy has the kind and the name of its source.
 		}
 	}
 	return creator, false
@@ -77,10 +77,7 @@ func (c creators) of(missing reports.Ref) (creator reports.Ref, found bool) {
 
 // isInEditedFile reports whether the change has a manifest for an object, although that is not deployed.
 func (c creators) isInEditedFile(ref reports.Ref) bool {
-	return slices.ContainsFunc(c.edits, func(e diff.Edit) bool {
-		objects, _ := gitops.Parse(folders.File{Path: e.Path, Data: e.Present}, false) // Other files have no objects.
-		return slices.ContainsFunc(objects, func(o gitops.Object) bool { return o.GetKind() == ref.Kind && o.GetName() == ref.Name })
-	})
+	return slices.ContainsFunc(c.edits, func(e diff.Edit) bool { return hasManifestOf(e, ref) })
 }
 
 // isNamedLikeWorkload reports whether a workload has the name of a custom object.
@@ -90,19 +87,13 @@ func (c creators) isNamedLikeWorkload(custom reports.Ref) bool {
 	})
 }
 
-// isOfArgoCD reports whether a missing object is the Service of Argo CD's server, in a namespace that has Applications.
-func (c creators) isOfArgoCD(missing reports.Ref) bool {
-	isBeside := func(u *gitops.Unit) bool {
-		return u.GetKind() == gitops.Application && u.GetNamespace() == missing.Namespace
-	}
-	isServer := missing.Kind == api.Services.Kind && missing.Name == "argocd-server"
-	return isServer && !c.old.has(missing) && slices.ContainsFunc(c.present.units(), isBeside)
-}
-
 func (c creators) candidatesFor(missing reports.Ref) (all []reports.Ref) {
 	switch missing.Kind {
 	case api.Secrets.Kind, api.ConfigMaps.Kind, api.Services.Kind:
 		for _, d := range c.present.all {
+			if mayBeCopied(d, missing) {
+				all = append(all, d.Ref)
+			}
 			if c.present.tools[d.Ref] || !isOfOperator(d.Ref) || !mayCreate(d, missing) {
 				continue
 			}
@@ -136,6 +127,16 @@ func mayCreate(d diff.Document, missing reports.Ref) bool {
 		return true
 	}
 	return isForSecrets(d.Ref.Kind) && missing.Kind == api.Secrets.Kind && fields(d.Content).at("spec").has(missing.Name)
+}
+
+// asksForCopies matches the annotations of Reflector, kubernetes-replicator and Config Syncer.
+var asksForCopies = regexp.MustCompile(`/reflection-auto-enabled":"true|mittwald\.de/replicate-to|kubed\.appscode\.com/sync`).Match
+
+// mayBeCopied reports whether an object in another namespace has or names a missing one, and asks for copies of it.
+func mayBeCopied(d diff.Document, missing reports.Ref) bool {
+	isNamed := d.Ref.Name == missing.Name || fields(d.Content).at("spec").text("secretName") == missing.Name
+	isSource := d.Ref.Kind == missing.Kind || d.Ref.Group != "" && missing.Kind == api.Secrets.Kind
+	return isNamed && isSource && d.Ref.Namespace != missing.Namespace && asksForCopies(jsonOf(d.Content))
 }
 
 func isForSecrets(kind string) bool {

@@ -143,6 +143,14 @@ func (d *documents) units() (all []*gitops.Unit) {
 	return all
 }
 
+// leftOutOf names the skipped parts of a group.
+func (d *documents) leftOutOf(g group) []string {
+	if g.unit == nil {
+		return d.given.leftOut
+	}
+	return g.unit.LeftOut()
+}
+
 func (d *documents) has(ref reports.Ref) bool {
 	_, exists := d.index[ref]
 	return exists

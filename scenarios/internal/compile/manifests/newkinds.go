@@ -2,12 +2,16 @@ package manifests
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
+
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
@@ -64,4 +68,33 @@ func (v *Versions) AcceptingOperators(s *format.Scenario, findings []reports.Fin
 	result := v.withSettings(s, present.scenario)
 	result.Versions = &next
 	return result, nil
+}
+
+// checkGroups returns an error for an object whose API group is new, and nearly the one that its kind has in the old version.
+func checkGroups(old, present deployment) error {
+	if len(present.in.skipped) == 0 {
+		return nil
+	}
+	before := old.documents().all
+	for _, d := range present.documents().all {
+		isKnown := func(other diff.Document) bool { return other.Ref.Group == d.Ref.Group }
+		if !isOfOperator(d.Ref) || slices.ContainsFunc(before, isKnown) || present.in.definesGroup(d.Ref.Group) {
+			continue
+		}
+		isMeant := func(other diff.Document) bool {
+			return other.Ref.Kind == d.Ref.Kind && gitops.IsMisspelling(other.Ref.Group, d.Ref.Group)
+		}
+		if i := slices.IndexFunc(before, isMeant); i >= 0 {
+			what := fmt.Sprintf("%s has the unknown API group %s; did you mean %s?", d.Ref, d.Ref.Group, before[i].Ref.Group)
+			return &format.Error{File: d.Place.File, Line: d.Place.Line, Field: "apiVersion", What: what}
+		}
+	}
+	return nil
+}
+
+func (in *inputs) definesGroup(group string) bool {
+	return slices.ContainsFunc(objectsIn(in.all()), func(o api.Object) bool {
+		definition, isDefinition := o.(*apiextensionsv1.CustomResourceDefinition)
+		return isDefinition && definition.Spec.Group == group
+	})
 }

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,18 +14,27 @@ import (
 
 // Manifests show only those nodes of a cluster that their workloads ask for. A new workload may ask for others.
 
-// mayHaveNodes reports whether only new workloads need some missing nodes, and nothing suggests a mistake.
+// mayHaveNodes reports whether the cluster may have some missing nodes, and nothing suggests a mistake. Of the nodes that an old
+// workload asks for, it may have those with a name, and those with the devices of a skipped plugin.
 func (v *Versions) mayHaveNodes(m reports.Missing, old *inputs) bool {
+	if !v.present.scenario.DefaultNodes {
+		return false
+	}
+	missing := slices.DeleteFunc((&holdings{deployment: v.present}).specialNodes(), func(n *needs.Nodes) bool {
+		return !slices.ContainsFunc(n.Users, func(user reports.Ref) bool { return slices.Contains(m.NeededBy, user) })
+	})
 	existed := refSet(old.all())
-	if !v.present.scenario.DefaultNodes || slices.ContainsFunc(m.NeededBy, func(user reports.Ref) bool { return existed[user] }) {
+	hasPlugin := slices.ContainsFunc(v.present.in.sync.skippedUnits(), func(u *gitops.Unit) bool { return isForDevices(u.GetName()) })
+	isUnlikely := func(n *needs.Nodes) bool { return n.Name == "" && (len(n.Labels) > 0 || !hasPlugin) }
+	areLikely := len(missing) > 0 && !slices.ContainsFunc(missing, isUnlikely)
+	if !areLikely && slices.ContainsFunc(m.NeededBy, func(user reports.Ref) bool { return existed[user] }) {
 		return false
 	}
 	known := (&holdings{deployment: deployment{in: old}}).specialNodes()
-	return !slices.ContainsFunc((&holdings{deployment: v.present}).specialNodes(), func(n *needs.Nodes) bool {
-		isMissing := slices.ContainsFunc(n.Users, func(user reports.Ref) bool { return slices.Contains(m.NeededBy, user) })
-		return isMissing && misspellsNodes(n, known)
-	})
+	return !slices.ContainsFunc(missing, func(n *needs.Nodes) bool { return misspellsNodes(n, known) })
 }
+
+var isForDevices = regexp.MustCompile(`gpu|device-plugin`).MatchString
 
 // misspellsNodes reports whether the name or a label of some nodes is nearly one that is known, or cannot exist.
 func misspellsNodes(n *needs.Nodes, known []*needs.Nodes) bool {

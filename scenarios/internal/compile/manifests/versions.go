@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -137,10 +138,11 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 		placeUnknownFields(err, old.Edits)
 		return nil, err
 	}
-	if err := v.present.in.checkReplacedSources(before.in); err != nil {
+	if err := cmp.Or(v.present.in.checkReplacedSources(before.in), checkGroups(before, v.present)); err != nil {
 		return nil, err
 	}
 	k.addSuspended(before.in, v.present.in)
+	k.addFilled(before.in, v.present.in)
 	v.source, v.old, v.From, v.known = present, &past, old.Name, k
 	s = v.present.scenario
 	v.present.keepAccepted(len(o.AcceptInactive))
@@ -167,7 +169,7 @@ func (from source) without(old OldVersion, why error, onWorkloads bool) (*format
 
 // OldVersionUnused returns the note that says why a change is drilled as a whole.
 func OldVersionUnused(name, why string) reports.Note {
-	const text = "everything is judged, not only the change, because the version of %s cannot be installed: %s"
+	const text = "the drill covers the whole application, because the version of %s cannot be installed: %s"
 	return reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Message: fmt.Sprintf(text, name, layout.OneLine(why))}
 }
 
