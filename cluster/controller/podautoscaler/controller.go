@@ -2,6 +2,7 @@ package podautoscaler
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
@@ -156,7 +157,7 @@ func (s *pass) decide() (desired int32, reason string, metrics []autoscalingv2.M
 	proposal, metric, metrics, err := s.propose()
 	if err != nil {
 		s.failure = err
-		s.recordBlindness(err)
+		s.recordBlindness(cmp.Or(errors.Unwrap(err), err)) // The count of invalid metrics would hide the reason.
 		return 0, "", metrics, false
 	}
 	switch {
