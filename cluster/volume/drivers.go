@@ -75,6 +75,9 @@ var renamed = [][2]string{
 	{"local-path-provisioner.", "local-path.rancher.io"},
 }
 
+// KnownDrivers returns the sorted names of the well-known drivers.
+func KnownDrivers() []string { return api.SortedKeys(drivers) }
+
 // TraitsOf returns what a driver can do, or the zero value if it is not well known.
 func TraitsOf(driver string) Traits {
 	for _, r := range renamed {

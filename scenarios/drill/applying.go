@@ -79,7 +79,7 @@ func (d *drill) judgeReferences(store *cluster.Store, before []transition.Dangli
 		if slices.Contains(before, r) || r.Target.Kind == api.StorageClasses.Kind { // Claims can bind without their class.
 			continue
 		}
-		if slices.Contains(d.options.change.OfSkipped, r.Target) {
+		if slices.Contains(d.options.change.OfSkipped, r.Target) || d.options.change.IsLeftToController(r.Target) {
 			continue
 		}
 		text := fmt.Sprintf("after the change it needs %s, which does not exist", nameOf(r.Target))

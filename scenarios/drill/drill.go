@@ -109,7 +109,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 	if d, err = d.withFurtherAssumptions(ctx, o); err != nil {
 		return nil, err
 	}
-	if next, err := d.acceptingOperators(s); err != nil {
+	if next, err := d.assumingOutside(s); err != nil {
 		return nil, err
 	} else if next != nil {
 		return run(ctx, next, o)
@@ -168,6 +168,8 @@ type drill struct {
 	completedJob, hasIdle bool
 	// awaitVolumes is the result of waitingForOwnVolumes, and waitingJobs that of jobsWaitingForOldVolumes.
 	awaitVolumes, waitingJobs []reports.Ref
+	// sharing is the result of sharingGuessedClass.
+	sharing []reports.Ref
 	// isInert is true if no trial can depend on the change.
 	isInert bool
 	// baseline is nil unless the drill is compared with another one.

@@ -8,7 +8,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -17,9 +19,13 @@ import (
 
 // restsOnGuess reports whether a workload that a change adds is harmed only by these guesses.
 func (d *drill) restsOnGuess(found weakness) bool {
-	isChange := d.hasOldVersion() || manifests.VersionsOf(d.scenario).IsChange()
-	isPinned := (found.kind == CausePinned || found.kind == CauseLocalVolume) && found.workload.Replicas == 1
-	return isChange && d.scenario.DefaultNodes && (isPinned || d.isUsualStorage(found))
+	needsOneNode := slices.Contains([]CauseKind{CausePinned, CauseLocalVolume, CauseBarePod}, found.kind) && found.workload.Replicas == 1
+	return d.deploysChange() && d.scenario.DefaultNodes && (needsOneNode || d.isUsualStorage(found))
+}
+
+// deploysChange reports whether the manifests are compared with an old version, even if that has none of them.
+func (d *drill) deploysChange() bool {
+	return d.hasOldVersion() || manifests.VersionsOf(d.scenario).IsChange()
 }
 
 // isUsualStorage reports whether a workload is harmed by its volume, and either its storage class is a guess too, or several old
@@ -56,6 +62,25 @@ func (d *drill) guessesClass(name string) bool {
 	}
 	isWritten := func(o api.Object) bool { return refs.Of(o) == refs.To(api.StorageClasses, name) }
 	return name == volume.DefaultClass && !slices.ContainsFunc(written, isWritten)
+}
+
+// sharingGuessedClass returns the workloads that wait for the volume of another workload, if its class is a guess.
+func (d *drill) sharingGuessedClass(store *cluster.Store) (all []reports.Ref) {
+	pods := api.Items[*corev1.Pod](store.List(api.Pods, "", nil))
+	isKnown := func(class string) bool { return !d.guessesClass(class) }
+	for _, pod := range pods {
+		owner := health.OwnerOf(store, pod).Ref
+		blocks := func(holder *corev1.Pod) bool {
+			return waitsForVolumeOf(store, pod, holder) && health.OwnerOf(store, holder).Ref != owner
+		}
+		if !slices.ContainsFunc(pods, blocks) {
+			continue
+		}
+		if classes := storageOf(store, []*corev1.Pod{pod}); len(classes) > 0 && !slices.ContainsFunc(classes, isKnown) {
+			all = appendNew(all, owner)
+		}
+	}
+	return all
 }
 
 // storageOf returns the classes of the ReadWriteOnce volumes of the first pod. It returns none if a volume is for a single pod.

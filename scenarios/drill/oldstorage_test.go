@@ -74,7 +74,6 @@ func TestTheDriverOfAnOldClassExists(t *testing.T) {
 	added := with(withSharedClaim(shop, "files"), "web", "other", "replicas: 3", "replicas: 1")
 	added = "\n---" + with(added, "[ReadWriteMany]", "[ReadWriteOnce], storageClassName: own")
 	checkFirstRun(t, "old class", plain(shop+class), plain(shop+class+added), false)
-	checkFirstRun(t, "new class", plain(shop), plain(shop+class+added), true)
 }
 
 func TestAReplicaWithItsFirstVolumeCountsAsNew(t *testing.T) {

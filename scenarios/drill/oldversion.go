@@ -136,11 +136,11 @@ func (c *change) assumingUpgrade(ctx context.Context, findings []reports.Finding
 	return c.versions.AssumingUpgrade(result.findings)
 }
 
-// acceptingOperators returns the scenario with which the drill of a change must begin again because of new operators, or nil.
-func (d *drill) acceptingOperators(s *scenarios.Scenario) (*scenarios.Scenario, error) {
+// assumingOutside returns the scenario with which the drill of a change must begin again because it needs something outside, or nil.
+func (d *drill) assumingOutside(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	versions := manifests.VersionsOf(s)
 	if d.result.NotReady == nil || !versions.IsChange() {
 		return nil, nil
 	}
-	return versions.AcceptingOperators(s, d.result.NotReady.Findings())
+	return versions.AssumingOutside(s, d.result.NotReady.Findings(), d.sharing)
 }

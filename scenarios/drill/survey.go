@@ -106,6 +106,9 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		d.awaitVolumes = d.waitingForOwnVolumes(run.Cluster())
 		d.waitingJobs = jobsWaitingForOldVolumes(run.Cluster().Store(), before)
 	}
+	if !ready && d.scenario.DefaultNodes && d.deploysChange() {
+		d.sharing = d.sharingGuessedClass(run.Cluster().Store())
+	}
 	if d.scenario.DefaultNodes && d.enlarged == 0 {
 		nodes = max(nodesNeeded(run.Cluster(), report, ready), d.nodesForSurge(run.Cluster(), report))
 	}

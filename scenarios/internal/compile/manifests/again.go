@@ -26,10 +26,7 @@ const deployedAgain = "fauxkube.dev/deployed-again"
 // replicas away, such autoscalers keep one more here. busy are their workloads.
 func (v *Versions) Again(s *format.Scenario, rolling []reports.Ref, rest time.Duration) (c *Change, busy []reports.Ref, err error) {
 	least, busy := raisedMinimums(v.present.in)
-	from := v.source
-	if v.old != nil {
-		from = v.known.addTo(from)
-	}
+	from := v.withKnown()
 	from.options.variant.edit = func(m kubectl.Manifest) (kubectl.Manifest, error) { return withMinimum(m, least) }
 	first := sequence{versions: v, settings: s, last: deployment{s, v.present.in}}
 	switch {

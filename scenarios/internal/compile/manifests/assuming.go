@@ -48,22 +48,12 @@ func (v *Versions) Assuming(old *format.Scenario, findings []reports.Finding) (*
 func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*Versions, error) {
 	k, before := v.known.clipped(), VersionsOf(old).present.in
 	var refused []refusal
-	var missing []reports.Missing
 	for _, f := range findings {
 		refused = append(refused, refusalsOfStep(f)...)
-		missing = append(missing, f.Missing...)
 	}
-	creators := v.creators()
-	missing = slices.DeleteFunc(missing, func(m reports.Missing) bool { return v.excuseFor(m, before, creators) == "" })
-	addedVolumes := v.present.scenario.DefaultNodes && (&learner{known: k, findings: findings, present: v.present.in}).addSharedVolumes()
-	addedObjects := anyOf(k.addParts(before, v.present.in), k.addExisting(missing...))
-	if !anyOf(addedVolumes, addedObjects, k.confirmRefusals(refused), k.excuseImages(before, findings)) {
+	addedObjects := anyOf(k.addParts(before, v.present.in), v.excuseMissing(k, before, findings))
+	if !anyOf(addedObjects, k.confirmRefusals(refused), k.excuseImages(before, findings)) {
 		return nil, nil
-	}
-	for _, m := range missing {
-		for _, user := range m.NeededBy {
-			k.doubts = append(k.doubts, doubt{user, v.excuseFor(m, before, creators)})
-		}
 	}
 	return v.knowing(*k)
 }
@@ -315,7 +305,8 @@ func (l *learner) addNodes() bool {
 
 func (l *learner) fitsNowhere(workload reports.Ref) bool {
 	return slices.ContainsFunc(l.findings, func(f reports.Finding) bool {
-		return f.Cause != nil && f.Cause.Kind == reports.CauseScheduling && slices.Contains(f.Objects, workload)
+		isUnscheduled := f.Cause != nil && f.Cause.Kind == reports.CauseScheduling
+		return (isUnscheduled || isBound(l.given[workload])) && slices.Contains(f.Objects, workload)
 	})
 }
 

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,7 +34,7 @@ func (v *Versions) creators() creators {
 		c.names = append(c.names, m.Object)
 	}
 	needed := v.present.in.neededRefs()
-	c.unneeded = slices.DeleteFunc(v.earlier.in.neededRefs(), func(ref reports.Ref) bool { return slices.Contains(needed, ref) })
+	c.unneeded = slices.DeleteFunc(v.earlier.inputs().neededRefs(), func(ref reports.Ref) bool { return slices.Contains(needed, ref) })
 	return c
 }
 
@@ -53,6 +54,28 @@ func (v *Versions) doubtsAboutReplaced(deleted []reports.Ref) (all []doubt) {
 	for _, ref := range deleted {
 		if creator, found := creators.of(ref); found {
 			all = append(all, doubt{ref, "check that " + creator.String() + " creates it again"})
+		}
+	}
+	return all
+}
+
+// doubtsAboutMakers returns a doubt for each custom object that the change drops, and that may have created something still needed.
+func (v *Versions) doubtsAboutMakers() (all []doubt) {
+	if len(v.known.existing) == 0 {
+		return nil
+	}
+	c, workloads := v.creators(), v.Written()
+	for _, d := range c.old.all {
+		if c.present.has(d.Ref) || c.old.tools[d.Ref] || !isOfOperator(d.Ref) {
+			continue
+		}
+		for _, m := range v.known.existing {
+			if !mayCreate(d, m.Object) || c.present.has(m.Object) {
+				continue
+			}
+			if n := needOf(m.Object, workloads...); n != nil {
+				all = append(all, doubt{d.Ref, n.Users[0].String() + " still needs " + m.Object.String() + ", which may be deleted with it"})
+			}
 		}
 	}
 	return all
@@ -91,7 +114,7 @@ func (c creators) candidatesFor(missing reports.Ref) (all []reports.Ref) {
 	switch missing.Kind {
 	case api.Secrets.Kind, api.ConfigMaps.Kind, api.Services.Kind:
 		for _, d := range c.present.all {
-			if mayBeCopied(d, missing) {
+			if mayBeCopied(d, missing) || isGoverningService(d, missing) {
 				all = append(all, d.Ref)
 			}
 			if c.present.tools[d.Ref] || !isOfOperator(d.Ref) || !mayCreate(d, missing) {
@@ -117,16 +140,25 @@ func isOfOperator(ref reports.Ref) bool {
 	return mayBeDefined(&api.ErrNotServed{APIVersion: ref.Group}) && !isRollout && addons.Find(ref.Group, ref.Kind) == nil
 }
 
-// mayCreate reports whether an object is named after a custom object, as db-app is after db. An object for secrets may also have the
-// name in a field.
+// mayCreate reports whether an object is named after a custom object, as db-app and web.db.credentials are after db. An object for
+// secrets may also have the name in a field, and any other in one that says where it writes.
 func mayCreate(d diff.Document, missing reports.Ref) bool {
-	if d.Ref.Namespace != "" && d.Ref.Namespace != missing.Namespace {
+	spec := fields(d.Content).at("spec")
+	if namespace := cmp.Or(spec.text("targetNamespace"), d.Ref.Namespace); namespace != "" && namespace != missing.Namespace {
 		return false
 	}
-	if strings.HasPrefix(missing.Name+"-", d.Ref.Name+"-") {
+	if strings.HasPrefix(missing.Name+"-", d.Ref.Name+"-") || strings.Contains(missing.Name, "."+d.Ref.Name+".") {
 		return true
 	}
-	return isForSecrets(d.Ref.Kind) && missing.Kind == api.Secrets.Kind && fields(d.Content).at("spec").has(missing.Name)
+	writes := func(key string) bool { return strings.HasPrefix(key, "write") && spec.at(key).has(missing.Name) }
+	isNamed := isForSecrets(d.Ref.Kind) && spec.has(missing.Name) || slices.ContainsFunc(api.SortedKeys(spec), writes)
+	return isNamed && missing.Kind == api.Secrets.Kind
+}
+
+// isGoverningService reports whether a missing object is the Service that an operator creates for all its objects of a kind, as in
+// prometheus-operated.
+func isGoverningService(d diff.Document, missing reports.Ref) bool {
+	return missing == refs(api.Services, d.Ref.Namespace, strings.ToLower(d.Ref.Kind)+"-operated")[0]
 }
 
 // asksForCopies matches the annotations of Reflector, kubernetes-replicator and Config Syncer.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -23,11 +22,15 @@ import (
 func (k *known) addDrivers(old deployment) {
 	objects := objectsIn(old.in.all())
 	for _, o := range objects {
-		name := driverOf(o, objects)
-		if !volume.TraitsOf(name).Known && len(name) <= longestDriverName && len(validation.IsDNS1123Subdomain(name)) == 0 {
+		if name := namedDriver(o); isUnknownDriver(name) && !isUsedClass(o, objects) {
 			k.drivers = appendNew(k.drivers, name)
 		}
 	}
+}
+
+// isUnknownDriver reports whether a name is valid, and not that of a well-known driver.
+func isUnknownDriver(name string) bool {
+	return !volume.TraitsOf(name).Known && len(name) <= longestDriverName && len(validation.IsDNS1123Subdomain(name)) == 0
 }
 
 // addSysctls lets the kubelets allow the sysctls that the old version sets.
@@ -40,20 +43,28 @@ func (k *known) addSysctls(old deployment) {
 	}
 }
 
-// driverOf returns the driver of a volume or of an unused class, or "". The claims of a class get volumes from the learner.
-func driverOf(o api.Object, all []api.Object) string {
-	switch o := o.(type) {
-	case *corev1.PersistentVolume:
-		if o.Spec.CSI != nil {
-			return o.Spec.CSI.Driver
-		}
-	case *storagev1.StorageClass:
-		isUser := func(user api.Object) bool { return slices.Contains(classesOf(user), o.Name) }
-		if !isDefaultClass(o) && !slices.ContainsFunc(all, isUser) {
-			return volume.DriverFor(o.Provisioner)
+// addSysctlsOfNeighbours adds to k the sysctls of the present version that the old versions of other targets set too.
+func (v *Versions) addSysctlsOfNeighbours(k *known) (added bool) {
+	var wanted, shown known
+	wanted.addSysctls(v.present)
+	if len(wanted.sysctls) == 0 {
+		return false
+	}
+	for _, other := range v.neighbours() {
+		shown.addSysctls(other.deployment)
+	}
+	for _, name := range wanted.sysctls {
+		if slices.Contains(shown.sysctls, name) && !slices.Contains(k.sysctls, name) {
+			k.sysctls, added = append(slices.Clip(k.sysctls), name), true
 		}
 	}
-	return ""
+	return added
+}
+
+// isUsedClass reports whether an object is a class that claims may use. These claims get volumes from the learner.
+func isUsedClass(o api.Object, all []api.Object) bool {
+	isUser := func(user api.Object) bool { return slices.Contains(classesOf(user), o.GetName()) }
+	return api.ResourceOf(o) == api.StorageClasses && (isDefaultClass(o) || slices.ContainsFunc(all, isUser))
 }
 
 // addLargeNodes reports whether it has added any.

@@ -15,6 +15,27 @@ import (
 
 // A change fails if it needs an object that neither the manifests nor the old version show. This file has the exceptions.
 
+// excuseMissing adds what some findings lack to k, as far as there is an excuse. It reports whether it has added anything.
+func (v *Versions) excuseMissing(k *known, old *inputs, findings []reports.Finding) bool {
+	added := v.present.scenario.DefaultNodes && (&learner{known: k, findings: findings, present: v.present.in}).addSharedVolumes()
+	creators := v.creators()
+	missing := v.nodesOfBoundPods(findings)
+	for _, f := range findings {
+		missing = append(missing, f.Missing...)
+	}
+	for _, m := range missing {
+		excuse := v.excuseFor(m, old, creators)
+		if excuse == "" {
+			continue
+		}
+		added = anyOf(added, k.addExisting(m))
+		for _, user := range m.NeededBy {
+			k.doubts = appendNew(k.doubts, doubt{user, excuse})
+		}
+	}
+	return added
+}
+
 // excuseFor returns why the users of a missing object are not judged, or "" if they fail.
 func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string {
 	needs := "it needs " + m.Object.String()

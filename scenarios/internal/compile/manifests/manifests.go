@@ -155,7 +155,7 @@ func build(files []string, o Options, run Runner) (*format.Scenario, *inputs, er
 	chooseCluster(s, in, o, run)
 	in.addMachines(o)
 	in.addPools(s)
-	if err := errors.Join(in.assumeSkipped(s, run.Cluster, run.previous), in.freeAddresses(s, run.Cluster)); err != nil {
+	if err := errors.Join(in.assumeSkipped(s, run.Cluster, o.variant), in.freeAddresses(s, o, run)); err != nil {
 		return nil, nil, err
 	}
 	within := cmp.Or(o.Within, 10*time.Minute)

@@ -9,7 +9,6 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
@@ -41,33 +40,6 @@ func (k *known) addNewKinds(err error) bool {
 		}
 	}
 	return len(k.newKinds) > before
-}
-
-// AcceptingOperators returns a copy of the scenario s that accepts the custom kinds which no component handles in some findings. A change
-// cannot be blamed for an operator that is not simulated. The result is nil if there is no further such kind.
-func (v *Versions) AcceptingOperators(s *format.Scenario, findings []reports.Finding) (*format.Scenario, error) {
-	next := *v
-	accepted := &next.options.AcceptInactive
-	for _, f := range findings {
-		if f.Code == reports.CodeInactive && len(f.Objects) > 0 && isOfOperator(f.Objects[0]) {
-			*accepted = appendNew(slices.Clip(*accepted), f.Objects[0].Kind)
-		}
-	}
-	if len(*accepted) == len(v.options.AcceptInactive) {
-		return nil, nil
-	}
-	from := next.source
-	if v.HasOld() {
-		from = v.known.addTo(from)
-	}
-	present, err := from.buildAccepting()
-	if err != nil {
-		return nil, err
-	}
-	next.present, next.notes = present, len(present.scenario.Notes)
-	result := v.withSettings(s, present.scenario)
-	result.Versions = &next
-	return result, nil
 }
 
 // checkGroups returns an error for an object whose API group is new, and nearly the one that its kind has in the old version.

@@ -31,7 +31,32 @@ func (v *Versions) mayHaveNodes(m reports.Missing, old *inputs) bool {
 		return false
 	}
 	known := (&holdings{deployment: deployment{in: old}}).specialNodes()
+	for _, other := range v.neighbours() {
+		known = append(known, other.specialNodes()...)
+	}
 	return !slices.ContainsFunc(missing, func(n *needs.Nodes) bool { return misspellsNodes(n, known) })
+}
+
+// nodesOfBoundPods returns the missing nodes that failing workloads have as their nodeName. Findings take these for lost nodes.
+func (v *Versions) nodesOfBoundPods(findings []reports.Finding) (all []reports.Missing) {
+	var failing []reports.Ref
+	for _, o := range v.Written() {
+		if isBound(o) && slices.ContainsFunc(findings, func(f reports.Finding) bool { return slices.Contains(f.Objects, refOf(o)) }) {
+			failing = append(failing, refOf(o))
+		}
+	}
+	for _, n := range (&holdings{deployment: v.present}).specialNodes() {
+		isKnown := slices.ContainsFunc(v.known.existing, func(m reports.Missing) bool { return m.Object == refOf(n.Objects()[0]) })
+		if !isKnown && slices.ContainsFunc(n.Users, func(user reports.Ref) bool { return slices.Contains(failing, user) }) {
+			all = append(all, reports.Missing{Object: refOf(n.Objects()[0]), NeededBy: n.Users, Stubs: reports.Stubs(n.Stubs())})
+		}
+	}
+	return all
+}
+
+// isBound reports whether the pods of an object have a node without the scheduler. o may be nil.
+func isBound(o api.Object) bool {
+	return o != nil && api.PodSpecOf(o) != nil && api.PodSpecOf(o).NodeName != ""
 }
 
 var isForDevices = regexp.MustCompile(`gpu|device-plugin`).MatchString

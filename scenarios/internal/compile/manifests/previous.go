@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
@@ -49,6 +50,8 @@ type variant struct {
 	// target is nil outside of a project. moved are the objects that go to another target, or come from one.
 	target *Target
 	moved  []reports.Ref
+	// edits are the files that differ from the old version, if the caller knows them.
+	edits []diff.Edit
 }
 
 // previous is what earlier steps of a scenario have deployed. A nil one is nothing.

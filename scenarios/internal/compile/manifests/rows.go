@@ -57,7 +57,8 @@ func (v *Versions) Rows(c *Change) *Rows {
 	if v == nil || v.earlier == nil {
 		return nil
 	}
-	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), change: cmp.Or(c, &Change{}), inactive: v.known.inactive}
+	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), inactive: v.known.inactive}
+	r.change = cmp.Or(c, &Change{doubts: v.known.doubts})
 	r.newKinds = v.known.newKinds
 	r.causes = v.known.causes
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: r.compareUpgraded()}

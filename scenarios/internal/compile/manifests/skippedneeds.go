@@ -1,11 +1,14 @@
 package manifests
 
 import (
+	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -26,6 +29,30 @@ func (p *previous) ownObjects(next *inputs) map[reports.Ref]bool {
 		own[refOf(m.Object())] = m.unit == nil || !m.unit.Skipped
 	}
 	return own
+}
+
+// isMeantAsOwn reports whether a change shows that a newly needed object is not to come from a skipped source. It does if it adds a
+// manifest for the object that is not deployed there, or if it adds a Service whose name begins that of the missing one.
+func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
+	p := v.previous
+	wasNeeded := func(n *needs.Need) bool { return refOf(n.Object) == missing }
+	if p == nil || in.given.isPartial || slices.ContainsFunc(in.units(), (*gitops.Unit).IsPartial) {
+		return false
+	}
+	if slices.ContainsFunc(p.last.ofSkipped, wasNeeded) {
+		return false
+	}
+	isSource := func(u *gitops.Unit) bool { return strings.Contains(missing.Name, u.GetName()) }
+	isNewService := func(o api.Object) bool {
+		ref := refOf(o)
+		return ref.Kind == api.Services.Kind && ref.Kind == missing.Kind && ref.Namespace == missing.Namespace && !p.has(ref) &&
+			strings.HasPrefix(missing.Name, ref.Name+"-")
+	}
+	adds := func(e diff.Edit) bool {
+		return !isTemplateFile(filepath.Base(e.Path)) && hasManifestOf(e, missing) && !hasManifestOf(diff.Edit{Present: e.Old}, missing)
+	}
+	isMisnamed := !slices.ContainsFunc(in.sync.skippedUnits(), isSource) && slices.ContainsFunc(objectsIn(in.all()), isNewService)
+	return isMisnamed || slices.ContainsFunc(v.edits, adds)
 }
 
 // keepingImmutable replaces the stubs of existing claims by those claims, which the API server would not let them update. p may be nil.

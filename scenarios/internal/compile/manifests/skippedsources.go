@@ -78,14 +78,14 @@ func (in *inputs) unknownParts() (all []*gitops.Unit) {
 }
 
 // assumeSkipped keeps the run from judging what skipped sources would create, and says so in one note.
-func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, p *previous) error {
+func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, v variant) error {
 	skipped := append(in.sync.skippedUnits(), in.unknownParts()...)
 	if len(skipped) == 0 {
 		return nil
 	}
-	objects := in.needs(s)
+	objects, p := in.needs(s), v.previous
 	own := p.ownObjects(in)
-	isOwn := func(n *needs.Need) bool { return own[refOf(n.Object)] }
+	isOwn := func(n *needs.Need) bool { return own[refOf(n.Object)] || in.isMeantAsOwn(refOf(n.Object), v) }
 	lacking := slices.DeleteFunc(in.lackedFrom(skipped, objects, c), isOwn)
 	in.ofSkipped = slices.DeleteFunc(in.lackedFrom(skipped, in.needs(&format.Scenario{}), c), isOwn)
 	in.doubtNewNeeds(p)

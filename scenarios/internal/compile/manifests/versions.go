@@ -108,6 +108,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	past.files, past.options = old.inputs(files, o)
 	present, past = old.Target.amongOthers(present, past)
 	past.options.variant.isOld = true
+	present.options.variant.edits = old.Edits
 	before, k, unreadable := readOld(past)
 	if flaws.IsOfEnvironment(unreadable) {
 		return nil, unreadable
@@ -154,7 +155,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 
 // without returns the scenario of the present version, with a note that says why the old one is not used.
 func (from source) without(old OldVersion, why error, onWorkloads bool) (*format.Scenario, error) {
-	s, err := Scenario(from.files, from.options, from.run)
+	s, err := from.readAlone()
 	if err != nil {
 		return nil, err
 	}
