@@ -31,6 +31,17 @@ func (d *drill) judgeCuts(between *destruction.Deletion) {
 	}
 }
 
+// judgeRoutes reports the routes of add-ons that the change has broken.
+func (d *drill) judgeRoutes(between *destruction.Deletion) {
+	for _, r := range between.BrokenRoutes() {
+		d.addWeakness(d.excusedBy(nil), reports.Finding{
+			Source: reports.SourceObject, Code: CodeHarmedByChange, Subject: nameOf(r.Route), Object: nameOf(r.Route),
+			Objects: []reports.Ref{r.Route, r.Service}, Place: d.options.change.placeOf(r.Route, r.Service),
+			Message: "after the change it " + r.Text,
+		})
+	}
+}
+
 // judgeIngresses reports those that have lost all their backends.
 func (d *drill) judgeIngresses(between *destruction.Deletion, store *cluster.Store) {
 	for _, e := range between.EmptiedIngresses() {

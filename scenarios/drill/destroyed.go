@@ -47,7 +47,11 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 		loss := destruction.Loss{Object: one.Workload, Others: []reports.Ref{one.Unit}, Text: "it, because " + one.Why}
 		d.addLoss(loss, c.placeOf(one.Unit))
 	}
+	for _, w := range c.Withdrawals() {
+		d.addLoss(destruction.Loss{Object: w.Object, Others: w.Users, Text: w.Text}, c.placeOf(w.Object))
+	}
 	d.judgeCuts(deletion)
+	d.judgeRoutes(deletion)
 	d.judgeIngresses(deletion, store)
 	for _, ref := range c.Recreated {
 		if entry := d.options.Accept.recreating(ref); entry != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// clientsOf returns the workloads that still name a deleted Service. The text says where the first does, and quotes no value.
+// clientsOf returns the workloads or routes that still name a deleted Service. The text says where the first does, and quotes no value.
 func (d *Deletion) clientsOf(service *corev1.Service) (text string, clients []reports.Ref) {
 	ref := refs.Of(service)
 	if byRef(d.After)[ref] != nil {
@@ -25,7 +25,11 @@ func (d *Deletion) clientsOf(service *corev1.Service) (text string, clients []re
 	if byRef(all)[ref] != nil || remaining.MayCreate != nil && remaining.MayCreate(ref) {
 		return "", nil
 	}
-	return d.readersOf(all, func(text, namespace string) bool { return namesHost(text, namespace, service) })
+	text, clients = d.readersOf(all, func(text, namespace string) bool { return namesHost(text, namespace, service) })
+	if routes := d.routesTo(ref, all); text == "" && len(routes) > 0 {
+		return "although " + refs.Title(routes[0]) + " still leads to it", routes
+	}
+	return text, clients
 }
 
 // lostPorts returns the ports that a Service no longer has, although a workload names them. The clients of a headless one need none.

@@ -3,6 +3,7 @@ package manifests
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -28,6 +29,9 @@ type NamedSecret struct {
 	// IsCertificate says that it has a key pair for Hosts.
 	IsCertificate bool
 	Hosts         []string
+
+	// isOwned says that the add-on deletes the Secret with its source, and the keys that the source no longer names.
+	isOwned bool
 }
 
 // Key returns the namespace and name of the Secret.
@@ -76,12 +80,16 @@ func secretsOf(o api.Object, objects []kubectl.Manifest) []NamedSecret {
 		return externalSecret(o.GetName(), specOf(o))
 	case addons.Of(r) == addons.SealedSecrets:
 		spec := specOf(o) // As in SealedSecret.Unseal.
-		return []NamedSecret{{Name: o.GetName(), Keys: append(spec.keys("encryptedData"), spec.keys("template", "data")...)}}
+		keys := append(spec.keys("encryptedData"), spec.keys("template", "data")...)
+		return []NamedSecret{{Name: o.GetName(), Keys: keys, isOwned: !sharesSecret(jsonOf(o))}}
 	case addons.Of(r) == addons.CertManager && r.Kind == "Certificate":
 		return []NamedSecret{certificate(o.GetNamespace(), specOf(o), objects)}
 	}
 	return nil
 }
+
+// sharesSecret matches the annotations with which a SealedSecret does not own all of its Secret.
+var sharesSecret = regexp.MustCompile(`sealedsecrets\.bitnami\.com/(patch|skip-set-owner-references)":"true"`).Match
 
 // externalSecret follows ApplyTemplate in the operator's externalsecret_controller_template.go: a template with data replaces the keys
 // that were fetched, unless its mergePolicy is Merge.
@@ -94,6 +102,7 @@ func externalSecret(name string, spec fields) []NamedSecret {
 	s := NamedSecret{
 		Name: cmp.Or(target.text("name"), name), Keys: template.keys("data"),
 		Open: len(template.list("templateFrom")) > 0, Merges: target.text("creationPolicy") == "Merge",
+		isOwned: cmp.Or(target.text("creationPolicy"), "Owner") == "Owner" && spec.text("refreshPolicy") != "CreatedOnce",
 	}
 	if len(s.Keys) == 0 && !s.Open || template.text("mergePolicy") == "Merge" {
 		for _, item := range spec.list("data") {

@@ -1,0 +1,121 @@
+package drill
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/scenarios"
+)
+
+func TestAChangeMayNotTakeASecretFromItsUsers(t *testing.T) {
+	const external = `
+---
+{apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: login, namespace: default},
+  spec: {secretStoreRef: {kind: ClusterSecretStore, name: vault}, target: {}, data: [{secretKey: password, remoteRef: {key: a}}]}}`
+	const sealed = `
+---
+{apiVersion: bitnami.com/v1alpha1, kind: SealedSecret, metadata: {name: login, namespace: default},
+  spec: {encryptedData: {password: AgBy}}}`
+	const secret = "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default}, stringData: {password: a}}"
+	reads := with(shop, "env: []", "env: [{name: A, valueFrom: {secretKeyRef: {name: login, key: password}}}]")
+	orphaning := with(external, "target: {}", "target: {creationPolicy: Orphan}")
+	patching := with(sealed, "namespace: default}", `namespace: default, annotations: {sealedsecrets.bitnami.com/patch: "true"}}`)
+	const gone, lacks = "deletes its Secret login, although deployment default/web", "deletes the key password of its Secret login"
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "deleted", old: plain(reads + external), present: plain(reads), says: gone},
+		{name: "other target", old: plain(reads + external), present: plain(reads + with(external, "{}", "{name: b}")), says: gone},
+		{name: "other key", old: plain(reads + sealed), present: plain(reads + with(sealed, "password", "token")), says: lacks},
+		{name: "further key", old: plain(reads + sealed), present: plain(reads + with(sealed, "AgBy", "AgBy, token: AgBy"))},
+		{name: "no longer read", old: plain(reads + external), present: plain(shop)},
+		{name: "other add-on", old: plain(reads + sealed), present: plain(reads + external)},
+		{name: "own Secret", old: plain(reads + sealed), present: plain(reads + secret)},
+		{name: "not owned", old: plain(reads + orphaning), present: plain(reads)},
+		{name: "patched", old: plain(reads + patching), present: plain(reads + with(patching, "password", "token"))},
+		{name: "not pruned", old: withFlux("prune: false", reads+external), present: withFlux("prune: false", reads)},
+	})
+}
+
+func TestADroppedObjectOfAnOperatorNamesWhatIsStillNeeded(t *testing.T) {
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: w-app}}]")
+	checkDeployments(t, []changeCase{
+		{name: "needed", old: plain(reads + widget), present: plain(reads), says: "still needs secret/default/w-app"},
+	})
+}
+
+func TestRoutesOfAddOnsNeedTheirServices(t *testing.T) {
+	const traefik = `
+---
+{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: site, namespace: default},
+  spec: {routes: [{match: a, services: [{name: front, port: 80}, {kind: TraefikService, name: api@internal}]}]}}`
+	const istio = `
+---
+{apiVersion: networking.istio.io/v1, kind: VirtualService, metadata: {name: site, namespace: default},
+  spec: {http: [{route: [{destination: {host: front.default.svc.cluster.local}}, {destination: {host: example.com}}]}]}}`
+	const openShift = `
+---
+{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: site, namespace: default}, spec: {to: {kind: Service, name: front}}}`
+	served := shop + `
+---
+{apiVersion: v1, kind: Service, metadata: {name: front, namespace: default},
+  spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: 8080}]}}`
+	wrongPort := with(traefik, "port: 80", "port: 81")
+	const leads, lacks = "default/site still leads to it", "needs the port 81 of service default/front"
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "Traefik", old: plain(served + traefik), present: plain(shop + traefik), says: leads},
+		{name: "Istio", old: plain(served + istio), present: plain(shop + istio), says: leads},
+		{name: "OpenShift", old: plain(served + openShift), present: plain(shop + openShift), says: leads},
+		{name: "deleted together", old: plain(served + traefik), present: plain(shop)},
+		{name: "new route", old: plain(served), present: plain(served + traefik + istio)},
+		{name: "named port", old: plain(served), present: plain(served + with(traefik, "port: 80", "port: http"))},
+		{name: "wrong port", old: plain(served + traefik), present: plain(served + wrongPort), says: lacks},
+		{name: "wrong in both", old: plain(served + wrongPort), present: plain(with(served, "web:1", "web:2") + wrongPort)},
+		{name: "misspelled", old: plain(served), present: plain(served + with(traefik, "front", "fornt")), says: "did you mean front?"},
+		{name: "unknown Service", old: plain(shop), present: plain(shop + traefik)},
+	})
+}
+
+func TestASkippedReleaseExcusesNoEvidentMistake(t *testing.T) {
+	const release = `
+---
+{apiVersion: source.toolkit.fluxcd.io/v1, kind: HelmRepository, metadata: {name: charts, namespace: default},
+  spec: {interval: 1m, url: "https://charts.example.com"}}
+---
+{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: db, namespace: default}, spec: {interval: 1m,
+  valuesFrom: [{kind: ConfigMap, name: values}], chart: {spec: {chart: db, sourceRef: {kind: HelmRepository, name: charts}}}}}`
+	const values = "\n---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: values, namespace: default}, data: {values.yaml: 'a: 1'}}"
+	const elsewhere = "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: kube-system}}"
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	routed := func(service string) string {
+		return "\n---" + with(shop, "web", "wiki") + "\n---\n" +
+			"{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: ui, namespace: default},\n" +
+			"  spec: {defaultBackend: {service: {name: " + service + ", port: {number: 80}}}}}"
+	}
+	old, optional := shop+release+values, with(release, "name: values", "name: values, optional: true")
+	for name, c := range map[string]struct{ old, present, says string }{
+		"deleted values":       {old, shop + release, "still names it in valuesFrom"},
+		"optional values":      {shop + optional + values, shop + optional, ""},
+		"Secret of the chart":  {old, reads + release + values, ""},
+		"wrong namespace":      {old, reads + release + values + elsewhere, `secret "login" not found`},
+		"Service of the chart": {old, old + routed("db-admin"), ""},
+		"misnamed Service":     {old, old + routed("wiki-svc"), "wiki-svc"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			oldRoot, root := plain(c.old).write(t), plain(c.present).write(t)
+			file := filepath.Join(root, "app.yaml")
+			options := scenarios.ManifestOptions{GitOps: &scenarios.GitOpsOptions{Skip: []string{"remote"}}}
+			s, err := scenarios.FromChange([]string{file}, options, scenarios.OldVersion{
+				Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) },
+				Edits: []scenarios.FileEdit{{Path: file, Old: []byte(c.old), Present: []byte(c.present)}},
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := drillChange(t, s, Options{Skip: allBut()})
+			if text := textOf(t, r); r.Failed() != (c.says != "") || !strings.Contains(text, c.says) {
+				t.Errorf("want %q:\n%s", c.says, text)
+			}
+		})
+	}
+}
