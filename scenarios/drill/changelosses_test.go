@@ -127,7 +127,9 @@ func TestAnEntryForAChangeAcceptsNoTrial(t *testing.T) {
 
 func TestAClaimThatComesAfterItsPodIsNotCalledMissing(t *testing.T) {
 	t.Parallel()
-	r := drillChange(t, changeOfTrees(t, tree{}, plain(withSharedClaim(shop, "files"))), Options{})
+	const disks = "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: disks}, provisioner: ebs.csi.aws.com}\n---"
+	claiming := with(withSharedClaim(shop, "files"), "{accessModes", "{storageClassName: disks, accessModes")
+	r := drillChange(t, changeOfTrees(t, tree{}, plain(disks+claiming)), Options{})
 	if text := textOf(t, r); !strings.Contains(text, "ReadWriteMany") || strings.Contains(text, "does not exist") {
 		t.Errorf("want only the access mode as the cause:\n%s", text)
 	}

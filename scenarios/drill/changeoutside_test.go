@@ -52,10 +52,12 @@ func TestWhatIsNotSimulatedFailsNoChange(t *testing.T) {
 	snapshot := "dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: s}"
 
 	checkOutside(t, "inline driver", withPodField(shop, "volumes: [{name: v, csi: {driver: csi.example.com}}]"), "needs a driver")
-	checkOutside(t, "class of load balancer", balanced, "needs a driver or a controller")
+	checkOutside(t, "class of load balancer", balanced, "its class of load balancers")
+	checkOutside(t, "class and wrong selector", with(balanced, "selector: {app: web}, ports", "selector: {app: none}, ports"), "")
 	checkOutside(t, "readiness gate", gated, "readiness gate")
 	checkOutside(t, "gate and missing Secret", with(gated, "env: []", "envFrom: [{secretRef: {name: login}}]"), "")
 	checkOutside(t, "custom metric", shop+with(autoscaler, "METRIC", rate), "its metrics are not simulated")
+	checkOutside(t, "metric and wrong target", shop+with(autoscaler, "METRIC", rate, "Deployment, name: web", "Deployment, name: none"), "")
 	checkOutside(t, "resource without a request", shop+with(autoscaler, "METRIC", storage), "")
 	checkOutside(t, "pod that is not restarted", server, "is assumed to exit")
 	checkOutside(t, "snapshot", singleWithClaim(snapshot), "the source of its data")
@@ -75,6 +77,7 @@ func TestAChangeMayNeedWhatOnlyItsClusterHas(t *testing.T) {
   spec: {defaultBackend: {service: {name: prometheus-operated, port: {number: 80}}}}}
 ---
 {apiVersion: monitoring.coreos.com/v1, kind: Prometheus, metadata: {name: main, namespace: default}, spec: {}}`
+	listing := with(widget, "Widget", "SopsSecret", "size: 1", "secretTemplates: [{name: login}]")
 	writer := with(widget, "size: 1", "writeConnectionSecretToRef: {name: login}")
 
 	checkOutside(t, "class of k3s", singleWithClaim("storageClassName: local-path"), "check that it exists")
@@ -83,6 +86,7 @@ func TestAChangeMayNeedWhatOnlyItsClusterHas(t *testing.T) {
 	checkOutside(t, "Secret of an operator", reads("w-app")+widget, "check that widget/w")
 	checkOutside(t, "name inside that of a Secret", reads("web.w.credentials")+widget, "check that widget/w")
 	checkOutside(t, "connection Secret", reads("login")+writer, "check that widget/w")
+	checkOutside(t, "Secret in a list", reads("login")+listing, "check that sopssecret/w")
 	checkOutside(t, "other Secret", reads("login")+widget, "")
 	checkOutside(t, "generated key", reads("login")+empty("secret-generator.v1.mittwald.de/autogenerate: password"), "a controller fills")
 	checkOutside(t, "missing key", reads("login")+empty(""), "")

@@ -254,7 +254,8 @@ func TestANewRemoteBaseMayCreateANamespace(t *testing.T) {
 func TestAGeneratorWithoutItsFilesIsSetAside(t *testing.T) {
 	reads := with(shop, "env: []", "env: [{name: A, valueFrom: {secretKeyRef: {name: login, key: a}}}]")
 	generating := func(file, text string) tree {
-		return tree{"kustomization.yaml": "{resources: [app.yaml], secretGenerator: [{name: login, envs: [" + file + "]}]}", "app.yaml": text}
+		kustomization := "{resources: [app.yaml], secretGenerator: [{name: login, envs: [" + file + "]}]}"
+		return tree{"kustomization.yaml": kustomization, "app.yaml": text}
 	}
 	change, err := changeOfKustomizations(t, generating("login.env", reads), generating("login.env", with(reads, "web:1", "web:2")))
 	if err != nil {
@@ -300,7 +301,8 @@ func TestAChangeMayUseSoftwareThatIsInstalledElsewhere(t *testing.T) {
 	const reason = "installed outside of the manifests"
 	checkDeployments(t, []changeCase{
 		{name: "system", old: plain(shop), present: plain(shop + route("kube-system", "hubble-ui")), says: reason},
-		{name: "Flux", old: withFlux(pruning, shop), present: withFlux(pruning, shop+route("flux-system", "webhook-receiver")), says: reason},
+		{name: "Flux", old: withFlux(pruning, shop), present: withFlux(pruning, shop+route("flux-system", "webhook-receiver")),
+			says: reason},
 		{name: "operator", old: plain(shop + widget), present: plain(shop + widget + in("example-system")), says: reason},
 	})
 	checkFirstRun(t, "Service of another namespace", plain(shop), plain(shop+route("kube-system", "web")), true)
@@ -319,7 +321,8 @@ func TestAChangeMayShowWhereItsSecretComesFrom(t *testing.T) {
 	}
 	checkDeployments(t, []changeCase{
 		{name: "command", old: plain(shop), present: creating("login"), says: "seems to leave to a command"},
-		{name: "copy", old: plain(shop), present: source("kubed.appscode.com/sync: ''"), says: "check that secret/kube-system/login creates"},
+		{name: "copy", old: plain(shop), present: source("kubed.appscode.com/sync: ''"),
+			says: "check that secret/kube-system/login creates"},
 	})
 	checkFirstRun(t, "command for another one", plain(shop), creating("log-in"), true)
 	checkFirstRun(t, "wrong namespace", plain(shop), source(""), true)

@@ -34,10 +34,13 @@ func (d *drill) judgeCuts(between *destruction.Deletion) {
 // judgeRoutes reports the routes of add-ons that the change has broken.
 func (d *drill) judgeRoutes(between *destruction.Deletion) {
 	for _, r := range between.BrokenRoutes() {
+		place := d.scenario.Places[r.Route]
+		if c := d.options.change; c != nil {
+			place = c.placeOf(r.Route, r.Service)
+		}
 		d.addWeakness(d.excusedBy(nil), reports.Finding{
 			Source: reports.SourceObject, Code: CodeHarmedByChange, Subject: nameOf(r.Route), Object: nameOf(r.Route),
-			Objects: []reports.Ref{r.Route, r.Service}, Place: d.options.change.placeOf(r.Route, r.Service),
-			Message: "after the change it " + r.Text,
+			Objects: []reports.Ref{r.Route, r.Service}, Place: place, Message: "after the change it " + r.Text,
 		})
 	}
 }

@@ -87,7 +87,8 @@ func TestASkippedPluginMayProvideDevices(t *testing.T) {
 		return all
 	}
 	checkDeployments(t, []changeCase{
-		{name: "plugin", old: beside("gpu-operator", shop), present: beside("gpu-operator", needy), says: "check that your cluster has them"},
+		{name: "plugin", old: beside("gpu-operator", shop), present: beside("gpu-operator", needy),
+			says: "check that your cluster has them"},
 	})
 	checkFirstRun(t, "no plugin", beside("other", shop), beside("other", needy), true)
 }

@@ -44,7 +44,8 @@ func TestAChangeMayAddTheManifestOfAnExistingClaim(t *testing.T) {
 	const reason = "it is assumed to exist already"
 	checkDeployments(t, []changeCase{
 		{name: "plain", old: plain(old), present: plain(whole), says: reason},
-		{name: "other class", old: plain(old), present: plain(with(whole, "{accessModes", "{storageClassName: nas, accessModes")), says: reason},
+		{name: "other class", old: plain(old), present: plain(with(whole, "{accessModes", "{storageClassName: nas, accessModes")),
+			says: reason},
 		{name: "Flux", old: withFlux(pruning, old), present: withFlux(pruning, whole), says: reason},
 	})
 }

@@ -101,6 +101,8 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if d.options.change != nil {
 		d.adviseOnChange(report, before)
 		d.judgeDeletions(before, run.Cluster().Store())
+	} else if d.deploysChange() {
+		d.judgeRoutes(destruction.Between(nil, destruction.Stored(run.Cluster().Store())))
 	}
 	if !ready && d.scenario.DefaultNodes {
 		d.awaitVolumes = d.waitingForOwnVolumes(run.Cluster())

@@ -19,6 +19,7 @@ func TestAChangeMayNotTakeASecretFromItsUsers(t *testing.T) {
   spec: {encryptedData: {password: AgBy}}}`
 	const secret = "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default}, stringData: {password: a}}"
 	reads := with(shop, "env: []", "env: [{name: A, valueFrom: {secretKeyRef: {name: login, key: password}}}]")
+	listing := with(widget, "Widget", "SopsSecret", "size: 1", "secretTemplates: [{name: login}]")
 	orphaning := with(external, "target: {}", "target: {creationPolicy: Orphan}")
 	patching := with(sealed, "namespace: default}", `namespace: default, annotations: {sealedsecrets.bitnami.com/patch: "true"}}`)
 	const gone, lacks = "deletes its Secret login, although deployment default/web", "deletes the key password of its Secret login"
@@ -29,11 +30,22 @@ func TestAChangeMayNotTakeASecretFromItsUsers(t *testing.T) {
 		{name: "further key", old: plain(reads + sealed), present: plain(reads + with(sealed, "AgBy", "AgBy, token: AgBy"))},
 		{name: "no longer read", old: plain(reads + external), present: plain(shop)},
 		{name: "other add-on", old: plain(reads + sealed), present: plain(reads + external)},
+		{name: "other operator", old: plain(reads + sealed), present: plain(reads + listing)},
 		{name: "own Secret", old: plain(reads + sealed), present: plain(reads + secret)},
 		{name: "not owned", old: plain(reads + orphaning), present: plain(reads)},
 		{name: "patched", old: plain(reads + patching), present: plain(reads + with(patching, "password", "token"))},
 		{name: "not pruned", old: withFlux("prune: false", reads+external), present: withFlux("prune: false", reads)},
 	})
+}
+
+func TestAnOperatorMayTakeOverASecret(t *testing.T) {
+	const secret = "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default}}"
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	listing := with(widget, "Widget", "SopsSecret", "size: 1", "secretTemplates: [{name: login}]")
+	r := drillChange(t, changeOfTrees(t, plain(reads+secret), plain(reads+listing)), Options{Full: true, Skip: allBut(RollOut)})
+	if text := textOf(t, r); r.Failed() || !strings.Contains(text, "check that sopssecret/w creates it again") {
+		t.Errorf("want the Secret not to be judged:\n%s", text)
+	}
 }
 
 func TestADroppedObjectOfAnOperatorNamesWhatIsStillNeeded(t *testing.T) {
@@ -69,6 +81,7 @@ func TestRoutesOfAddOnsNeedTheirServices(t *testing.T) {
 		{name: "new route", old: plain(served), present: plain(served + traefik + istio)},
 		{name: "named port", old: plain(served), present: plain(served + with(traefik, "port: 80", "port: http"))},
 		{name: "wrong port", old: plain(served + traefik), present: plain(served + wrongPort), says: lacks},
+		{name: "new target", old: tree{}, present: plain(served + wrongPort), says: lacks},
 		{name: "wrong in both", old: plain(served + wrongPort), present: plain(with(served, "web:1", "web:2") + wrongPort)},
 		{name: "misspelled", old: plain(served), present: plain(served + with(traefik, "front", "fornt")), says: "did you mean front?"},
 		{name: "unknown Service", old: plain(shop), present: plain(shop + traefik)},

@@ -25,13 +25,27 @@ func (c *targetChanges) linkTargets() {
 		}
 	}
 	entries = slices.DeleteFunc(entries, func(entry *project.Target) bool { return c.linked[entry] == nil })
+	idle := c.idleTargets()
 	for _, entry := range entries {
+		c.linked[entry].Others = slices.Clone(idle)
 		for _, other := range entries {
 			if other != entry && c.mayRelyOn(entry, other) {
 				c.linked[entry].Others = append(c.linked[entry].Others, c.linked[other])
 			}
 		}
 	}
+}
+
+// idleTargets returns the deployments without a workload. Both versions of each are read with the same options.
+func (c *targetChanges) idleTargets() (all []*scenarios.Target) {
+	for i := range c.project.Idle {
+		entry := &c.project.Idle[i]
+		f := targetFlags(c.project, entry, c.flags)
+		if o, err := manifestOptions(c.app, &f.runFlags, new([]reports.Note)); err == nil && f.hasManifests() {
+			all = append(all, &scenarios.Target{Name: entry.Name, Files: f.manifests, Options: o, Old: f.from.old()})
+		}
+	}
+	return all
 }
 
 // mayRelyOn reports whether the objects of another target count for an entry.

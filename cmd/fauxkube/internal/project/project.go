@@ -37,6 +37,8 @@ type Project struct {
 
 	// File is the path of the file from the current folder.
 	File string `json:"-"`
+	// Idle are the deployments without a workload that a search has found. They are not drilled, but targets may use their objects.
+	Idle []Target `json:"-"`
 	// unreadable says why an old version has no targets, or is nil.
 	unreadable error
 	// absent are the paths that ReadChanged has not found.

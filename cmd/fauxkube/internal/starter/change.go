@@ -46,6 +46,11 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 		t.Search.Touched = c.touches(t) || slices.ContainsFunc(before.targets, wasTouched)
 		p.Targets = append(p.Targets, t.Target)
 	}
+	if !slices.ContainsFunc(after.targets, (*candidate).isGitOpsRoot) { // Otherwise nothing seems to deploy them.
+		for _, t := range after.idle {
+			p.Idle = append(p.Idle, t.Target)
+		}
+	}
 	if old.IsReadable() {
 		c.updateOld(p, old, before, &project.Project{Targets: given})
 	}
@@ -80,7 +85,7 @@ func (c Change) addBroken(ctx context.Context, before, after *contents) {
 	after.unreadable = slices.DeleteFunc(after.unreadable, func(t *candidate) bool {
 		isNew := len(t.Kustomize) > 0 && !slices.ContainsFunc(t.own, c.Old.has)
 		needsOutsideInput := errors.As(t.err, new(*api.ErrNotServed)) || lacksIgnoredFile(ctx, t.err)
-		isBroken := c.touches(t) && (isNew || slices.Contains(before.idle, t.Name)) && !needsOutsideInput
+		isBroken := c.touches(t) && (isNew || slices.Contains(before.idleNames(), t.Name)) && !needsOutsideInput
 		if isBroken && !slices.ContainsFunc(after.targets, (*candidate).isGitOpsRoot) { // Otherwise nothing seems to deploy it.
 			after.targets = append(after.targets, t)
 			makeNamesUnique(after.targets)

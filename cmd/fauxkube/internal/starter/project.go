@@ -60,8 +60,8 @@ func WriteProject(ctx context.Context, b *project.Boundary, load Loader) (*sheet
 type contents struct {
 	targets []*candidate
 	suites  []string
-	// idle are the names of the candidates without a workload.
-	idle       []string
+	// idle are the candidates without a workload.
+	idle       []*candidate
 	unreadable []*candidate
 	dormant    []string
 }
@@ -119,9 +119,16 @@ func (c *contents) choose(roots []*candidate) {
 		case mayMatter:
 			c.targets = append(c.targets, r)
 		default:
-			c.idle = append(c.idle, r.Name)
+			c.idle = append(c.idle, r)
 		}
 	}
+}
+
+func (c *contents) idleNames() (names []string) {
+	for _, t := range c.idle {
+		names = append(names, t.Name)
+	}
+	return names
 }
 
 func (c *contents) sheet() *sheet.Sheet {
@@ -137,7 +144,8 @@ func (c *contents) sheet() *sheet.Sheet {
 	}
 	s.Sections = []sheet.Section{{Title: "Targets", Lines: sheet.Lines(names...)}, {Title: "Suites", Lines: sheet.Lines(c.suites...)}}
 	if len(c.idle) > 0 {
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: "left out, because there is no workload in " + format.Abridge(c.idle)})
+		message := "left out, because there is no workload in " + format.Abridge(c.idleNames())
+		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	if len(c.dormant) > 0 {
 		message := "left out, because only a suspended unit or a comment leads to " + format.Abridge(c.dormant)

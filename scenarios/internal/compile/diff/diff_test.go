@@ -101,7 +101,8 @@ func TestChangesWhoseHarmNoRunShows(t *testing.T) {
 		{"Deployment", ofPods("labels: {app: a}"), ofPods("labels: {app: a, mesh.io/inject: 'true'}"), "mesh.io/inject: (redacted)"},
 		{"Deployment", ofPods("labels: {app: a}"), ofPods("labels: {app: a, tier: b, app.kubernetes.io/version: v2}"), ""},
 		{"Deployment", ofPods("annotations: {checksum/config: a}"), ofPods("annotations: {checksum/config: b}"), ""},
-		{"Deployment", ofPods("annotations: {a: b, mesh.io/on: 'true'}"), ofPods("annotations: {a: b}"), "mesh.io/on (redacted) is removed"},
+		{"Deployment", ofPods("annotations: {a: b, mesh.io/on: 'true'}"), ofPods("annotations: {a: b}"),
+			"mesh.io/on (redacted) is removed"},
 		{"Ingress", "spec: {ingressClassName: a}", "spec: {ingressClassName: b}", "ingressClassName: b"},
 	} {
 		d := &Diff{Objects: Compare([]Document{document(t, c.kind, c.old)}, []Document{document(t, c.kind, c.present)})}

@@ -67,7 +67,7 @@ func (r *reader) adapted(objects []kubectl.Manifest) []kubectl.Manifest {
 			continue
 		}
 		o := m.Object()
-		for _, a := range slices.Concat(r.preloadedImages(o), r.unusualNodePorts(o), r.variant.adaptationsOf(o)) {
+		for _, a := range slices.Concat(r.preloadedImages(o), r.unusualNodePorts(o), r.balancerClass(o), r.variant.adaptationsOf(o)) {
 			edited, err := objects[i].Edited(func(document map[string]any) { a.set(document, a.deployed) })
 			if err != nil {
 				r.problems = append(r.problems, err)
@@ -121,6 +121,15 @@ func (r *reader) unusualNodePorts(o api.Object) (all []adaptation) {
 		r.doubts = append(r.doubts, doubt{refOf(o), "its nodePort is outside of 30000-32767, and the range of your cluster is not known"})
 	}
 	return all
+}
+
+// balancerClass takes the class off the Services of variant.unclassed.
+func (r *reader) balancerClass(o api.Object) []adaptation {
+	service, isService := o.(*corev1.Service)
+	if !isService || service.Spec.LoadBalancerClass == nil || !slices.Contains(r.variant.unclassed, refOf(o)) {
+		return nil
+	}
+	return []adaptation{{ref: refOf(o), key: "loadBalancerClass", written: jsonOf(*service.Spec.LoadBalancerClass)}}
 }
 
 // decrypted gives placeholders to the objects that SOPS has encrypted and no unit of Flux decrypts. A script or a plugin may do that.

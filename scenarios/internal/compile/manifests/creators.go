@@ -47,6 +47,11 @@ func (in *inputs) neededRefs() (all []reports.Ref) {
 
 // doubtsAboutReplaced returns a doubt for each deleted object that something new may create again.
 func (v *Versions) doubtsAboutReplaced(deleted []reports.Ref) (all []doubt) {
+	for _, o := range objectsIn(v.earlier.in.all()) {
+		if v.present.in.mayTakeOver(refOf(o), v.earlier.in) {
+			deleted = appendNew(slices.Clip(deleted), refOf(o))
+		}
+	}
 	if len(deleted) == 0 {
 		return nil
 	}
@@ -74,7 +79,8 @@ func (v *Versions) doubtsAboutMakers() (all []doubt) {
 				continue
 			}
 			if n := needOf(m.Object, workloads...); n != nil {
-				all = append(all, doubt{d.Ref, n.Users[0].String() + " still needs " + m.Object.String() + ", which may be deleted with it"})
+				reason := n.Users[0].String() + " still needs " + m.Object.String() + ", which may be deleted with it"
+				all = append(all, doubt{d.Ref, reason})
 			}
 		}
 	}
@@ -175,9 +181,12 @@ func isForSecrets(kind string) bool {
 	return strings.Contains(kind, "Secret") || strings.Contains(kind, "Password")
 }
 
-// has reports whether a field at any depth, outside of lists, has a text as its value.
+// has reports whether a field at any depth has a text as its value.
 func (f fields) has(text string) bool {
-	return slices.ContainsFunc(api.SortedKeys(f), func(key string) bool { return f.text(key) == text || f.at(key).has(text) })
+	hasIt := func(inner fields) bool { return inner.has(text) }
+	return slices.ContainsFunc(api.SortedKeys(f), func(key string) bool {
+		return f.text(key) == text || hasIt(f.at(key)) || slices.ContainsFunc(f.list(key), hasIt)
+	})
 }
 
 // mayHaveClass reports whether the name or the namespace of a unit has the first word of a class, as rook-ceph has that of ceph-block.

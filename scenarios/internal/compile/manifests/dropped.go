@@ -65,6 +65,7 @@ func (in *inputs) droppedBy(next *inputs) (all []api.Object) {
 	for _, m := range slices.Backward(in.applied()) {
 		o := m.Object()
 		mayRemain := wanted[refOf(o)] || next.mayEncrypt(refOf(o), in) || in.given.mayDownload(refOf(o), &next.given)
+		mayRemain = mayRemain || next.mayTakeOver(refOf(o), in)
 		if !mayRemain && (m.unit == nil || m.unit.Deletes(o, next.units())) {
 			all = append(all, o)
 			wanted[refOf(o)] = true

@@ -47,6 +47,8 @@ func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string 
 		return needs + ", whose contents are not known"
 	case m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old):
 		return "it needs nodes that the old version does not use; check that your cluster has them"
+	case v.isNew() && v.isOutsideOfNeighbour(m.Object):
+		return needs + ", which the other targets do not have in their manifests either; check that it exists"
 	case c.isOfOtherSoftware(m.Object):
 		return needs + ", which may belong to software that is installed outside of the manifests"
 	case c.isCreatedByHand(m.Object):
@@ -96,6 +98,15 @@ func (in *inputs) mayBeFilled(ref reports.Ref) bool {
 		meta := fields(s.raw).at("metadata")
 		return isForSecrets(s.kind.Kind) && meta.text("name") == ref.Name && cmp.Or(meta.text("namespace"), ref.Namespace) == ref.Namespace
 	})
+}
+
+// mayTakeOver reports whether only this version has an object of an unknown operator for secrets that has or names a Secret.
+func (in *inputs) mayTakeOver(ref reports.Ref, old *inputs) bool {
+	names := func(s skippedObject) bool {
+		namespace := cmp.Or(fields(s.raw).at("metadata").text("namespace"), ref.Namespace)
+		return isForSecrets(s.kind.Kind) && namespace == ref.Namespace && fields(s.raw).has(ref.Name)
+	}
+	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.skipped, names) && !slices.ContainsFunc(old.skipped, names)
 }
 
 // mayEncrypt reports whether a Secret may be in a new or changed file that is wholly encrypted.

@@ -2,8 +2,11 @@ package manifests
 
 import (
 	"cmp"
+	"slices"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 )
 
 // The old version may lack all manifests of a target. What the new target needs from outside is then excused as in any other change.
@@ -30,6 +33,12 @@ func (from source) neighbours() (all []*holdings) {
 		}
 	}
 	return all
+}
+
+// isOutsideOfNeighbour reports whether another target gets an object with that kind and name from outside, in any namespace.
+func (v *Versions) isOutsideOfNeighbour(ref reports.Ref) bool {
+	isAlike := func(n *needs.Need) bool { return refOf(n.Object).Kind == ref.Kind && n.Object.GetName() == ref.Name }
+	return slices.ContainsFunc(v.neighbours(), func(other *holdings) bool { return slices.ContainsFunc(other.lacking(), isAlike) })
 }
 
 // readAlone returns the scenario of a change without an old version. Custom kinds without a definition are left out, unless they seem

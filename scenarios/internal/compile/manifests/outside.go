@@ -32,7 +32,8 @@ func (v *Versions) AssumingOutside(s *format.Scenario, findings []reports.Findin
 	added := anyOf(tolerant != nil, next.acceptUnhandled(findings))
 	if v.options.variant.adapts {
 		l := &learner{known: &next.known, findings: findings, old: v.earlier.inputs(), present: v.present.in}
-		added = anyOf(added, l.addControllers(), l.addFilledVolumes(), l.addNewDrivers(), v.addSysctlsOfNeighbours(l.known))
+		added = anyOf(added, l.addControllers(), l.addBalancerClasses(), l.addFilledVolumes(), l.addNewDrivers())
+		added = anyOf(added, v.addSysctlsOfNeighbours(l.known))
 	}
 	if v.isNew() {
 		added = anyOf(added, v.excuseMissing(&next.known, v.earlier.inputs(), findings))
@@ -50,7 +51,7 @@ func (v *Versions) AssumingOutside(s *format.Scenario, findings []reports.Findin
 	return result, nil
 }
 
-// acceptUnhandled accepts the kinds of the operators' objects, pods and Services that no component handles.
+// acceptUnhandled accepts the kinds of the pods and the operators' objects that no component handles.
 func (v *Versions) acceptUnhandled(findings []reports.Finding) bool {
 	before := len(v.options.AcceptInactive)
 	for _, f := range findings {
@@ -58,20 +59,20 @@ func (v *Versions) acceptUnhandled(findings []reports.Finding) bool {
 			continue
 		}
 		first := f.Objects[0]
-		isBuiltIn := first.Group == "" && (first.Kind == api.Pods.Kind || first.Kind == api.Services.Kind)
-		if isBuiltIn {
+		isPod := first.Group == "" && first.Kind == api.Pods.Kind
+		if isPod {
 			v.doubtUnhandled(f.Objects)
 		}
-		if isBuiltIn || isOfOperator(first) {
+		if isPod || isOfOperator(first) {
 			v.options.AcceptInactive = appendNew(slices.Clip(v.options.AcceptInactive), first.Kind)
 		}
 	}
 	return len(v.options.AcceptInactive) > before
 }
 
-// doubtUnhandled adds doubts about some objects, and about the workloads of the pods among them.
+// doubtUnhandled adds doubts about some pods, and about their workloads.
 func (v *Versions) doubtUnhandled(objects []reports.Ref) {
-	const reason = "it needs a driver or a controller that is not simulated; check that your cluster has it"
+	const reason = "it needs a driver or a feature that is not simulated; check that your cluster has it"
 	for _, o := range v.Written() {
 		isItsPod := func(ref reports.Ref) bool {
 			return ref.Kind == api.Pods.Kind && ref.Namespace == o.GetNamespace() && strings.HasPrefix(ref.Name, o.GetName()+"-")
@@ -106,7 +107,9 @@ func (l *learner) addControllers() bool {
 func whyUnsimulated(o api.Object, all []api.Object) string {
 	switch o := o.(type) {
 	case *autoscalingv2.HorizontalPodAutoscaler:
-		if len(o.Spec.Metrics) > 0 && !slices.ContainsFunc(o.Spec.Metrics, isResourceMetric) {
+		target, _ := needs.ScaleTarget(o)
+		hasTarget := slices.ContainsFunc(all, func(other api.Object) bool { return refOf(other) == target })
+		if hasTarget && len(o.Spec.Metrics) > 0 && !slices.ContainsFunc(o.Spec.Metrics, isResourceMetric) {
 			return "its metrics are not simulated; check that your cluster has them"
 		}
 	case *corev1.Service:
@@ -141,7 +144,8 @@ func isLeftToController(o api.Object) bool {
 
 // IsLeftToController reports whether the present version has such a manifest for an object.
 func (c *Change) IsLeftToController(ref reports.Ref) bool {
-	return c.deployed != nil && slices.ContainsFunc(c.Written(), func(o api.Object) bool { return refOf(o) == ref && isLeftToController(o) })
+	isIt := func(o api.Object) bool { return refOf(o) == ref && isLeftToController(o) }
+	return c.deployed != nil && slices.ContainsFunc(c.Written(), isIt)
 }
 
 func isResourceMetric(m autoscalingv2.MetricSpec) bool {
@@ -155,6 +159,22 @@ func mayExitBeside(o api.Object, service *corev1.Service) bool {
 		return false
 	}
 	return pod.Spec.RestartPolicy == corev1.RestartPolicyNever || pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
+}
+
+// addBalancerClasses lets the simulated load balancer stand in for those that no component handles.
+func (l *learner) addBalancerClasses() bool {
+	before := len(l.unclassed)
+	for _, o := range objectsIn(l.present.all()) {
+		service, isService := o.(*corev1.Service)
+		isUnhandled := func(f reports.Finding) bool {
+			return f.Code == reports.CodeInactive && slices.Contains(f.Objects, refOf(o))
+		}
+		if isService && service.Spec.LoadBalancerClass != nil && slices.ContainsFunc(l.findings, isUnhandled) {
+			l.unclassed = appendNew(slices.Clip(l.unclassed), refOf(o))
+			l.doubts = appendNew(l.doubts, doubt{refOf(o), "its class of load balancers is not simulated; check that your cluster has it"})
+		}
+	}
+	return len(l.unclassed) > before
 }
 
 // addFilledVolumes adds volumes for the unbound claims that are to be filled from a snapshot, or by an operator.

@@ -1,7 +1,6 @@
 package manifests
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -48,7 +47,8 @@ func (c *Change) withdrawnSecrets() (all []Withdrawal) {
 		} else if c.mayHave(secret) {
 			continue
 		}
-		all = append(all, Withdrawal{source, need.Users, fmt.Sprintf("%s, although %s still needs it", what, references.Title(need.Users[0]))})
+		text := what + ", although " + references.Title(need.Users[0]) + " still needs it"
+		all = append(all, Withdrawal{source, need.Users, text})
 	}
 	return all
 }
@@ -91,6 +91,9 @@ func (c *Change) mayHave(ref reports.Ref) bool {
 	if mayBeCreated || v.present.in.provided()[ref] || v.present.in.mayEncrypt(ref, v.earlier.in) {
 		return true
 	}
+	if slices.ContainsFunc(v.Written(), func(o api.Object) bool { return mayWriteEverywhere(o, ref) }) {
+		return true
+	}
 	remaining := v.Remaining(ref, c.Changed)
 	hasIt := func(o api.Object) bool {
 		writes := func(s NamedSecret) bool { return ref == refs(api.Secrets, o.GetNamespace(), s.Name)[0] }
@@ -98,4 +101,9 @@ func (c *Change) mayHave(ref reports.Ref) bool {
 	}
 	isPartial := v.present.in.given.isPartial || slices.ContainsFunc(v.present.in.units(), (*gitops.Unit).IsPartial)
 	return slices.ContainsFunc(remaining.Objects, hasIt) || isPartial && slices.Contains(c.OfSkipped, ref)
+}
+
+// mayWriteEverywhere reports whether an object is a ClusterExternalSecret with the name of a Secret.
+func mayWriteEverywhere(o api.Object, secret reports.Ref) bool {
+	return refOf(o).Kind == "ClusterExternalSecret" && (o.GetName() == secret.Name || specOf(o).has(secret.Name))
 }
