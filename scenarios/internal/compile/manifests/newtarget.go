@@ -35,10 +35,18 @@ func (from source) neighbours() (all []*holdings) {
 	return all
 }
 
-// isOutsideOfNeighbour reports whether another target gets an object with that kind and name from outside, in any namespace.
-func (v *Versions) isOutsideOfNeighbour(ref reports.Ref) bool {
-	isAlike := func(n *needs.Need) bool { return refOf(n.Object).Kind == ref.Kind && n.Object.GetName() == ref.Name }
-	return slices.ContainsFunc(v.neighbours(), func(other *holdings) bool { return slices.ContainsFunc(other.lacking(), isAlike) })
+// isOutsideOfNeighbour reports whether another target needs an object with that kind and name, and none has one, in any namespace.
+func (v *Versions) isOutsideOfNeighbour(ref reports.Ref) (isNeeded bool) {
+	for _, other := range v.neighbours() {
+		for provided := range other.in.provided() { //sim:unordered any match gives the same result
+			if provided.Kind == ref.Kind && provided.Name == ref.Name {
+				return false
+			}
+		}
+		isAlike := func(n *needs.Need) bool { return refOf(n.Object).Kind == ref.Kind && n.Object.GetName() == ref.Name }
+		isNeeded = isNeeded || slices.ContainsFunc(other.lacking(), isAlike)
+	}
+	return isNeeded
 }
 
 // readAlone returns the scenario of a change without an old version. Custom kinds without a definition are left out, unless they seem
