@@ -132,3 +132,26 @@ func TestAddressesOfAnotherRangeAreCompared(t *testing.T) {
 		{name: "same", old: at("10.43.0.5"), present: plain(with(at("10.43.0.5")["app.yaml"], "web:1", "web:2"))},
 	})
 }
+
+func TestACustomKindMayHaveTheNameOfABuiltInOne(t *testing.T) {
+	const definition = `
+---
+{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: nodes.longhorn.io}, spec: {group: longhorn.io,
+  scope: Namespaced, names: {kind: Node, plural: nodes}, versions: [{name: v1, served: true, storage: true, subresources: {status: {}},
+  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}`
+	const node = "\n---\n{apiVersion: longhorn.io/v1, kind: Node, metadata: {name: pi, namespace: default}, spec: {disks: 1}}"
+	checkDeployments(t, []changeCase{
+		{name: "old", old: plain(shop + definition + node), present: plain(with(shop, "web:1", "web:2") + definition + node),
+			says: "restarted: deployment/default/web"},
+		{name: "new", old: plain(shop + definition), present: plain(shop + definition + node), says: "not judged: node/default/pi"},
+	})
+}
+
+func TestAServiceIsJudgedBesideOneWithAClass(t *testing.T) {
+	classed := with(shop, "selector: {app: web}, ports", "type: LoadBalancer, loadBalancerClass: own, selector: {app: web}, ports")
+	classed = "\n---" + with(classed, "web", "other")
+	present := with(shop, "selector: {app: web}, ports", "sessionAffinity: ClientIP, selector: {app: web}, ports")
+	checkDeployments(t, []changeCase{
+		{name: "other Service", old: plain(shop + classed), present: plain(present + classed), says: "judged 1 of 1 changed object"},
+	})
+}

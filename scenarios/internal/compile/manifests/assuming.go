@@ -134,8 +134,8 @@ func (l *learner) learn() bool {
 
 func (l *learner) addKinds() (added bool) {
 	for _, f := range l.findings {
-		if f.Code == reports.CodeInactive && len(f.Objects) > 0 && !slices.Contains(l.inactive, f.Objects[0].Kind) {
-			l.inactive, added = append(l.inactive, f.Objects[0].Kind), true
+		if f.Code == reports.CodeInactive && len(f.Objects) > 0 && !slices.Contains(l.inactive, kindOf(f.Objects[0])) {
+			l.inactive, added = append(l.inactive, kindOf(f.Objects[0])), true
 		}
 	}
 	return added

@@ -76,6 +76,24 @@ func (c creators) isCreatedByHand(missing reports.Ref) bool {
 
 // hasManifestOf reports whether the present text of a file has an object with some kind and name.
 func hasManifestOf(e diff.Edit, ref reports.Ref) bool {
-	objects, _ := gitops.Parse(folders.File{Path: e.Path, Data: e.Present}, false) // Other files have no objects.
-	return slices.ContainsFunc(objects, func(o gitops.Object) bool { return o.GetKind() == ref.Kind && o.GetName() == ref.Name })
+	_, found := manifestIn(folders.File{Path: e.Path, Data: e.Present}, ref)
+	return found
+}
+
+// addedManifest returns the object with some kind and name that only the present text of a file has.
+func addedManifest(e diff.Edit, ref reports.Ref) (o gitops.Object, found bool) {
+	if _, existed := manifestIn(folders.File{Path: e.Path, Data: e.Old}, ref); existed {
+		return o, false
+	}
+	return manifestIn(folders.File{Path: e.Path, Data: e.Present}, ref)
+}
+
+func manifestIn(file folders.File, ref reports.Ref) (o gitops.Object, found bool) {
+	objects, _ := gitops.Parse(file, false) // Other files have no objects.
+	for _, o := range objects {
+		if o.GetKind() == ref.Kind && o.GetName() == ref.Name {
+			return o, true
+		}
+	}
+	return o, false
 }

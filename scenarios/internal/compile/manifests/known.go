@@ -59,7 +59,7 @@ func (k known) addTo(from source) source {
 	o.AcceptInactive = slices.Concat(o.AcceptInactive, k.inactive, k.newKinds)
 	o.AcceptUnready = slices.Clone(o.AcceptUnready)
 	for _, ref := range k.unready {
-		o.AcceptUnready = appendNew(o.AcceptUnready, ref.String())
+		o.AcceptUnready = appendNew(o.AcceptUnready, patternOf(ref))
 	}
 	o.variant.inline, o.variant.allowances, o.variant.refused = true, k.allowances, nil
 	for _, r := range k.refused {
@@ -72,6 +72,21 @@ func (k known) addTo(from source) source {
 		o.variant.assumed = slices.Concat(o.variant.assumed, stubs)
 	}
 	return from
+}
+
+// kindOf returns the name by which options know the kind of an object. It has the API group if a built-in kind has the same name, as
+// Longhorn's Node does.
+func kindOf(ref reports.Ref) string {
+	if builtIn := api.ForName(ref.Kind); builtIn != nil && builtIn.Group != ref.Group && ref.Group != "" {
+		return ref.Kind + "." + ref.Group
+	}
+	return ref.Kind
+}
+
+// patternOf returns the entry of spec.acceptUnready for an object.
+func patternOf(ref reports.Ref) string {
+	ref.Kind = kindOf(ref)
+	return ref.String()
 }
 
 // note also keeps the objects in unready out of other notes: see IsAboutSkipped.

@@ -78,6 +78,24 @@ func placeUnknownFields(err error, edits []diff.Edit) {
 	})
 }
 
+// placeNewObjects places each mistake in a generated object at the manifest that a change has added for it, if there is only one.
+func placeNewObjects(err error, edits []diff.Edit) {
+	placeMistakes([]error{err}, func(e *format.Error) reports.Place {
+		kind, name, _ := strings.Cut(e.Field, " ")
+		ref := reports.Ref{Kind: kind, Name: name}
+		var places []reports.Place
+		for _, edit := range edits {
+			if o, isAdded := addedManifest(edit, ref); isAdded && !hasLine(e) {
+				places = append(places, o.Place)
+			}
+		}
+		if len(places) != 1 {
+			return reports.Place{}
+		}
+		return places[0]
+	})
+}
+
 // addedKey returns the first line that an edit adds with a key of YAML or the end of a JSON pointer, or 0.
 func addedKey(e diff.Edit, key string) int {
 	if key == "" {

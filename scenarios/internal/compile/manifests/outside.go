@@ -64,7 +64,7 @@ func (v *Versions) acceptUnhandled(findings []reports.Finding) bool {
 			v.doubtUnhandled(f.Objects)
 		}
 		if isPod || isOfOperator(first) {
-			v.options.AcceptInactive = appendNew(slices.Clip(v.options.AcceptInactive), first.Kind)
+			v.options.AcceptInactive = appendNew(slices.Clip(v.options.AcceptInactive), kindOf(first))
 		}
 	}
 	return len(v.options.AcceptInactive) > before

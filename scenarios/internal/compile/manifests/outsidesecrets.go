@@ -1,11 +1,15 @@
 package manifests
 
 import (
+	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
@@ -21,6 +25,9 @@ func (t *Target) unknownSecrets() []*needs.Need {
 		if ref.Kind != api.Secrets.Kind || isConfigMap || slices.ContainsFunc(n.Users, t.dropsSecret) || mayMeanAnother(ref, own, outside) {
 			return true
 		}
+		if t.forgetsSecret(n) {
+			return true
+		}
 		return slices.ContainsFunc(t.Others, func(other *Target) bool { return other.vouchesFor(n, t) || other.hasSecretNamed(ref.Name) })
 	})
 	if len(all) == 0 || !t.keepsSecretsElsewhere() && !t.isNewChartWithoutValues() {
@@ -28,6 +35,27 @@ func (t *Target) unknownSecrets() []*needs.Need {
 	}
 	return all
 }
+
+// forgetsSecret reports whether the change adds a file beside the user of a missing Secret that may be its manifest, and that the target
+// does not read. SOPS may have encrypted the kind and the name too.
+func (t *Target) forgetsSecret(n *needs.Need) bool {
+	h := t.present()
+	read := slices.Clone(h.in.given.files)
+	for _, u := range h.in.units() {
+		read = append(read, u.Files...)
+	}
+	read = read.Resolved()
+	return slices.ContainsFunc(t.Old.Edits, func(e diff.Edit) bool {
+		path := folders.Resolve(e.Path)
+		isBeside := func(user reports.Ref) bool {
+			return filepath.Dir(folders.Resolve(h.scenario.Places[user].File)) == filepath.Dir(path)
+		}
+		isUnread := e.Old == nil && !read.Has(path) && !isTemplateFile(filepath.Base(path))
+		return isUnread && slices.ContainsFunc(n.Users, isBeside) && (hasManifestOf(e, refOf(n.Object)) || hasEncryptedKind(e.Present))
+	})
+}
+
+var hasEncryptedKind = regexp.MustCompile(`(?m)^kind: *ENC\[`).Match
 
 // isNewChartWithoutValues reports whether a target is a chart whose users may have to provide Secrets.
 func (t *Target) isNewChartWithoutValues() bool {

@@ -126,7 +126,7 @@ func acted(o api.Object) bool { return kinds.Active(api.ResourceOf(o)) && kinds.
 func tolerates(patterns []string, o api.Object) bool {
 	return slices.ContainsFunc(patterns, func(text string) bool {
 		pattern, err := convergence.ParsePattern(text)
-		return err == nil && pattern.Matches(o) || text == refOf(o).String() // The latter may be of a custom kind.
+		return err == nil && pattern.Matches(o) || text == patternOf(refOf(o)) // The latter may be of a custom kind.
 	})
 }
 

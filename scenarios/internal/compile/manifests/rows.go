@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
@@ -71,7 +72,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	for _, o := range r.Objects {
 		r.setAction(o)
 		r.explain(o)
-		if r.applied[o.Ref] && !slices.Contains(r.inactive, o.Ref.Kind) {
+		if r.applied[o.Ref] && !r.isInactive(o.Ref) {
 			r.Simulated = append(r.Simulated, o)
 		}
 	}
@@ -149,7 +150,7 @@ func (r *comparer) explain(o *diff.Object) {
 		o.NotJudged = diff.OnlyInstalled
 	case !r.applied[o.Ref] && slices.Contains(r.newKinds, o.Ref.Kind):
 		o.NotJudged = reasonNewKind
-	case !r.applied[o.Ref], slices.Contains(r.inactive, o.Ref.Kind):
+	case !r.applied[o.Ref], r.isInactive(o.Ref):
 		o.NotJudged = "its kind is not simulated"
 	case o.Action == diff.Dropped && r.isNowSkipped(o.Ref):
 		o.Action = diff.Changed
@@ -163,6 +164,15 @@ func (r *comparer) explain(o *diff.Object) {
 		r.Open = append(r.Open, o)
 	}
 	diff.JudgeThrough(o, diff.Rows(r.Diff, configured...))
+}
+
+// isInactive reports whether something outside handles an object. Of the Services, that is only so for those with a class.
+func (r *comparer) isInactive(ref reports.Ref) bool {
+	hasClass := func(d *documents) bool {
+		return d.has(ref) && fields(d.all[d.index[ref]].Content).at("spec").text("loadBalancerClass") != ""
+	}
+	isService := ref.Group == "" && ref.Kind == api.Services.Kind
+	return slices.Contains(r.inactive, kindOf(ref)) && (!isService || hasClass(r.old) || hasClass(r.present))
 }
 
 const reasonUnready = "the old one does not work here either"

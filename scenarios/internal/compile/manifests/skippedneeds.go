@@ -49,7 +49,8 @@ func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 			strings.HasPrefix(missing.Name, ref.Name+"-")
 	}
 	adds := func(e diff.Edit) bool {
-		return !isTemplateFile(filepath.Base(e.Path)) && hasManifestOf(e, missing) && !hasManifestOf(diff.Edit{Present: e.Old}, missing)
+		_, isAdded := addedManifest(e, missing)
+		return isAdded && !isTemplateFile(filepath.Base(e.Path))
 	}
 	isMisnamed := !slices.ContainsFunc(in.sync.skippedUnits(), isSource) && slices.ContainsFunc(objectsIn(in.all()), isNewService)
 	return isMisnamed || slices.ContainsFunc(v.edits, adds)

@@ -104,7 +104,7 @@ func (in *inputs) assumeSkipped(s *format.Scenario, c *Cluster, v variant) error
 			continue
 		}
 		if what := unknownTarget(o, objects, c); what != "" && !in.isForKnownWorkload(o, objects) {
-			s.Spec.AcceptUnready = append(slices.Clip(s.Spec.AcceptUnready), refOf(o).String())
+			s.Spec.AcceptUnready = append(slices.Clip(s.Spec.AcceptUnready), patternOf(refOf(o)))
 			note.Objects, names = append(note.Objects, refOf(o)), append(names, what+" of "+identity(m))
 		}
 	}
@@ -148,7 +148,7 @@ func (in *inputs) assumeStorage(s *format.Scenario, c *Cluster) (names []string,
 func IsAboutSkipped(s *format.Scenario, pattern string) bool {
 	return slices.ContainsFunc(s.AllNotes(), func(n reports.Note) bool {
 		isAssumed := n.Code == codeSourceAssumed || n.Code == codeOldVersionAssumed
-		return isAssumed && slices.ContainsFunc(n.Objects, func(ref reports.Ref) bool { return ref.String() == pattern })
+		return isAssumed && slices.ContainsFunc(n.Objects, func(ref reports.Ref) bool { return patternOf(ref) == pattern })
 	})
 }
 

@@ -136,6 +136,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	v, err := k.readHolding(&present, before.in, edited)
 	if err != nil {
 		placeInChange(err, edited, before.in)
+		placeNewObjects(err, old.Edits)
 		placeUnknownFields(err, old.Edits)
 		return nil, err
 	}
