@@ -155,3 +155,10 @@ func TestAServiceIsJudgedBesideOneWithAClass(t *testing.T) {
 		{name: "other Service", old: plain(shop + classed), present: plain(present + classed), says: "judged 1 of 1 changed object"},
 	})
 }
+
+func TestOneUnitOfANewTargetMayNeedSomethingOutside(t *testing.T) {
+	stored := with(singleWithClaim("storageClassName: local-path"), "web", "other")
+	checkDeployments(t, []changeCase{
+		{name: "class", old: tree{}, present: withSecondUnit(withFlux(pruning, shop), pruning, stored), says: "check that it exists"},
+	})
+}

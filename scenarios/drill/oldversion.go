@@ -139,8 +139,9 @@ func (c *change) assumingUpgrade(ctx context.Context, findings []reports.Finding
 // assumingOutside returns the scenario with which the drill of a change must begin again because it needs something outside, or nil.
 func (d *drill) assumingOutside(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	versions := manifests.VersionsOf(s)
-	if d.result.NotReady == nil || !versions.IsChange() {
+	failed := cmp.Or(d.result.NotReady, d.result.PartlyReady)
+	if failed == nil || !versions.IsChange() {
 		return nil, nil
 	}
-	return versions.AssumingOutside(s, d.result.NotReady.Findings(), d.sharing)
+	return versions.AssumingOutside(s, failed.Findings(), d.sharing)
 }
