@@ -153,6 +153,8 @@ func TestAServiceIsJudgedBesideOneWithAClass(t *testing.T) {
 	present := with(shop, "selector: {app: web}, ports", "sessionAffinity: ClientIP, selector: {app: web}, ports")
 	checkDeployments(t, []changeCase{
 		{name: "other Service", old: plain(shop + classed), present: plain(present + classed), says: "judged 1 of 1 changed object"},
+		{name: "that Service", old: plain(shop + classed), says: "its class of load balancers",
+			present: plain(shop + with(classed, "type: LoadBalancer", "type: LoadBalancer, sessionAffinity: ClientIP"))},
 	})
 }
 

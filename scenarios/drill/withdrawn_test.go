@@ -132,3 +132,10 @@ func TestASkippedReleaseExcusesNoEvidentMistake(t *testing.T) {
 		})
 	}
 }
+
+func TestASuspendedJobDoesNotExpire(t *testing.T) {
+	old := shop + with(migration, "spec: {template", "spec: {suspend: true, ttlSecondsAfterFinished: 60, template")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "field is immutable"},
+	})
+}

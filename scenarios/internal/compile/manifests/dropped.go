@@ -107,10 +107,11 @@ func (in *inputs) planOver(before *previous) {
 }
 
 // expiringJobs returns the Jobs that Kubernetes deletes after their end. They are assumed to be gone before the next deployment.
+// A suspended Job does not end.
 func (in *inputs) expiringJobs() []api.Object {
 	return slices.DeleteFunc(objectsIn(in.all()), func(o api.Object) bool {
 		job, isJob := o.(*batchv1.Job)
-		return !isJob || job.Spec.TTLSecondsAfterFinished == nil
+		return !isJob || job.Spec.TTLSecondsAfterFinished == nil || api.Deref(job.Spec.Suspend, false)
 	})
 }
 

@@ -161,6 +161,8 @@ func mayExitBeside(o api.Object, service *corev1.Service) bool {
 	return pod.Spec.RestartPolicy == corev1.RestartPolicyNever || pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
 }
 
+const reasonBalancerClass = "its class of load balancers is not simulated; check that your cluster has it"
+
 // addBalancerClasses lets the simulated load balancer stand in for those that no component handles.
 func (l *learner) addBalancerClasses() bool {
 	before := len(l.unclassed)
@@ -171,7 +173,7 @@ func (l *learner) addBalancerClasses() bool {
 		}
 		if isService && service.Spec.LoadBalancerClass != nil && slices.ContainsFunc(l.findings, isUnhandled) {
 			l.unclassed = appendNew(slices.Clip(l.unclassed), refOf(o))
-			l.doubts = appendNew(l.doubts, doubt{refOf(o), "its class of load balancers is not simulated; check that your cluster has it"})
+			l.doubts = appendNew(l.doubts, doubt{refOf(o), reasonBalancerClass})
 		}
 	}
 	return len(l.unclassed) > before

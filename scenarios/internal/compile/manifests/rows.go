@@ -150,6 +150,8 @@ func (r *comparer) explain(o *diff.Object) {
 		o.NotJudged = diff.OnlyInstalled
 	case !r.applied[o.Ref] && slices.Contains(r.newKinds, o.Ref.Kind):
 		o.NotJudged = reasonNewKind
+	case r.applied[o.Ref] && r.isInactive(o.Ref) && o.Ref.Group == "" && o.Ref.Kind == api.Services.Kind:
+		o.NotJudged = reasonBalancerClass
 	case !r.applied[o.Ref], r.isInactive(o.Ref):
 		o.NotJudged = "its kind is not simulated"
 	case o.Action == diff.Dropped && r.isNowSkipped(o.Ref):
