@@ -235,7 +235,7 @@ func TestANewRemoteBaseMayCreateANamespace(t *testing.T) {
 		"new base":             {old: kustomized(shop), present: withBase(in("board"))},
 		"old base":             {old: withBase(shop), present: withBase(in("board")), fails: true},
 		"no base":              {old: kustomized(shop), present: kustomized(in("board")), fails: true},
-		"misspelled namespace": {old: kustomized(shop), present: withBase(in("defualt")), fails: true},
+		"misspelled namespace": {old: kustomized(shop), present: withBase(in("defaulx")), fails: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
