@@ -129,6 +129,10 @@ func (e *Execution) EndAtRest() {
 	e.simulation.World().After(0, e.endIfDone)
 }
 
+// DropExpectations removes the scenario's expectations from the rest of the run, and from its report.
+// Unlike a run of the scenario without them, the run is the same as any other with its seed up to this time.
+func (e *Execution) DropExpectations() { e.judge.Drop() }
+
 // Unsettled says what is not as it should be.
 func (e *Execution) Unsettled() []reports.Finding {
 	findings := e.settling.Diagnose(convergence.NewTolerated(e.cluster.Store(), nil), false)

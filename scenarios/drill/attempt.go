@@ -43,12 +43,10 @@ type attempt struct {
 
 // runFrom carries out the trial, cold if from is nil. Roll-outs need a further run after each one that cannot be undone.
 func (t trial) runFrom(ctx context.Context, from *cluster.Checkpoint) (result trialResult, err error) {
-	s := *t.drill.scenario
-	s.Spec.Expect = nil // The first run has checked them.
-	s.Spec.Steps = t.drill.stepsOfTrials()
+	s := t.drill.scenarioOfTrials(from)
 	defer func() { result.Of, result.Changed = &t.Trial, t.drill.options.Before != nil }()
 	for again := true; again && err == nil; {
-		again, err = guardedFrom(t.drill, &s, from, endless, func(run *scenarios.Execution) (bool, error) {
+		again, err = guardedFrom(t.drill, s, from, endless, func(run *scenarios.Execution) (bool, error) {
 			a := &attempt{trial: &t, run: run, cluster: run.Cluster(), result: &result}
 			err := a.perform(ctx)
 			if err == nil {
@@ -71,6 +69,7 @@ func (a *attempt) perform(ctx context.Context) error {
 	if err := a.reachBeginning(ctx); err != nil {
 		return err
 	}
+	a.run.DropExpectations() // The first run has checked them.
 	a.tracker, a.meter = track(a.cluster, a.drill.inventory), a.drill.inventory.clients.Watch(a.cluster)
 	a.tracker.taken = a.Lost
 	a.drill.options.Operators.table().Start(a.cluster)

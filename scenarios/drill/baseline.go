@@ -170,10 +170,6 @@ func (b *baseline) describe(w *Workload, kind TrialKind) string {
 	return fmt.Sprintf("%d of %d, %s", worst.Outcome.Lowest, worst.Replicas, worst.Outcome.Recovery(worst.Replicas))
 }
 
-// ownCauses lie in a workload's placement, so they show whenever a trial takes its node. The old version's trials may all have missed
-// that node: they are planned from its first run, and a trial may place pods elsewhere.
-var ownCauses = []CauseKind{CauseLocalVolume, CausePinned, CauseBarePod, CauseBudget}
-
 // isWorse reports whether a workload that the baseline has did not have a weakness there. An outage and replicas that do not come back
 // are compared separately. Seconds are not compared.
 func (d *drill) isWorse(t *Trial, found weakness, byConstruction bool) bool {
@@ -183,10 +179,6 @@ func (d *drill) isWorse(t *Trial, found weakness, byConstruction bool) bool {
 		return slices.ContainsFunc(before, func(v *Victim) bool {
 			return slices.ContainsFunc(harmsOf(v.Outcome, v.Replicas), func(h Harm) bool { return h.includes(harm) }) && (also == nil || also(v))
 		})
-	}
-	if b.neutral && len(before) == 0 && slices.Contains(ownCauses, found.kind) {
-		d.byChance = appendNew(d.byChance, w.Name)
-		return false
 	}
 	if found.code == CodeDrainBlocked {
 		return !had(HarmBlocks, nil)

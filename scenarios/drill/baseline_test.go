@@ -56,16 +56,3 @@ func TestChangeThatAddsADependencyFails(t *testing.T) {
 	d := twoZones().deployment("hook", podSpec("100m", ""), "a").deployment("web", podSpec("100m", ""), "a", "b")
 	checkFindings(t, d.drill(t, webhookOf("CREATE", "pods", sparesItself), Options{}, NodeLoss), "deployment/hook dependency-down NodeLoss")
 }
-
-func TestAWeaknessThatTheOldTrialsMissedIsNoWorse(t *testing.T) {
-	for placement, worse := range map[string]bool{"": false, "with a claim": true} {
-		old, w := &Workload{Name: "w", Replicas: 1}, &Workload{Name: "w", Replicas: 1, shape: shape{placement: placement}}
-		before := &Result{inventory: &inventory{workloads: []*Workload{old}}, Cluster: &Cluster{Trials: []Trial{{Kind: NodeLoss}}}}
-		d := &drill{baseline: newBaseline(before, &inventory{workloads: []*Workload{w}}, true)}
-		lost := &Outcome{Missing: 1, obstacle: obstacle{Claim: "data"}}
-		found := weakness{workload: w, outcome: lost, harm: HarmDown, root: root{kind: CauseLocalVolume}}
-		if got := d.isWorse(&Trial{Kind: NodeLoss}, found, false); got != worse {
-			t.Errorf("placement %q: worse is %t", placement, got)
-		}
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
@@ -70,6 +71,21 @@ func (t trial) run(ctx context.Context) (trialResult, error) {
 	}
 	result.Notes = slices.DeleteFunc(result.Notes, isAboutUnused)
 	return result, err
+}
+
+// scenarioOfTrials returns the scenario of a trial that begins with a checkpoint, or of a cold one if that is nil.
+// A cold trial has the expectations of the first run. Without their timers, its pods may come to other nodes than the plan assumes.
+func (d *drill) scenarioOfTrials(from *cluster.Checkpoint) *scenarios.Scenario {
+	s := *d.scenario
+	s.Spec.Steps = d.stepsOfTrials()
+	isLeftOut := func(name string) bool {
+		hasName := func(step format.Step) bool { return step.Name == name }
+		return slices.ContainsFunc(d.scenario.Spec.Steps, hasName) && !slices.ContainsFunc(s.Spec.Steps, hasName)
+	}
+	s.Spec.Expect = slices.DeleteFunc(slices.Clone(s.Spec.Expect), func(e format.Expectation) bool {
+		return from != nil || slices.ContainsFunc([]string{e.After.Step, e.From.Step, e.Until.Step}, isLeftOut)
+	})
+	return &s
 }
 
 // isAboutUnused reports whether a note says that a run has not used something. The steps may have, so only the first run can tell.

@@ -292,6 +292,16 @@ func (j *Judge) GiveUp(steps []string, why string) {
 	}
 }
 
+// Drop removes all expectations. They get no verdict, and the run no longer waits for them.
+func (j *Judge) Drop() {
+	for _, t := range j.trials {
+		t.decided, t.watch.active = true, false
+		j.simulation.Cancel(t.progress.deadline)
+		j.simulation.Cancel(t.progress.stableTimer)
+	}
+	j.trials, j.outside, j.undecided = nil, nil, 0
+}
+
 // RequestsChanged must be called after each request, for expressions that read requests.
 func (j *Judge) RequestsChanged() {
 	j.round++
