@@ -139,3 +139,52 @@ func TestASuspendedJobDoesNotExpire(t *testing.T) {
 		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "field is immutable"},
 	})
 }
+
+func TestADeletedUnitIsMissedBesideASkippedSource(t *testing.T) {
+	const remote = `
+---
+{apiVersion: source.toolkit.fluxcd.io/v1, kind: GitRepository, metadata: {name: other, namespace: flux-system},
+  spec: {interval: 1m, url: "https://example.org/other"}}
+---
+{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: other, namespace: flux-system},
+  spec: {interval: 1m, prune: true, sourceRef: {kind: GitRepository, name: other}}}
+---
+{apiVersion: source.toolkit.fluxcd.io/v1, kind: HelmRepository, metadata: {name: charts, namespace: default},
+  spec: {interval: 1m, url: "https://charts.example.com"}}`
+	const cache = `
+---
+{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: cache, namespace: default},
+  spec: {interval: 1m, chart: {spec: {chart: cache, sourceRef: {kind: HelmRepository, name: charts}}}}}`
+	free := with(cache, "cache", "login")
+	user := with(free, "interval: 1m", "interval: 1m, dependsOn: [{name: cache}]")
+	moved := with(remote, "prune: true", "prune: true, path: ./with-cache")
+	for name, c := range map[string]struct{ fields, present, says string }{
+		"still named":     {pruning, remote + user, "helmrelease default/login still names it in dependsOn"},
+		"no longer named": {pruning, remote + free, ""},
+		"not pruned":      {"prune: false", remote + user, ""},
+		"moved":           {pruning, moved + user, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			old := withFlux(c.fields, shop+remote+cache+user)
+			r := drillChange(t, changeWithoutRemotes(t, old, withFlux(c.fields, shop+c.present)), Options{Skip: allBut()})
+			if text := textOf(t, r); r.Failed() != (c.says != "") || !strings.Contains(strings.Join(strings.Fields(text), " "), c.says) {
+				t.Errorf("want %q:\n%s", c.says, text)
+			}
+		})
+	}
+}
+
+// changeWithoutRemotes is changeOfTrees with --skip-source remote.
+func changeWithoutRemotes(t *testing.T, old, present tree) *scenarios.Scenario {
+	t.Helper()
+	oldRoot, root := old.write(t), present.write(t)
+	gitOps := &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}, Skip: []string{"remote"}}
+	s, err := scenarios.FromChange([]string{filepath.Join(root, "app.yaml")}, scenarios.ManifestOptions{GitOps: gitOps}, scenarios.OldVersion{
+		Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}

@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -26,7 +27,7 @@ func (c *Change) Withdrawals() []Withdrawal {
 	if c.versions == nil {
 		return nil
 	}
-	return slices.Concat(c.withdrawnSecrets(), c.withdrawnValues())
+	return slices.Concat(c.withdrawnSecrets(), c.withdrawnValues(), c.withdrawnUnits())
 }
 
 // withdrawnSecrets returns the Secrets and keys that an add-on deletes because of the change, although workloads need them.
@@ -82,6 +83,37 @@ func (c *Change) withdrawnValues() (all []Withdrawal) {
 		}
 	}
 	return all
+}
+
+// withdrawnUnits returns the deleted units of Flux that others still have in dependsOn. The reader of the present version cannot tell
+// them from units of a skipped source.
+func (c *Change) withdrawnUnits() (all []Withdrawal) {
+	old, present := c.versions.earlier.in.units(), c.versions.present.in.units()
+	for _, gone := range old {
+		var users []reports.Ref
+		for _, u := range present {
+			if slices.Contains(u.Unfound, gone.Reference()) && !u.IsSuspended() {
+				users = append(users, unitRef(u))
+			}
+		}
+		if len(users) > 0 && gone.Parent != nil && gone.Parent.Deletes(gone, present) && !c.mayHaveUnit(unitRef(gone)) {
+			text := "it, although " + references.Title(users[0]) + " still names it in dependsOn"
+			all = append(all, Withdrawal{unitRef(gone), users, text})
+		}
+	}
+	return all
+}
+
+// mayHaveUnit reports whether a unit has moved to another target, or may have moved to a source that is newly skipped.
+func (c *Change) mayHaveUnit(ref reports.Ref) bool {
+	v := c.versions
+	isNewSource := func(u *gitops.Unit) bool {
+		old := u.Among(v.earlier.in.units())
+		isSame := old != nil && old.Skipped && reflect.DeepEqual(old.UnstructuredContent()["spec"], u.UnstructuredContent()["spec"])
+		return !isSame && u.GetKind() != gitops.HelmRelease && u.MayDeployTo(ref.Namespace)
+	}
+	hasIt := func(t Tenant) bool { return t.Object == ref }
+	return slices.ContainsFunc(v.present.in.sync.skippedUnits(), isNewSource) || slices.ContainsFunc(v.Remaining(ref, nil).Unseen, hasIt)
 }
 
 // mayHave reports whether the present version of a target has an object, or has something new that may create it.

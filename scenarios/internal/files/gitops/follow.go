@@ -116,6 +116,8 @@ type Unit struct {
 	Target       string
 	NewNamespace *Object
 	DependsOn    []*Unit
+	// Unfound are the entries of dependsOn that are not in the manifests, and are assumed to be ready.
+	Unfound []Reference
 	// A unit of Flux is ready when all its objects are if Wait is set, and otherwise when those of HealthChecks are.
 	Wait         bool
 	HealthChecks []Reference

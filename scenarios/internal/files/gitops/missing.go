@@ -193,6 +193,7 @@ func (f *follower) link(u *Unit) {
 		case incomplete && !hasSimilar && !hasOtherKind, f.mayBeHidden(ref), f.skips(ref),
 			f.Exists(reports.Ref{Group: u.GroupVersionKind().Group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name}):
 			f.warnings.add(CodeSkipped, "dependencies that are not in the manifests are assumed to be ready", ref.String())
+			u.Unfound = append(u.Unfound, ref)
 		default:
 			f.refuse(ref, u.Fails(f.missing(u, "spec.dependsOn", ref)))
 		}
