@@ -257,3 +257,22 @@ func TestOneRunOfACronJobDoesNotJudgeItsTiming(t *testing.T) {
 		})
 	}
 }
+
+func TestTheResultNamesWhatARunCannotShow(t *testing.T) {
+	twoPorts := with(shop, "[{port: 80, targetPort: 8080}]", "[{name: a, port: 80, targetPort: 8080}, {name: b, port: 80, protocol: UDP}]")
+	probed := with(shop, "env: []", "livenessProbe: {tcpSocket: {port: 8080}, initialDelaySeconds: 30}")
+	for name, c := range map[string]struct{ old, present, begins, says, omits string }{
+		"lost port":         {twoPorts, with(twoPorts, ", {name: b, port: 80, protocol: UDP}", ""), "done", "its old ports", "removed"},
+		"renamed port":      {twoPorts, with(twoPorts, "name: b", "name: c"), "held", "judged 1 of 1", "removed"},
+		"renamed container": {probed, with(probed, "- name: web", "- name: server"), "held", "judged 1 of 1", "removed"},
+		"new workload":      {shop, shop + nightly, "held", "not tested with the real programs: cronjob/default/nightly", "without harm"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			text := textOf(t, drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: withoutTrials}))
+			if !strings.HasPrefix(text, c.begins) || !strings.Contains(text, c.says) || strings.Contains(text, c.omits) {
+				t.Errorf("want %s with %q, and without %q:\n%s", c.begins, c.says, c.omits, text)
+			}
+		})
+	}
+}

@@ -75,6 +75,8 @@ func (r *Record) Judge(rows *manifests.Rows) {
 		case row.Action == diff.Deleted && row.Ref.Kind == api.PersistentVolumeClaims.Kind: // Its volume decides, also without a pod.
 		case len(needs.Backends(o)) > 0 && slices.ContainsFunc(row.Fields, replacesAddress):
 			row.NotJudged = "clients may still use its old hosts or paths"
+		case row.Ref.Kind == api.Services.Kind && losesPort(row):
+			row.NotJudged = "clients may still use its old ports"
 		default:
 			row.NotJudged = r.ofOther(o)
 		}
@@ -104,6 +106,16 @@ var address = regexp.MustCompile(`\.(host|hostnames|path|pathType|path\.value|pa
 
 // replacesAddress reports whether an Ingress or a route may stop to match some requests.
 func replacesAddress(f diff.Field) bool { return f.Old != "" && address.MatchString(f.Path) }
+
+var portOfService = regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`)
+
+// losesPort reports whether a Service gives up the number of a port. A port that is only renamed has it in another field.
+func losesPort(row *diff.Object) bool {
+	numbers := slices.DeleteFunc(slices.Clone(row.Fields), func(f diff.Field) bool { return !portOfService.MatchString(f.Path) })
+	return slices.ContainsFunc(numbers, func(old diff.Field) bool {
+		return old.Old != "" && !slices.ContainsFunc(numbers, func(f diff.Field) bool { return f.New == old.Old })
+	})
+}
 
 func unless(isUsed bool, reason string) string {
 	if isUsed {

@@ -37,7 +37,7 @@ func Compare(old, present []Document) (rows []*Object) {
 		c := comparison{ref: d.Ref, secrets: secrets}
 		if !existed {
 			c.compareGenerated(old, d)
-			rows = append(rows, &Object{Ref: d.Ref, Action: Added, Place: d.Place, Fields: c.fields})
+			rows = append(rows, &Object{Ref: d.Ref, Action: Added, Place: d.Place, Fields: c.fields, isWorkload: hasPods(d)})
 			continue
 		}
 		c.compare(path{}, was, d.Content)
@@ -51,6 +51,13 @@ func Compare(old, present []Document) (rows []*Object) {
 		}
 	}
 	return rows
+}
+
+func hasPods(d Document) bool {
+	return slices.ContainsFunc([]string{"spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"}, func(path string) bool {
+		_, found, _ := unstructured.NestedFieldNoCopy(d.Content, append(strings.Split(path, "."), "containers")...)
+		return found
+	})
 }
 
 // Fields returns the fields in which two documents differ.
@@ -146,9 +153,21 @@ func (c *comparison) compareLists(at path, old, present []mapping) {
 	before, after := byName(old), byName(present)
 	if len(before) < len(old) || len(after) < len(present) {
 		before, after = byPosition(old), byPosition(present)
+	} else if at.last == "containers" || at.last == "initContainers" {
+		pairRenamed(before, after)
 	}
 	for _, key := range keysOf(before, after) {
 		c.compare(at.element(key), before[key], after[key])
+	}
+}
+
+// pairRenamed gives an element its new name, if it is the only one that is gone, and only one is new.
+func pairRenamed(before, after mapping) {
+	gone := slices.DeleteFunc(api.SortedKeys(before), func(name string) bool { return after[name] != nil })
+	added := slices.DeleteFunc(api.SortedKeys(after), func(name string) bool { return before[name] != nil })
+	if len(gone) == 1 && len(added) == 1 {
+		before[added[0]] = before[gone[0]]
+		delete(before, gone[0])
 	}
 }
 

@@ -54,6 +54,8 @@ type Object struct {
 	// NotJudged is the reason, or empty if the object is judged.
 	NotJudged string `json:"notJudged,omitempty"`
 
+	// isWorkload is set only for an object that is added.
+	isWorkload bool
 	// through are rows that the object configures. It is judged if one of them is.
 	through []*Object
 }

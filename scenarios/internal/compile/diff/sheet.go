@@ -92,7 +92,7 @@ func (d *Diff) Reservation() string {
 	switch {
 	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
 		return "a part of the change cannot be judged"
-	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d)) > 0:
+	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d))+len(newWorkloads(d)) > 0:
 		return "the application's new settings are not tested"
 	}
 	return ""
@@ -127,6 +127,11 @@ func untested(d *Diff) (all []string) {
 	return all
 }
 
+// newWorkloads names the judged workloads that have no old version. All their settings are new.
+func newWorkloads(d *Diff) []string {
+	return namesOf(d.Objects, func(o *Object) bool { return o.isWorkload && o.Action == Added && isJudged(o) })
+}
+
 func ownerOf(image string) string { return image[:strings.LastIndex(image, "/")+1] }
 
 // movedImages returns the new images that come from another registry or owner than the old ones.
@@ -154,6 +159,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 	add("moved, assumed to stay in the same cluster", namesOf(d.Objects, func(o *Object) bool { return o.Action == Moved }))
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("images from another registry or owner, assumed to exist", movedImages(d))
+	add("new, and not tested with the real programs", newWorkloads(d))
 	add("values that only the application reads", settings(d, isValue))
 	add("security settings whose effect on the application is not tested", settings(d, isLimit))
 	add("not tested with your programs and clients", untested(d))

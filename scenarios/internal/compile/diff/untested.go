@@ -25,7 +25,6 @@ var untestedFields = []untestedField{
 	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), always},
 	{regexp.MustCompile(`\.(hostPath|nfs)\.(path|server)$|\.volumeMounts\[.*\]\.subPath(Expr)?$`), always},
 	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$|^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
-	{regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`), wasSet},
 	{regexp.MustCompile(`^spec\.type$`), func(old, _ string) bool { return old == "LoadBalancer" || old == "NodePort" }},
 }
 
