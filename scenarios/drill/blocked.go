@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mistakes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
@@ -23,7 +23,7 @@ func (d *drill) judgeUnits() {
 		if s.Meant != "" {
 			text = fmt.Sprintf("has the undefined variable ${%s}, which Flux leaves empty; did you mean ${%s}?", s.Variable, s.Meant)
 		}
-		d.addMistake(destruction.Mistake{Object: s.Object, Others: []reports.Ref{s.Object, s.Unit}, Text: text})
+		d.addMistake(mistakes.Mistake{Object: s.Object, Others: []reports.Ref{s.Object, s.Unit}, Text: text})
 	}
 	for _, b := range versions.Blocked() {
 		name, problem := nameOf(b.Units[0]), b.Text

@@ -6,13 +6,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mistakes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // judgeCuts reports the workloads that NetworkPolicies newly keep from a Service which they name.
-func (d *drill) judgeCuts(between *destruction.Deletion) {
+func (d *drill) judgeCuts(between mistakes.Search) {
 	c := d.options.change
 	if !d.hasOldVersion() {
 		return
@@ -24,7 +24,7 @@ func (d *drill) judgeCuts(between *destruction.Deletion) {
 		old := d.options.Baseline.inventory.find(cut.Client)
 		if old == nil {
 			others := append(slices.Clone(cut.Policies), cut.Client)
-			d.addMistake(destruction.Mistake{Object: cut.Policies[0], Others: others, Text: "keeps " + cut.Text})
+			d.addMistake(mistakes.Mistake{Object: cut.Policies[0], Others: others, Text: "keeps " + cut.Text})
 			continue
 		}
 		found := weakness{workload: old, outcome: &Outcome{}, harm: HarmDown}
@@ -39,7 +39,7 @@ func (d *drill) judgeCuts(between *destruction.Deletion) {
 }
 
 // judgeLinks reports the references that the change has broken, although no run follows them.
-func (d *drill) judgeLinks(between *destruction.Deletion) {
+func (d *drill) judgeLinks(between mistakes.Search) {
 	for _, m := range between.Mistakes() {
 		if !d.isInherited(m.Others[0]) {
 			d.addMistake(m)
@@ -55,7 +55,7 @@ func mistakeOnSheet(f *reports.Tallied) sheet.Finding {
 	return sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{entry.fact()}}
 }
 
-func (d *drill) addMistake(m destruction.Mistake) {
+func (d *drill) addMistake(m mistakes.Mistake) {
 	place := d.scenario.Places[m.Others[0]]
 	if c := d.options.change; c != nil {
 		place = c.placeOf(append(slices.Clone(m.Others), m.Object)...)
@@ -75,7 +75,7 @@ func (d *drill) addMistake(m destruction.Mistake) {
 }
 
 // judgeIngresses reports those that have lost all their backends.
-func (d *drill) judgeIngresses(between *destruction.Deletion, store *cluster.Store) {
+func (d *drill) judgeIngresses(between mistakes.Search, store *cluster.Store) {
 	for _, e := range between.EmptiedIngresses() {
 		old := d.options.Baseline.inventory.find(health.OwnerOf(store, e.Pod).Ref)
 		if old == nil {

@@ -9,7 +9,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mistakes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
@@ -29,8 +31,9 @@ func (c *change) placeOf(objects ...reports.Ref) reports.Place {
 // judgeDeletions reports what the change has destroyed, also if it has not become ready. before has the objects that it began with.
 func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	c := d.options.change
-	deletion := destruction.Between(before, destruction.Stored(store))
-	deletion.Intended, deletion.Remaining = d.givenUp(), c.remaining
+	between := delta.Between(before, delta.Stored(store))
+	between.Intended, between.Remaining = d.givenUp(), c.remaining
+	deletion, search := destruction.Deletion{Change: between}, mistakes.Search{Change: between}
 	for _, loss := range deletion.Losses() {
 		if doubt := c.DoubtAbout(loss.Object); doubt != "" {
 			loss.Text += "; " + doubt
@@ -50,9 +53,9 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	for _, w := range c.Withdrawals() {
 		d.addLoss(destruction.Loss{Object: w.Object, Others: w.Users, Text: w.Text}, c.placeOf(w.Object))
 	}
-	d.judgeCuts(deletion)
-	d.judgeLinks(deletion)
-	d.judgeIngresses(deletion, store)
+	d.judgeCuts(search)
+	d.judgeLinks(search)
+	d.judgeIngresses(search, store)
 	for _, ref := range c.Recreated {
 		if entry := d.options.Accept.recreating(ref); entry != nil {
 			d.addWeakness(d.excusedBy(entry), destructionOf(ref, "it is deleted and created again"))
@@ -61,10 +64,10 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 }
 
 // installation returns the change from an empty cluster to the present one.
-func (d *drill) installation(store *cluster.Store) *destruction.Deletion {
-	between := destruction.Between(nil, destruction.Stored(store))
+func (d *drill) installation(store *cluster.Store) mistakes.Search {
+	between := delta.Between(nil, delta.Stored(store))
 	between.Remaining = func(ref reports.Ref) manifests.Remaining { return manifests.VersionsOf(d.scenario).Remaining(ref, nil) }
-	return between
+	return mistakes.Search{Change: between}
 }
 
 // replacedSets returns the StatefulSets that come back under another name, and so without their data.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
@@ -131,7 +132,7 @@ func TestOnlyHostNamesKeepAServiceInUse(t *testing.T) {
 	isInUse := func(argument string) bool {
 		client := &appsv1.Deployment{ObjectMeta: meta}
 		client.Spec.Template.Spec.Containers = []corev1.Container{{Args: []string{argument}}}
-		d := destruction.Between([]api.Object{service}, []api.Object{client})
+		d := destruction.Deletion{Change: delta.Between([]api.Object{service}, []api.Object{client})}
 		d.Remaining = func(reports.Ref) manifests.Remaining { return manifests.Remaining{} }
 		return len(d.Losses()) > 0
 	}

@@ -6,7 +6,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mistakes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 )
 
@@ -14,7 +15,8 @@ import (
 
 // judgeProbes reports the probes whose ports a change has replaced. Other stray probes leave their workload not judged.
 func (d *drill) judgeProbes(before []api.Object, c *cluster.Cluster) {
-	for _, probe := range destruction.Between(before, destruction.Stored(c.Store())).StrayProbes() {
+	search := mistakes.Search{Change: delta.Between(before, delta.Stored(c.Store()))}
+	for _, probe := range search.StrayProbes() {
 		if _, isBuilt := cluster.ProgramPorts(c, probe.Image); isBuilt { // The program has answered.
 			continue
 		}
@@ -26,7 +28,7 @@ func (d *drill) judgeProbes(before []api.Object, c *cluster.Cluster) {
 	}
 }
 
-func (d *drill) addStaleProbe(old *Workload, probe destruction.StrayProbe) {
+func (d *drill) addStaleProbe(old *Workload, probe mistakes.StrayProbe) {
 	const text = "the change replaces its port %d with %d, but its %s still uses %[1]d"
 	found := weakness{workload: old, outcome: &Outcome{}, harm: HarmDown}
 	d.excuse(&found, true)
@@ -37,7 +39,7 @@ func (d *drill) addStaleProbe(old *Workload, probe destruction.StrayProbe) {
 	d.suggest(found)
 }
 
-func (d *drill) doubtProbe(probe destruction.StrayProbe) {
+func (d *drill) doubtProbe(probe mistakes.StrayProbe) {
 	if d.result.Diff == nil {
 		return
 	}

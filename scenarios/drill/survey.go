@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
 )
 
@@ -77,7 +77,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	var dangling []transition.Dangling
 	var before []api.Object
 	if d.options.change != nil {
-		before = destruction.Stored(run.Cluster().Store())
+		before = delta.Stored(run.Cluster().Store())
 		applying, between = track(run.Cluster(), d.options.Baseline.inventory), transition.Watch(run.Cluster())
 		dangling = transition.DanglingOf(run.Cluster().Store(), d.options.change.Unready)
 	}

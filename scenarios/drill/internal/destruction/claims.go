@@ -12,15 +12,16 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // losesData reports whether the deletion of a claim may delete data. That no pod mounts it here says nothing about the real cluster.
-func (d *Deletion) losesData(claim *corev1.PersistentVolumeClaim) bool {
+func (d Deletion) losesData(claim *corev1.PersistentVolumeClaim) bool {
 	if owner := api.ControllerOf(&claim.ObjectMeta); owner != nil && owner.Kind == api.Pods.Kind || d.isScratchOfHook(claim) {
 		return false
 	}
-	latest := byRef(slices.Concat(d.Before, d.After))
+	latest := delta.ByRef(slices.Concat(d.Before, d.After))
 	if v, isKnown := latest[refs.To(api.PersistentVolumes, claim.Spec.VolumeName)].(*corev1.PersistentVolume); isKnown && !refs.IsStub(v) {
 		return cmp.Or(v.Spec.PersistentVolumeReclaimPolicy, corev1.PersistentVolumeReclaimRetain) != corev1.PersistentVolumeReclaimRetain
 	}
@@ -32,8 +33,8 @@ func (d *Deletion) losesData(claim *corev1.PersistentVolumeClaim) bool {
 }
 
 // Endangered returns the claims that may lose their data with a deleted unit. units has that unit for claims and namespaces.
-func (d *Deletion) Endangered(units map[reports.Ref]reports.Ref) (all []Loss) {
-	for _, claim := range ofType[*corev1.PersistentVolumeClaim](d.Before) {
+func (d Deletion) Endangered(units map[reports.Ref]reports.Ref) (all []Loss) {
+	for _, claim := range delta.OfType[*corev1.PersistentVolumeClaim](d.Before) {
 		unit := cmp.Or(units[refs.Of(claim)], units[refs.To(api.Namespaces, claim.Namespace)])
 		if unit.Name != "" && !d.Gone[refs.Of(claim)] && d.losesData(claim) {
 			text := refs.Title(unit) + ", which may delete this claim and its data before the new owner has it"
@@ -44,17 +45,17 @@ func (d *Deletion) Endangered(units map[reports.Ref]reports.Ref) (all []Loss) {
 }
 
 // isScratchOfHook reports whether a claim is a hook that only Jobs use. Each deployment replaces those.
-func (d *Deletion) isScratchOfHook(claim *corev1.PersistentVolumeClaim) bool {
+func (d Deletion) isScratchOfHook(claim *corev1.PersistentVolumeClaim) bool {
 	isClaim := func(v corev1.Volume) bool {
 		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == claim.Name
 	}
 	mounts := func(o api.Object) bool {
-		return isLastingWorkload(o) && slices.ContainsFunc(api.PodSpecOf(o).Volumes, isClaim)
+		return delta.IsLastingWorkload(o) && slices.ContainsFunc(api.PodSpecOf(o).Volumes, isClaim)
 	}
 	return claim.Annotations["helm.sh/hook"]+claim.Annotations["argocd.argoproj.io/hook"] != "" && !slices.ContainsFunc(d.Before, mounts)
 }
 
-func (d *Deletion) addClaimsOf(set *appsv1.StatefulSet) {
+func (d Deletion) addClaimsOf(set *appsv1.StatefulSet) {
 	policy := api.Deref(set.Spec.PersistentVolumeClaimRetentionPolicy, appsv1.StatefulSetPersistentVolumeClaimRetentionPolicy{})
 	for _, claim := range set.Spec.VolumeClaimTemplates {
 		claim.Namespace, claim.Name = set.Namespace, claim.Name+"-"+set.Name+"-0"
@@ -66,7 +67,7 @@ func (d *Deletion) addClaimsOf(set *appsv1.StatefulSet) {
 }
 
 // setsOf returns the StatefulSets whose templates give a claim its name.
-func (d *Deletion) setsOf(claim *corev1.PersistentVolumeClaim) (all []reports.Ref) {
+func (d Deletion) setsOf(claim *corev1.PersistentVolumeClaim) (all []reports.Ref) {
 	for _, o := range d.Before {
 		set, isSet := o.(*appsv1.StatefulSet)
 		isTemplate := func(t corev1.PersistentVolumeClaim) bool {

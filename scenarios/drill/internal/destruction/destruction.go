@@ -1,7 +1,5 @@
 // Package destruction finds the deletions of a change that no run shows as harm, because volumes have no data here and programs make no
 // requests: of claims, of namespaces and definitions that hold other objects, and of Services that workloads name.
-// It also finds the NetworkPolicies that newly keep workloads from such Services, the Ingresses that lose their backends, the probes
-// that lose their ports, the references that newly lead nowhere, and the objects that newly compete for one thing.
 package destruction
 
 import (
@@ -11,13 +9,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
+
+// Deletion is what a change deletes.
+type Deletion struct{ *delta.Change }
 
 // Loss is a deletion that destroys something.
 type Loss struct {
@@ -28,59 +29,9 @@ type Loss struct {
 	Text string
 }
 
-// Mistake is a reference that a change has broken.
-type Mistake struct {
-	Object reports.Ref
-	// Others are the object that has the reference, and the one that it is meant for.
-	Others []reports.Ref
-	// Text continues "after the change it".
-	Text string
-}
-
-// Mistakes returns what the change has broken, although no run shows it.
-func (d *Deletion) Mistakes() []Mistake {
-	return slices.Concat(
-		d.brokenRoutes(), d.deadLinks(), d.movedSeals(), d.brokenContainers(), d.unreadableFiles(), d.rivals(), d.idleMonitors(),
-		d.forgottenBindings(),
-	)
-}
-
-// Deletion is what a change deletes.
-type Deletion struct {
-	// Before has the objects from before the change, and Gone those of them that it deletes, even if it creates them again.
-	Before []api.Object
-	Gone   map[reports.Ref]bool
-	// After has the objects that exist afterwards.
-	After []api.Object
-	// Intended are those that the manifests give up.
-	Intended  []reports.Ref
-	Remaining func(deleted reports.Ref) manifests.Remaining
-}
-
-// Stored returns the objects of a cluster that matter here, without those that are being deleted.
-func Stored(store *cluster.Store) (all []api.Object) {
-	for _, r := range store.Resources() {
-		if r == r.Stored() && !slices.Contains([]*api.Resource{api.Events, api.Leases, api.Nodes, api.EndpointSlices, api.Endpoints}, r) {
-			all = append(all, store.List(r, "", nil)...)
-		}
-	}
-	return slices.DeleteFunc(all, func(o api.Object) bool { return o.GetDeletionTimestamp() != nil })
-}
-
-// Between returns the deletion between two results of Stored.
-func Between(before, after []api.Object) *Deletion {
-	d, now := &Deletion{Before: before, After: after, Gone: map[reports.Ref]bool{}}, byRef(after)
-	for _, o := range before {
-		if same := now[refs.Of(o)]; same == nil || same.GetUID() != o.GetUID() {
-			d.Gone[refs.Of(o)] = true
-		}
-	}
-	return d
-}
-
 // OfRemoval returns the deletion of a whole target. One claim stands for all that a StatefulSet makes of a template.
-func OfRemoval(r *manifests.Removal) *Deletion {
-	d := &Deletion{Before: slices.Clip(r.Before), Gone: map[reports.Ref]bool{}, Intended: r.Deleted, Remaining: r.Remaining}
+func OfRemoval(r *manifests.Removal) Deletion {
+	d := Deletion{&delta.Change{Before: slices.Clip(r.Before), Gone: map[reports.Ref]bool{}, Intended: r.Deleted, Remaining: r.Remaining}}
 	for _, ref := range r.Deleted {
 		d.Gone[ref] = true
 	}
@@ -92,17 +43,9 @@ func OfRemoval(r *manifests.Removal) *Deletion {
 	return d
 }
 
-func byRef(objects []api.Object) map[reports.Ref]api.Object {
-	all := map[reports.Ref]api.Object{}
-	for _, o := range objects {
-		all[refs.Of(o)] = o
-	}
-	return all
-}
-
 // Losses returns the deletions that destroy something. Claims that go with their namespace are a part of its loss.
-func (d *Deletion) Losses() (all []Loss) {
-	after := byRef(d.After)
+func (d Deletion) Losses() (all []Loss) {
+	after := delta.ByRef(d.After)
 	for _, o := range d.Before {
 		if present, isService := after[refs.Of(o)].(*corev1.Service); isService {
 			all = append(all, d.lostPorts(o.(*corev1.Service), present)...)
@@ -117,7 +60,7 @@ func (d *Deletion) Losses() (all []Loss) {
 	return all
 }
 
-func (d *Deletion) harmOf(o api.Object) (text string, others []reports.Ref) {
+func (d Deletion) harmOf(o api.Object) (text string, others []reports.Ref) {
 	switch o := o.(type) {
 	case *corev1.PersistentVolumeClaim:
 		if !d.Gone[refs.To(api.Namespaces, o.Namespace)] && d.losesData(o) {
@@ -127,7 +70,7 @@ func (d *Deletion) harmOf(o api.Object) (text string, others []reports.Ref) {
 		return taking(d.heldByNamespace(o))
 	case *apiextensionsv1.CustomResourceDefinition:
 		held := d.heldByDefinition(o)
-		if ref := refs.Of(o); len(held) == 0 && byRef(d.After)[ref] == nil && byRef(d.Remaining(ref).Objects)[ref] != nil {
+		if ref := refs.Of(o); len(held) == 0 && delta.ByRef(d.After)[ref] == nil && delta.ByRef(d.Remaining(ref).Objects)[ref] != nil {
 			return "with all objects of its kind, although a new installation still has it", nil
 		}
 		return taking(held)
@@ -149,7 +92,7 @@ func taking(held []reports.Ref) (text string, others []reports.Ref) {
 	return "together with " + format.Abridge(names), others
 }
 
-func (d *Deletion) heldByNamespace(namespace *corev1.Namespace) (all []reports.Ref) {
+func (d Deletion) heldByNamespace(namespace *corev1.Namespace) (all []reports.Ref) {
 	for _, o := range d.Before {
 		if claim, isClaim := o.(*corev1.PersistentVolumeClaim); isClaim && claim.Namespace == namespace.Name && d.losesData(claim) {
 			all = append(all, refs.Of(claim))
@@ -158,16 +101,16 @@ func (d *Deletion) heldByNamespace(namespace *corev1.Namespace) (all []reports.R
 	return append(all, d.heldBy(namespace, func(t manifests.Tenant) bool { return t.Namespace == namespace.Name })...)
 }
 
-func (d *Deletion) heldByDefinition(definition *apiextensionsv1.CustomResourceDefinition) []reports.Ref {
+func (d Deletion) heldByDefinition(definition *apiextensionsv1.CustomResourceDefinition) []reports.Ref {
 	spec := &definition.Spec
 	return d.heldBy(definition, func(t manifests.Tenant) bool { return t.Object.Group == spec.Group && t.Object.Kind == spec.Names.Kind })
 }
 
 // heldBy returns the objects that go with a holder although nobody has given them up.
-func (d *Deletion) heldBy(holder api.Object, holds func(manifests.Tenant) bool) (all []reports.Ref) {
+func (d Deletion) heldBy(holder api.Object, holds func(manifests.Tenant) bool) (all []reports.Ref) {
 	remaining := d.Remaining(refs.Of(holder))
 	kept := slices.DeleteFunc(slices.Clone(d.Before), func(o api.Object) bool {
-		return !isLastingWorkload(o) && !api.ResourceOf(o).Custom || isDerived(o) || slices.Contains(d.Intended, refs.Of(o))
+		return !delta.IsLastingWorkload(o) && !api.ResourceOf(o).Custom || delta.IsDerived(o) || slices.Contains(d.Intended, refs.Of(o))
 	})
 	tenants := slices.Clone(remaining.Unseen)
 	for _, o := range slices.Concat(kept, remaining.Objects) {
@@ -179,14 +122,4 @@ func (d *Deletion) heldBy(holder api.Object, holds func(manifests.Tenant) bool) 
 		}
 	}
 	return all
-}
-
-// isDerived reports whether an object is only there because of others.
-func isDerived(o api.Object) bool { return len(o.GetOwnerReferences()) > 0 || refs.IsStub(o) }
-
-func isLastingWorkload(o api.Object) bool {
-	if r := api.ResourceOf(o); r == api.Jobs || r == api.Pods || r.HasScale() && !r.Custom && api.Deref(*r.Scale(o).Replicas, 1) == 0 {
-		return false
-	}
-	return api.PodSpecOf(o) != nil && !isDerived(o)
 }

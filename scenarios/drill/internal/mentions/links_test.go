@@ -1,4 +1,4 @@
-package destruction
+package mentions
 
 import (
 	"strings"

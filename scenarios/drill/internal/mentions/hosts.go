@@ -1,4 +1,4 @@
-package destruction
+package mentions
 
 import (
 	"fmt"
@@ -25,8 +25,8 @@ var (
 	portSuffix   = regexp.MustCompile(`^:(\d+)($|[^\w.-])`)
 )
 
-// namesHost reports whether a text that is read in a namespace has a Service as the name of a host.
-func namesHost(text, namespace string, s *corev1.Service) bool {
+// NamesHost reports whether a text that is read in a namespace has a Service as the name of a host.
+func NamesHost(text, namespace string, s *corev1.Service) bool {
 	if !strings.Contains(text, s.Name) {
 		return false
 	}
@@ -47,8 +47,8 @@ func namesHost(text, namespace string, s *corev1.Service) bool {
 	return false
 }
 
-// namesPort reports whether such a text has the name of a Service with a certain port.
-func namesPort(text, namespace string, s *corev1.Service, port int32) bool {
+// NamesPort reports whether such a text has the name of a Service with a certain port.
+func NamesPort(text, namespace string, s *corev1.Service, port int32) bool {
 	for line := range strings.Lines(text) {
 		for _, at := range dottedName.FindAllStringIndex(line, -1) {
 			resolves, _ := resolvesTo(line[at[0]:at[1]], namespace, s)

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -26,10 +27,10 @@ func grantsIn(objects []api.Object) (all []grant) {
 			}
 		}
 	}
-	for _, b := range ofType[*rbacv1.RoleBinding](objects) {
+	for _, b := range delta.OfType[*rbacv1.RoleBinding](objects) {
 		add(b, b.RoleRef, b.Subjects)
 	}
-	for _, b := range ofType[*rbacv1.ClusterRoleBinding](objects) {
+	for _, b := range delta.OfType[*rbacv1.ClusterRoleBinding](objects) {
 		add(b, b.RoleRef, b.Subjects)
 	}
 	return all
@@ -40,15 +41,15 @@ func accountOf(workload api.Object) reports.Ref {
 }
 
 // forgottenBindings returns the bindings that still name a deleted account, although its workload now has a new one without that role.
-func (d *Deletion) forgottenBindings() (all []Mistake) {
-	before, after := byRef(d.Before), byRef(d.After)
+func (d Search) forgottenBindings() (all []Mistake) {
+	before, after := delta.ByRef(d.Before), delta.ByRef(d.After)
 	grants := grantsIn(d.After)
 	for _, g := range grants {
 		if !d.Gone[g.account] || after[g.account] != nil || slices.Contains(d.Intended, g.binding) {
 			continue
 		}
 		i := slices.IndexFunc(d.After, func(o api.Object) bool {
-			return isLastingWorkload(o) && before[accountOf(o)] == nil && d.hadAccount(o, g.account)
+			return delta.IsLastingWorkload(o) && before[accountOf(o)] == nil && d.hadAccount(o, g.account)
 		})
 		if i < 0 {
 			continue
@@ -63,7 +64,7 @@ func (d *Deletion) forgottenBindings() (all []Mistake) {
 }
 
 // hadAccount reports whether a workload had an account before the change, which may have renamed or moved it.
-func (d *Deletion) hadAccount(workload api.Object, account reports.Ref) bool {
+func (d Search) hadAccount(workload api.Object, account reports.Ref) bool {
 	return slices.ContainsFunc(d.Before, func(old api.Object) bool {
 		if api.ResourceOf(old) != api.ResourceOf(workload) || accountOf(old) != account {
 			return false

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -24,10 +25,10 @@ type StrayProbe struct {
 }
 
 // StrayProbes returns the first such probe that the change gives each container of a workload.
-func (d *Deletion) StrayProbes() (all []StrayProbe) {
-	before := byRef(d.Before)
+func (d Search) StrayProbes() (all []StrayProbe) {
+	before := delta.ByRef(d.Before)
 	for _, o := range d.After {
-		if !isLastingWorkload(o) {
+		if !delta.IsLastingWorkload(o) {
 			continue
 		}
 		spec := api.PodSpecOf(o)
@@ -98,9 +99,9 @@ func addedPorts(old, c *corev1.Container) []int32 {
 
 // servedPorts returns the ports of a workload to which the Services among some objects lead.
 func servedPorts(objects []api.Object, workload api.Object) (all []int32) {
-	pod := podOf(workload)
-	for _, s := range ofType[*corev1.Service](objects) {
-		if !selects(s, pod) {
+	pod := delta.PodOf(workload)
+	for _, s := range delta.OfType[*corev1.Service](objects) {
+		if !delta.Selects(s, pod) {
 			continue
 		}
 		for _, port := range s.Spec.Ports {

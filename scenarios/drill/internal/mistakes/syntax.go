@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"encoding/json"
@@ -15,18 +15,19 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // unreadableFiles returns the ConfigMaps with a file that was YAML or JSON, and no longer is. A new file may be in a dialect.
-func (d *Deletion) unreadableFiles() (all []Mistake) {
+func (d Search) unreadableFiles() (all []Mistake) {
 	before := map[reports.Ref][]*corev1.ConfigMap{}
-	for _, old := range ofType[*corev1.ConfigMap](d.Before) {
+	for _, old := range delta.OfType[*corev1.ConfigMap](d.Before) {
 		name := diff.WithoutHash(refs.Of(old))
 		before[name] = append(before[name], old)
 	}
-	for _, present := range ofType[*corev1.ConfigMap](d.After) {
+	for _, present := range delta.OfType[*corev1.ConfigMap](d.After) {
 		ref := refs.Of(present)
 		earlier := before[diff.WithoutHash(ref)]
 		for _, key := range api.SortedKeys(present.Data) {

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"regexp"
@@ -9,22 +9,24 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mentions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // A program may listen on a port that its pod does not declare, so such a port is only a defect. This file looks for further evidence.
 
 // MisledServices returns the Services that are shown to send requests to pods which do not listen for them.
-func (d *Deletion) MisledServices() (all []reports.Ref) {
-	objects := byRef(d.After)
-	for _, s := range ofType[*corev1.Service](d.After) {
+func (d Search) MisledServices() (all []reports.Ref) {
+	objects := delta.ByRef(d.After)
+	for _, s := range delta.OfType[*corev1.Service](d.After) {
 		if s.Spec.ClusterIP == corev1.ClusterIPNone || s.Spec.Type == corev1.ServiceTypeExternalName {
 			continue
 		}
 		var servers, others []api.Object
 		for _, o := range d.After {
 			switch {
-			case !isLastingWorkload(o) || !selects(s, podOf(o)):
+			case !delta.IsLastingWorkload(o) || !delta.Selects(s, delta.PodOf(o)):
 			case mayServe(o, s, objects):
 				servers = append(servers, o)
 			default:
@@ -41,7 +43,7 @@ func (d *Deletion) MisledServices() (all []reports.Ref) {
 
 // mayServe reports whether a workload declares or probes a target port of a Service, or has its number in a setting.
 func mayServe(workload api.Object, s *corev1.Service, objects map[reports.Ref]api.Object) bool {
-	pod := podOf(workload)
+	pod := delta.PodOf(workload)
 	containers := refs.LastingContainers(&pod.Spec)
 	known := declaredPorts(containers...)
 	for i := range containers {
@@ -49,10 +51,10 @@ func mayServe(workload api.Object, s *corev1.Service, objects map[reports.Ref]ap
 			known = append(known, probe.Port)
 		}
 	}
-	settings := settingsOf(workload, objects)
+	settings := mentions.SettingsOf(workload, objects)
 	return slices.ContainsFunc(s.Spec.Ports, func(port corev1.ServicePort) bool {
 		number := numberOf(port, pod)
-		isTold := func(v setting) bool { return listeningAt(number).MatchString(v.text) }
+		isTold := func(v mentions.Setting) bool { return listeningAt(number).MatchString(v.Text) }
 		return slices.Contains(known, number) || len(known) > 0 && slices.ContainsFunc(settings, isTold)
 	})
 }

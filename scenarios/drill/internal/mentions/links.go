@@ -1,4 +1,4 @@
-package destruction
+package mentions
 
 import (
 	"cmp"
@@ -13,29 +13,32 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// link is a reference that only a program or an add-on follows, so that a run does not show where it leads.
-type link struct {
-	// target has no API group, because Traefik has two.
-	target reports.Ref
-	// port is that of a Service, or 0.
-	port int32
-	// holder is the object that has the reference in its text, and where says in which part.
-	holder reports.Ref
-	where  string
-	// isInFile says that the text has several lines. A name there may have a meaning of its own.
-	isInFile bool
+// Link is a reference that only a program or an add-on follows, so that a run does not show where it leads.
+type Link struct {
+	// Target has no API group, because Traefik has two.
+	Target reports.Ref
+	// Port is that of a Service, or 0.
+	Port int32
+	// Holder is the object that has the reference in its text, and Where says in which part.
+	Holder reports.Ref
+	Where  string
+	// IsInFile says that the text has several lines. A name there may have a meaning of its own.
+	IsInFile bool
 }
 
 const (
-	kindMiddleware = "Middleware"
-	// clusterWide begins the kinds of issuers and stores that have no namespace.
-	clusterWide = "Cluster"
+	// KindMiddleware is a kind of Traefik.
+	KindMiddleware = "Middleware"
+	// ClusterWide begins the kinds of issuers and stores that have no namespace.
+	ClusterWide = "Cluster"
 )
 
-func linksOf(o api.Object, objects map[reports.Ref]api.Object) []link {
+// LinksOf returns the links of an object. Those of a workload may be in its ConfigMaps and Secrets among objects.
+func LinksOf(o api.Object, objects map[reports.Ref]api.Object) []Link {
 	switch o := o.(type) {
 	case *rbacv1.RoleBinding:
 		return linksToAccounts(o, o.Subjects)
@@ -48,30 +51,30 @@ func linksOf(o api.Object, objects map[reports.Ref]api.Object) []link {
 			return linksOfAddOn(o)
 		}
 	}
-	if isLastingWorkload(o) {
+	if delta.IsLastingWorkload(o) {
 		return append(linksToServices(o, objects), linksToPullSecrets(o)...)
 	}
 	return nil
 }
 
 // linkOf returns a link to an object in a namespace. If that is empty, it is the holder's.
-func linkOf(holder api.Object, where, kind, namespace, name string) link {
+func linkOf(holder api.Object, where, kind, namespace, name string) Link {
 	target := reports.Ref{Kind: kind, Namespace: cmp.Or(namespace, holder.GetNamespace()), Name: name}
-	if strings.HasPrefix(kind, clusterWide) {
+	if strings.HasPrefix(kind, ClusterWide) {
 		target.Namespace = ""
 	}
-	return link{target: target, holder: refs.Of(holder), where: where}
+	return Link{Target: target, Holder: refs.Of(holder), Where: where}
 }
 
 // linksToAccounts returns none for a binding with several subjects. It may be meant for several clusters.
-func linksToAccounts(binding api.Object, subjects []rbacv1.Subject) []link {
+func linksToAccounts(binding api.Object, subjects []rbacv1.Subject) []Link {
 	if len(subjects) != 1 || subjects[0].Kind != rbacv1.ServiceAccountKind {
 		return nil
 	}
-	return []link{linkOf(binding, "subjects", rbacv1.ServiceAccountKind, subjects[0].Namespace, subjects[0].Name)}
+	return []Link{linkOf(binding, "subjects", rbacv1.ServiceAccountKind, subjects[0].Namespace, subjects[0].Name)}
 }
 
-func linksOfAnnotations(ingress *networkingv1.Ingress) (all []link) {
+func linksOfAnnotations(ingress *networkingv1.Ingress) (all []Link) {
 	const issuer, clusterIssuer = "cert-manager.io/issuer", "cert-manager.io/cluster-issuer"
 	const middlewares = "traefik.ingress.kubernetes.io/router.middlewares"
 	notes := ingress.Annotations
@@ -83,14 +86,14 @@ func linksOfAnnotations(ingress *networkingv1.Ingress) (all []link) {
 	}
 	for entry := range strings.SplitSeq(notes[middlewares], ",") {
 		if name, isOfObject := strings.CutSuffix(strings.TrimSpace(entry), "@kubernetescrd"); isOfObject {
-			target := reports.Ref{Kind: kindMiddleware, Name: name} // The name begins with the namespace.
-			all = append(all, link{target: target, holder: refs.Of(ingress), where: "the annotation " + middlewares})
+			target := reports.Ref{Kind: KindMiddleware, Name: name} // The name begins with the namespace.
+			all = append(all, Link{Target: target, Holder: refs.Of(ingress), Where: "the annotation " + middlewares})
 		}
 	}
 	return all
 }
 
-func linksToCertificates(ingress *networkingv1.Ingress) (all []link) {
+func linksToCertificates(ingress *networkingv1.Ingress) (all []Link) {
 	for _, tls := range ingress.Spec.TLS {
 		if tls.SecretName != "" {
 			all = append(all, linkOf(ingress, "spec.tls", api.Secrets.Kind, "", tls.SecretName))
@@ -99,7 +102,7 @@ func linksToCertificates(ingress *networkingv1.Ingress) (all []link) {
 	return all
 }
 
-func linksToPullSecrets(workload api.Object) (all []link) {
+func linksToPullSecrets(workload api.Object) (all []Link) {
 	for _, secret := range api.PodSpecOf(workload).ImagePullSecrets {
 		all = append(all, linkOf(workload, "imagePullSecrets", api.Secrets.Kind, "", secret.Name))
 	}
@@ -115,7 +118,7 @@ type addOnSpec struct {
 	} `json:"routes"`
 }
 
-func linksOfAddOn(o *api.Custom) (all []link) {
+func linksOfAddOn(o *api.Custom) (all []Link) {
 	kind := refs.Of(o).Kind
 	if !slices.Contains([]string{"ExternalSecret", "Certificate", "IngressRoute"}, kind) {
 		return nil
@@ -132,7 +135,7 @@ func linksOfAddOn(o *api.Custom) (all []link) {
 	for _, route := range spec.Routes {
 		for _, m := range route.Middlewares {
 			if !strings.Contains(m.Name, "@") { // Otherwise it names a provider.
-				all = append(all, linkOf(o, "spec.routes", kindMiddleware, m.Namespace, m.Name))
+				all = append(all, linkOf(o, "spec.routes", KindMiddleware, m.Namespace, m.Name))
 			}
 		}
 	}
@@ -143,16 +146,16 @@ func linksOfAddOn(o *api.Custom) (all []link) {
 const longestSetting = 2000
 
 // linksToServices returns the hosts in the settings of a workload that may be Services.
-func linksToServices(workload api.Object, objects map[reports.Ref]api.Object) (all []link) {
-	for _, s := range settingsOf(workload, objects) {
-		isInFile := strings.Contains(strings.TrimSpace(s.text), "\n")
-		for line := range strings.Lines(s.text) {
+func linksToServices(workload api.Object, objects map[reports.Ref]api.Object) (all []Link) {
+	for _, s := range SettingsOf(workload, objects) {
+		isInFile := strings.Contains(strings.TrimSpace(s.Text), "\n")
+		for line := range strings.Lines(s.Text) {
 			if len(line) > longestSetting {
 				continue
 			}
 			for _, at := range dottedName.FindAllStringIndex(line, -1) {
 				l, isHost := linkToHost(workload, line[:at[0]], line[at[0]:at[1]], line[at[1]:])
-				l.holder, l.where, l.isInFile = s.holder, s.where, isInFile
+				l.Holder, l.Where, l.IsInFile = s.Holder, s.Where, isInFile
 				if isHost {
 					all = append(all, l)
 				}
@@ -163,18 +166,18 @@ func linksToServices(workload api.Object, objects map[reports.Ref]api.Object) (a
 }
 
 // linkToHost reads a name of the form NAME.NAMESPACE.svc, or a shorter one that follows a scheme or a key for a host.
-func linkToHost(workload api.Object, before, host, after string) (_ link, isHost bool) {
+func linkToHost(workload api.Object, before, host, after string) (_ Link, isHost bool) {
 	labels := strings.Split(host, ".")
 	isFull := len(labels) > 2 && labels[2] == "svc"
 	isShort := len(labels) <= 2 && followsHint(before, after) && !resolvesItself(api.PodSpecOf(workload), host)
 	if !isFull && !isShort || notContacted.MatchString(before) || schemeOrUser.MatchString(after) {
-		return link{}, false
+		return Link{}, false
 	}
 	labels = append(labels, "")
 	l := linkOf(workload, "", api.Services.Kind, labels[1], labels[0])
 	if found := portSuffix.FindStringSubmatch(after); found != nil {
 		port, _ := strconv.ParseUint(found[1], 10, 16) // A larger number is the highest port.
-		l.port = int32(port)
+		l.Port = int32(port)
 	}
 	return l, true
 }
@@ -195,4 +198,21 @@ func followsHint(before, after string) bool {
 func resolvesItself(spec *corev1.PodSpec, host string) bool {
 	hasAlias := slices.ContainsFunc(spec.HostAliases, func(a corev1.HostAlias) bool { return slices.Contains(a.Hostnames, host) })
 	return hasAlias || spec.DNSConfig != nil && len(spec.DNSConfig.Searches) > 0
+}
+
+// Destination returns the same value for all links to one target and port.
+func (l Link) Destination() Link { return Link{Target: l.Target, Port: l.Port} }
+
+// LeadsTo reports whether an object is the target.
+func (l Link) LeadsTo(o api.Object) bool {
+	ref := refs.Of(o)
+	if l.Target.Kind == KindMiddleware && l.Target.Namespace == "" {
+		return ref.Kind == KindMiddleware && ref.Namespace+"-"+ref.Name == l.Target.Name
+	}
+	return ref.Kind == l.Target.Kind && ref.Namespace == l.Target.Namespace && ref.Name == l.Target.Name
+}
+
+// IsToAddOn reports whether the target has a custom kind.
+func (l Link) IsToAddOn() bool {
+	return !slices.Contains([]string{api.Services.Kind, api.ServiceAccounts.Kind, api.Secrets.Kind}, l.Target.Kind)
 }

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -27,8 +28,8 @@ type demand struct {
 }
 
 // rivals returns the objects that newly ask for what another one has.
-func (d *Deletion) rivals() (all []Mistake) {
-	before := byRef(d.Before)
+func (d Search) rivals() (all []Mistake) {
+	before := delta.ByRef(d.Before)
 	type holder struct {
 		ref     reports.Ref
 		purpose string
@@ -37,7 +38,7 @@ func (d *Deletion) rivals() (all []Mistake) {
 	holders := map[demand]holder{}
 	for _, o := range d.After {
 		ref := refs.Of(o)
-		if isDerived(o) || slices.Contains(d.Intended, ref) {
+		if delta.IsDerived(o) || slices.Contains(d.Intended, ref) {
 			continue
 		}
 		for _, wanted := range demandsOf(o) {

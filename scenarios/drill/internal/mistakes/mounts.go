@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"reflect"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -28,9 +29,9 @@ type monitorSpec struct {
 }
 
 // idleMonitors returns the ServiceMonitors that newly name no port of their Services, or no longer select a Service that remains.
-func (d *Deletion) idleMonitors() (all []Mistake) {
-	before := byRef(d.Before)
-	oldServices, services := ofType[*corev1.Service](d.Before), ofType[*corev1.Service](d.After)
+func (d Search) idleMonitors() (all []Mistake) {
+	before := delta.ByRef(d.Before)
+	oldServices, services := delta.OfType[*corev1.Service](d.Before), delta.OfType[*corev1.Service](d.After)
 	for _, o := range d.After {
 		ref := refs.Of(o)
 		if ref.Group != "monitoring.coreos.com" || ref.Kind != "ServiceMonitor" || slices.Contains(d.Intended, ref) {

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"encoding/json"
@@ -10,6 +10,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mentions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -21,23 +23,23 @@ type EmptiedIngress struct {
 }
 
 // EmptiedIngresses leaves out those whose requests another route may take, or a new annotation may redirect.
-func (d *Deletion) EmptiedIngresses() (all []EmptiedIngress) {
-	before, after := byRef(d.Before), byRef(d.After)
-	pods := ofType[*corev1.Pod](d.After)
-	for _, ingress := range ofType[*networkingv1.Ingress](d.After) {
+func (d Search) EmptiedIngresses() (all []EmptiedIngress) {
+	before, after := delta.ByRef(d.Before), delta.ByRef(d.After)
+	pods := delta.OfType[*corev1.Pod](d.After)
+	for _, ingress := range delta.OfType[*networkingv1.Ingress](d.After) {
 		old := before[refs.Of(ingress)]
-		if old == nil || hasBackend(ingress) || hasNewAnnotation(old, ingress) {
+		if old == nil || mentions.HasBackend(ingress) || hasNewAnnotation(old, ingress) {
 			continue
 		}
 		mayTakeOver := func(o api.Object) bool {
-			return isRoute(o) && (differs(before[refs.Of(o)], o) || namesHostOf(o, ingress))
+			return mentions.IsRoute(o) && (differs(before[refs.Of(o)], o) || namesHostOf(o, ingress))
 		}
 		if slices.ContainsFunc(d.After, mayTakeOver) {
 			continue
 		}
 		for _, ref := range needs.Backends(old) {
 			s, remains := after[ref].(*corev1.Service)
-			i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return remains && selects(s, pod) })
+			i := slices.IndexFunc(pods, func(pod *corev1.Pod) bool { return remains && delta.Selects(s, pod) })
 			if i >= 0 {
 				all = append(all, EmptiedIngress{Ingress: refs.Of(ingress), Service: ref, Pod: pods[i]})
 				break
@@ -47,25 +49,11 @@ func (d *Deletion) EmptiedIngresses() (all []EmptiedIngress) {
 	return all
 }
 
-func hasBackend(ingress *networkingv1.Ingress) bool {
-	hasPaths := func(rule networkingv1.IngressRule) bool { return rule.HTTP != nil }
-	return ingress.Spec.DefaultBackend != nil || slices.ContainsFunc(ingress.Spec.Rules, hasPaths)
-}
-
 func hasNewAnnotation(old, present api.Object) bool {
 	return slices.ContainsFunc(api.SortedKeys(present.GetAnnotations()), func(key string) bool {
 		_, existed := old.GetAnnotations()[key]
 		return !existed
 	})
-}
-
-var routeKinds = regexp.MustCompile(`Route|Ingress|^HTTPProxy$|^Virtual(Service|Server)$`)
-
-func isRoute(o api.Object) bool {
-	if ingress, isIngress := o.(*networkingv1.Ingress); isIngress {
-		return hasBackend(ingress)
-	}
-	return api.ResourceOf(o).Custom && routeKinds.MatchString(refs.Of(o).Kind)
 }
 
 func differs(old, present api.Object) bool {

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"maps"
@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -43,7 +44,7 @@ func scopeOf(o metav1.Object) sealingScope {
 }
 
 func sealedSecretsIn(objects []api.Object) (all []sealedSecret) {
-	for _, o := range ofType[*api.Custom](objects) {
+	for _, o := range delta.OfType[*api.Custom](objects) {
 		if addons.Of(api.ResourceOf(o)) != addons.SealedSecrets {
 			continue
 		}
@@ -71,7 +72,7 @@ func (s sealedSecret) mayWork() bool {
 }
 
 // movedSeals returns the SealedSecrets that have an old value under another name, namespace or scope.
-func (d *Deletion) movedSeals() (all []Mistake) {
+func (d Search) movedSeals() (all []Mistake) {
 	before := sealedSecretsIn(d.Before)
 	for _, s := range sealedSecretsIn(d.After) {
 		sources := slices.DeleteFunc(slices.Clone(before), func(old sealedSecret) bool { return !s.sharesValueWith(old) })

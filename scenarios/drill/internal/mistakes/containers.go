@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -20,7 +21,7 @@ type container struct {
 }
 
 func containersOf(workload api.Object, objects map[reports.Ref]api.Object) (all []container) {
-	if workload == nil || api.PodSpecOf(workload) == nil || isDerived(workload) {
+	if workload == nil || api.PodSpecOf(workload) == nil || delta.IsDerived(workload) {
 		return nil
 	}
 	spec := api.PodSpecOf(workload)
@@ -36,8 +37,8 @@ func (c *container) beside(r *api.Resource, name string) reports.Ref {
 }
 
 // brokenContainers returns the containers that newly lack a variable or a mounted file which they name.
-func (d *Deletion) brokenContainers() (all []Mistake) {
-	before, after := byRef(d.Before), byRef(d.After)
+func (d Search) brokenContainers() (all []Mistake) {
+	before, after := delta.ByRef(d.Before), delta.ByRef(d.After)
 	for _, o := range d.After {
 		if slices.Contains(d.Intended, refs.Of(o)) {
 			continue

@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mentions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -85,7 +86,7 @@ func (c *container) definitionOf(name string, position int) definition {
 	for i, ref := range c.sourcesOfVariables() {
 		source := c.objects[ref]
 		key, hasPrefix := strings.CutPrefix(name, c.EnvFrom[i].Prefix)
-		if _, has := dataOf(source)[key]; has && hasPrefix {
+		if _, has := mentions.DataOf(source)[key]; has && hasPrefix {
 			return definedEarlier
 		}
 		if !hasKnownKeys(source) {

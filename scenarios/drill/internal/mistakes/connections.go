@@ -1,4 +1,4 @@
-package destruction
+package mistakes
 
 import (
 	"cmp"
@@ -13,6 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mentions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -34,29 +36,20 @@ type network struct {
 }
 
 func newNetwork(all []api.Object) *network {
-	return &network{all: all, objects: byRef(all), policies: ofType[*networkingv1.NetworkPolicy](all)}
-}
-
-func ofType[T api.Object](objects []api.Object) (all []T) {
-	for _, o := range objects {
-		if typed, ok := o.(T); ok {
-			all = append(all, typed)
-		}
-	}
-	return all
+	return &network{all: all, objects: delta.ByRef(all), policies: delta.OfType[*networkingv1.NetworkPolicy](all)}
 }
 
 // Cuts returns at most one for each workload. Only its variables and arguments count, because many workloads share a file of settings.
 // written are the objects of the manifests.
-func (d *Deletion) Cuts(written []api.Object) (all []Cut) {
+func (d Search) Cuts(written []api.Object) (all []Cut) {
 	before, after := newNetwork(d.Before), newNetwork(d.After)
-	before.labelled = byRef(written)
+	before.labelled = delta.ByRef(written)
 	after.labelled = before.labelled
 	for _, client := range d.After {
-		if len(after.policies) == 0 || !isLastingWorkload(client) {
+		if len(after.policies) == 0 || !delta.IsLastingWorkload(client) {
 			continue
 		}
-		for _, s := range ofType[*corev1.Service](d.After) {
+		for _, s := range delta.OfType[*corev1.Service](d.After) {
 			old, existed := before.objects[refs.Of(s)].(*corev1.Service)
 			isNew := !existed || before.objects[refs.Of(client)] == nil
 			if cut := after.cut(client, s); cut != nil && (isNew || before.admits(cut.Client, old)) {
@@ -70,15 +63,15 @@ func (d *Deletion) Cuts(written []api.Object) (all []Cut) {
 
 // admits reports whether a workload can connect to a Service, as far as policies and pods tell.
 func (n *network) admits(client reports.Ref, s *corev1.Service) bool {
-	hasPods := slices.ContainsFunc(ofType[*corev1.Pod](n.all), func(pod *corev1.Pod) bool { return selects(s, pod) })
+	hasPods := slices.ContainsFunc(delta.OfType[*corev1.Pod](n.all), func(pod *corev1.Pod) bool { return delta.Selects(s, pod) })
 	return (hasPods || len(s.Spec.Selector) == 0) && n.cut(n.objects[client], s) == nil
 }
 
 // cut returns nil unless a workload names a Service that it cannot reach.
 func (n *network) cut(workload api.Object, s *corev1.Service) *Cut {
-	client, read := podOf(workload), settingsOf(workload, nil)
-	i := slices.IndexFunc(read, func(v setting) bool { return namesHost(v.text, client.Namespace, s) })
-	if i < 0 || client.Spec.HostNetwork || selects(s, client) { // A program often names itself without connecting.
+	client, read := delta.PodOf(workload), mentions.SettingsOf(workload, nil)
+	i := slices.IndexFunc(read, func(v mentions.Setting) bool { return mentions.NamesHost(v.Text, client.Namespace, s) })
+	if i < 0 || client.Spec.HostNetwork || delta.Selects(s, client) { // A program often names itself without connecting.
 		return nil
 	}
 	cut := &Cut{Client: refs.Of(workload), Service: refs.Of(s)}
@@ -96,14 +89,14 @@ func (n *network) cut(workload api.Object, s *corev1.Service) *Cut {
 	for _, key := range keys {
 		cut.Policies = append(cut.Policies, refs.To(api.NetworkPolicies, key))
 	}
-	cut.Text = fmt.Sprintf("%s from %s %s, which it names in %s", refs.Title(cut.Client), action, refs.Title(cut.Service), read[i].where)
+	cut.Text = fmt.Sprintf("%s from %s %s, which it names in %s", refs.Title(cut.Client), action, refs.Title(cut.Service), read[i].Where)
 	return cut
 }
 
 // denying returns the keys of policies if they keep a client from all ports of all pods of a Service.
 func (n *network) denying(client *corev1.Pod, s *corev1.Service) (keys []string) {
-	for _, server := range ofType[*corev1.Pod](n.all) {
-		if !selects(s, server) {
+	for _, server := range delta.OfType[*corev1.Pod](n.all) {
+		if !delta.Selects(s, server) {
 			continue
 		}
 		for _, port := range s.Spec.Ports {
@@ -124,15 +117,6 @@ func (n *network) denyingSide(direction networkingv1.PolicyType, pod, peer *core
 		c.PeerNamespace = labels.Set(n.objects[namespace].GetLabels())
 	}
 	return networkpolicy.Denying(n.policies, c)
-}
-
-func podOf(workload api.Object) *corev1.Pod {
-	template := api.PodTemplate(workload)
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: workload.GetNamespace(), Labels: template.Labels}, Spec: template.Spec}
-}
-
-func selects(s *corev1.Service, pod *corev1.Pod) bool {
-	return s.Namespace == pod.Namespace && len(s.Spec.Selector) > 0 && api.MatchesSet(s.Spec.Selector, pod.Labels)
 }
 
 func numberOf(port corev1.ServicePort, pod *corev1.Pod) int32 {
