@@ -126,13 +126,7 @@ func (s *Set) scanCommand(line string) {
 	if !strings.Contains(line, "secret") {
 		return
 	}
-	words, err := kubectl.Split(line)
-	if err != nil { // The error about the open quote shows the command.
-		words = strings.Fields(strings.NewReplacer(`'`, "", `"`, "").Replace(line))
-	}
-	if !slices.ContainsFunc(words, namesSecrets) {
-		return
-	}
+	words := wordsAboutSecrets.Get(line)
 	for i, word := range words {
 		flag, value, joined := strings.Cut(word, "=")
 		if !joined && i+1 < len(words) {
@@ -152,6 +146,18 @@ func (s *Set) scanCommand(line string) {
 		}
 	}
 }
+
+// wordsAboutSecrets has the words of a command that names Secrets, and none for other texts. Each run of a drill scans the same texts.
+var wordsAboutSecrets = memo.NewRecent(memo.ManifestBytes, func(line string) []string {
+	words, err := kubectl.Split(line)
+	if err != nil { // The error about the open quote shows the command.
+		words = strings.Fields(strings.NewReplacer(`'`, "", `"`, "").Replace(line))
+	}
+	if !slices.ContainsFunc(words, namesSecrets) {
+		return nil
+	}
+	return words
+})
 
 func namesSecrets(word string) bool {
 	resource, _, _ := strings.Cut(word, "/")
