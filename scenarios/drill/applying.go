@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -98,7 +99,10 @@ func (d *drill) judgeReferences(store *cluster.Store, before []transition.Dangli
 
 func (d *drill) addGap(gap transition.Gap) {
 	old := d.options.Baseline.inventory.find(gap.Workloads[0])
-	if old == nil || slices.ContainsFunc(d.tally.Findings, func(f *reports.Tallied) bool { return f.Subject == old.Name }) {
+	explains := func(f *reports.Tallied) bool {
+		return f.Subject == old.Name || f.Code == reports.CodeIneffective && len(f.Objects) > 0 && f.Objects[0] == gap.Service
+	}
+	if old == nil || slices.ContainsFunc(d.tally.Findings, explains) {
 		return // It is a part of the cluster, or has a finding that explains the gap.
 	}
 	found := weakness{workload: old, outcome: &Outcome{}, harm: HarmOutage}
@@ -209,4 +213,19 @@ func isBroken(b *policyv1.PodDisruptionBudget, lost int) bool {
 func isPreempted(pod *corev1.Pod) bool {
 	c := api.PodCondition(pod, corev1.DisruptionTarget)
 	return c != nil && c.Status == corev1.ConditionTrue && c.Reason == corev1.PodReasonPreemptionByScheduler
+}
+
+// cutOffOnSheet is for the sheet of a first run that has failed for something else.
+func cutOffOnSheet(f *reports.Tallied) sheet.Finding {
+	found := sheet.Finding{Text: f.String(), Place: f.Place.String()}
+	if f.Cause != nil {
+		found.Text = f.Cause.Text + "; " + f.Message
+	}
+	return found
+}
+
+// isOnlyIneffective reports whether all workloads of a failed run have become ready.
+func isOnlyIneffective(report *reports.Report) bool {
+	isOther := func(f reports.Finding) bool { return f.Code != reports.CodeIneffective && f.Missing == nil }
+	return !slices.ContainsFunc(report.Findings(), isOther)
 }

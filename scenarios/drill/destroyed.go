@@ -120,7 +120,7 @@ func lossOnSheet(f *reports.Tallied) sheet.Finding {
 	return sheet.Finding{Text: f.String(), Place: f.Place.String(), Facts: []sheet.Fact{acceptance{Deleted: f.Subject}.fact()}}
 }
 
-// addDestruction adds the losses, blocked units and entries for refused objects to the sheet of a first run that has failed.
+// addDestruction adds the drill's own findings, and entries for refused objects, to the sheet of a first run that has failed.
 func (r *Result) addDestruction(s *sheet.Sheet) {
 	for _, entry := range r.toAccept {
 		if entry.Recreated != "" && len(s.Findings) > 0 {
@@ -131,10 +131,15 @@ func (r *Result) addDestruction(s *sheet.Sheet) {
 	}
 	var losses []sheet.Finding
 	for _, f := range r.failing() {
-		if f.Code == CodeDestroyed {
+		switch {
+		case f.Code == CodeDestroyed:
 			losses = append(losses, lossOnSheet(f))
-		} else if f.Reason == reasonBlocked {
+		case f.Reason == reasonBlocked:
 			losses = append(losses, blockedOnSheet(f))
+		case f.Reason == reasonMistake:
+			s.Findings = append(s.Findings, mistakeOnSheet(f))
+		case f.Code == CodeServiceCutOff:
+			s.Findings = append(s.Findings, cutOffOnSheet(f))
 		}
 	}
 	if len(losses) > 0 {

@@ -68,6 +68,8 @@ func TestAFileInAConfigMapMustStayReadable(t *testing.T) {
 		editing("old mistake", "a.yaml", server+" name: a", server+" name: b", ""),
 		editing("other format", "a.conf", server, server+" name: a", ""),
 		editing("comma", "a.json", `{"a": 1}`, `{"a": 1 "b": 2}`, "has a syntax error in its key a.json"),
+		editing("no extension", "config", "{\n\"a\": 1}", "a{\n\"a\": 1}", "has a syntax error in its key config"),
+		editing("converted", "config", "{\n\"a\": 1}", "a: 1", ""),
 		editing("variable", "a.json", `{"a": 1}`, `{"a": ${A}}`, ""),
 		editing("comment", "a.json", `{"a": 1}`, `{"a": 1} // one`, ""),
 		{name: "new file", old: plain(shop), present: having("a.json", "{a: 1}")},
@@ -262,4 +264,22 @@ func TestARenamedWorkloadIsComparedWithItsOldSelf(t *testing.T) {
 			t.Errorf("%s: want a failure: %t\n%s", name, c.fails, textOf(t, r))
 		}
 	}
+}
+
+func TestOneFaultDoesNotHideAnother(t *testing.T) {
+	const route = `
+---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: site, namespace: default},
+  spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}}`
+	const other = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: other, namespace: default},
+  spec: {selector: {track: one}, ports: [{port: 80, targetPort: 8080}]}}`
+	wrongPort := with(route, "number: 80", "number: 81")
+	late := with(shop, "env: []", "env: [{name: A, value: $(B)}, {name: B, value: b}]")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "variable", old: plain(shop + route), present: plain(late + wrongPort), says: "$(B)"},
+		{name: "target port", old: plain(shop + other + route), present: plain(shop + with(other, "8080", "admin") + wrongPort),
+			says: "service/other has a targetPort that no pod has"},
+	})
 }

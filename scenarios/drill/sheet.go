@@ -141,7 +141,7 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 		}
 	case len(found) > 0 && found[0].Source == reports.SourcePromise:
 		why = "a guarantee of the cluster was violated"
-	case !slices.ContainsFunc(found, func(f reports.Finding) bool { return f.Code != reports.CodeIneffective && f.Missing == nil }):
+	case isOnlyIneffective(r.NotReady):
 		why = "the application became ready, but some of its objects do not work"
 		if r.changed {
 			why = "with the change, some objects do not work"

@@ -107,6 +107,9 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if d.deploysChange() {
 		d.result.misled = d.installation(run.Cluster().Store()).MisledServices()
 	}
+	if !ready && between != nil && isOnlyIneffective(report) {
+		d.judgeTransition(between)
+	}
 	if !ready && d.scenario.DefaultNodes {
 		d.awaitVolumes = d.waitingForOwnVolumes(run.Cluster())
 		d.waitingJobs = jobsWaitingForOldVolumes(run.Cluster().Store(), before)

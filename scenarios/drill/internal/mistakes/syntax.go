@@ -33,12 +33,13 @@ func (d Search) unreadableFiles() (all []Mistake) {
 		for _, key := range api.SortedKeys(present.Data) {
 			text := present.Data[key]
 			allows := func(old *corev1.ConfigMap) bool {
-				return old.Data[key] == text || old.Data[key] == "" || checkSyntax(key, old.Data[key]) != nil
+				return old.Data[key] == text || old.Data[key] == "" || checkSyntax(formatOf(key, old.Data[key]), old.Data[key]) != nil
 			}
 			if len(earlier) == 0 || slices.ContainsFunc(earlier, allows) {
 				continue
 			}
-			if err := checkSyntax(key, text); err != nil && !mayBeDialect.MatchString(text) {
+			isConverted := path.Ext(key) == "" && !strings.HasSuffix(strings.TrimSpace(text), "}")
+			if err := checkSyntax(formatOf(key, earlier[0].Data[key]), text); err != nil && !isConverted && !mayBeDialect.MatchString(text) {
 				problem := "has a syntax error in its key " + key + ": " + err.Error()
 				all = append(all, Mistake{Object: ref, Others: []reports.Ref{ref}, Text: problem})
 				break
@@ -55,9 +56,21 @@ var (
 	mayBeDialect = regexp.MustCompile(`(?m)^\s*(\{\{|\{%|<%|\$)|(^|\s)(//|/\*) `)
 )
 
-func checkSyntax(file, text string) error {
+// extension is that of a file's name, such as .json.
+type extension string
+
+// formatOf returns the extension of a key. One without any counts as JSON if its old text was an object with several lines.
+func formatOf(key, old string) extension {
+	isObject := strings.HasPrefix(old, "{\n") && json.Valid([]byte(old))
+	if path.Ext(key) == "" && isObject {
+		return ".json"
+	}
+	return extension(path.Ext(key))
+}
+
+func checkSyntax(format extension, text string) error {
 	text = placeholder.ReplaceAllString(text, "1")
-	switch path.Ext(file) {
+	switch format {
 	case ".yaml", ".yml":
 		return checkYAML(text)
 	case ".json":
