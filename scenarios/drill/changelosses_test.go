@@ -27,7 +27,7 @@ func TestObjectsThatDoNotWorkHereHideNoHarm(t *testing.T) {
 		{name: "reference that both lack", old: plain(reads(stuck)), present: plain(with(reads(stuck), "web:1", "web:2"))},
 		{name: "removed object", old: plain(reads(stuck) + settings), present: plain(reads(stuck)), want: harmed},
 		{name: "shared claim", old: plain(shared), present: plain(with(shared, "web:1", "web:2")),
-			says: "does not make the workload worse"},
+			says: "the drill passes, and assumes"},
 		{name: "claim that grows", old: plain(classed), present: plain(with(classed, "1Gi", "5Gi")),
 			want: []string{"defect going-back-fails"}},
 		{name: "another shared claim", old: plain(shared), present: plain(withSharedClaim(shop, "other")),

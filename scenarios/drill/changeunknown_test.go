@@ -130,7 +130,7 @@ func TestAKindWithAnotherSingularNameIsAssumedToWork(t *testing.T) {
       schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}`
 	old := shop + defined + widget
 	checkChanges(t, []changeCase{
-		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "does not make the workload worse"},
+		{name: "new image", old: plain(old), present: plain(with(old, "web:1", "web:2")), says: "the drill passes, and assumes"},
 	})
 }
 

@@ -118,7 +118,7 @@ func (r *Result) addRows(s *sheet.Sheet) {
 // whyNothingIsJudged is the reason for the status done.
 func whyNothingIsJudged(r *Result) string {
 	isWhole := !r.hasNote(func(n reports.Note) bool { return n.Code == manifests.CodeSetAside })
-	if len(r.Diff.Objects) == 0 && r.Diff.Reservation() == "" && isWhole {
+	if diff.IsEmpty(r.Diff) && isWhole {
 		return "no object differs from " + r.Diff.From
 	}
 	return "nothing of the change can be judged"

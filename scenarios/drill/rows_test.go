@@ -265,6 +265,7 @@ func TestTheResultNamesWhatARunCannotShow(t *testing.T) {
 		"lost port":         {twoPorts, with(twoPorts, ", {name: b, port: 80, protocol: UDP}", ""), "done", "its old ports", "removed"},
 		"renamed port":      {twoPorts, with(twoPorts, "name: b", "name: c"), "held", "judged 1 of 1", "removed"},
 		"renamed container": {probed, with(probed, "- name: web", "- name: server"), "held", "judged 1 of 1", "removed"},
+		"new image":         {shop, with(shop, "web:1", "web:2"), "held", "assumes that the new images work", "worse"},
 		"new workload":      {shop, shop + nightly, "held", "not tested with the real programs: cronjob/default/nightly", "without harm"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -268,7 +268,7 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
-			Edit: helm.Edit{Next: r.NextVersion, Subcharts: r.Subcharts, Without: r.Without},
+			Edit: helm.Edit{Next: r.NextVersion, Subcharts: r.Subcharts, Without: r.Without, Templates: r.Replaced},
 		})
 		if err != nil {
 			return scenarios.RenderedChart{}, err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -30,12 +31,14 @@ type Edit struct {
 	Without []string
 	// Next raises the last number of the version and of the appVersion.
 	Next bool `json:",omitempty"`
+	// Templates has other texts for some files, by their paths in the chart.
+	Templates map[string]string `json:",omitempty"`
 }
 
 // readEdited reads a chart, or an edited copy that exists until remove is called. open is Release.Folders.
 func readEdited(name string, e Edit, open ...string) (c *chart, remove func(), err error) {
 	c, err = readChart(name, open...)
-	if err != nil || e.Version == "" && !e.Next && len(e.Subcharts)+len(e.Without) == 0 {
+	if err != nil || e.Version == "" && !e.Next && len(e.Subcharts)+len(e.Without)+len(e.Templates) == 0 {
 		return c, func() {}, err
 	}
 	folder, err := os.MkdirTemp("", "fauxkube-chart-")
@@ -56,6 +59,11 @@ func (e Edit) write(c *chart, folder string, open []string) error {
 	}
 	if err := e.writeSubcharts(filepath.Join(folder, "charts"), open); err != nil {
 		return err
+	}
+	for _, name := range slices.Sorted(maps.Keys(e.Templates)) {
+		if err := writeBelow(folder, name, strings.NewReader(e.Templates[name])); err != nil {
+			return err
+		}
 	}
 	older := Edit{Without: e.Without}
 	return errors.Join(e.rewrite(filepath.Join(folder, "Chart.yaml")), older.rewrite(filepath.Join(folder, "requirements.yaml")))

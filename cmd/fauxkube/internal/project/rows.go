@@ -28,7 +28,7 @@ func (r *Result) addRows(p *Project, edits Edits) {
 			continue
 		}
 		r.Diff.Add(o.Drill.Diff)
-		o.Drill.Diff.Files = nil // Another target may judge them.
+		o.Drill.Diff.DropFiles() // Another target may judge them.
 		o.Drill.Notes = slices.DeleteFunc(o.Drill.Notes, isAboutFiles)
 	}
 	if slices.ContainsFunc(r.Targets, func(o *Outcome) bool { return o.Problem != nil }) {

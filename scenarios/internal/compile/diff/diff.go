@@ -7,8 +7,10 @@ package diff
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // Action says what a change does with an object.
@@ -40,6 +42,9 @@ type Diff struct {
 	From    string    `json:"from"`
 	Objects []*Object `json:"objects,omitempty"`
 	Files   []*File   `json:"files,omitempty"`
+
+	// hadHiddenEdits says that DropFiles has removed a file that may change an object in a way that no row shows.
+	hadHiddenEdits bool
 }
 
 // Object is the row of an object.
@@ -68,6 +73,9 @@ type File struct {
 
 	// through are the rows that the file may have changed.
 	through []*Object
+	// isTemplate says that it belongs to a given chart. unrendered are then the edited lines that no target is known to render.
+	isTemplate bool
+	unrendered []int
 }
 
 // Counts has the numbers of rows.
@@ -123,12 +131,45 @@ func Resolve(d *Diff) {
 		}
 	}
 	for _, f := range d.Files {
-		if slices.ContainsFunc(f.through, isJudged) {
-			f.NotJudged = ""
-		} else if HasObjects(f) {
-			f.NotJudged = f.through[0].NotJudged
-		}
+		f.resolve()
 	}
+}
+
+func (f *File) resolve() {
+	switch {
+	case len(f.unrendered) > 0:
+		f.NotJudged = "no target is known to render its edit in " + describeLines(f.unrendered)
+	case slices.ContainsFunc(f.through, isJudged):
+		f.NotJudged = ""
+	case HasObjects(f):
+		f.NotJudged = f.through[0].NotJudged
+	}
+}
+
+func describeLines(lines []int) string {
+	var numbers []string
+	for _, line := range lines {
+		numbers = append(numbers, strconv.Itoa(line))
+	}
+	if len(lines) == 1 {
+		return "line " + numbers[0]
+	}
+	return "lines " + format.Abridge(numbers)
+}
+
+// SetUnrendered gives the row of a chart's template the edited lines that are not known to be rendered.
+func SetUnrendered(f *File, lines []int) {
+	f.isTemplate = true
+	f.unrendered = lines
+	f.resolve()
+}
+
+// joined returns the row of a template that two targets have rendered.
+func joined(a, b *File) *File {
+	isRendered := func(line int) bool { return !slices.Contains(b.unrendered, line) }
+	f := NewFile(a.Path, slices.Concat(a.through, b.through))
+	SetUnrendered(f, slices.DeleteFunc(slices.Clone(a.unrendered), isRendered))
+	return f
 }
 
 // Add adds the rows of another target. A file is judged if one target has judged it.
@@ -139,12 +180,25 @@ func (d *Diff) Add(other *Diff) {
 		switch {
 		case i < 0:
 			d.Files = append(d.Files, f)
+		case f.isTemplate && d.Files[i].isTemplate:
+			d.Files[i] = joined(d.Files[i], f)
 		case f.NotJudged == NotRead, f.NotJudged == NoObject && d.Files[i].NotJudged != NotRead:
 		case f.NotJudged == "", !HasObjects(d.Files[i]):
 			d.Files[i] = f
 		}
 	}
 }
+
+// DropFiles removes the rows of files, after they were added to those of other targets.
+func (d *Diff) DropFiles() {
+	d.hadHiddenEdits = slices.ContainsFunc(d.Files, func(f *File) bool {
+		return len(f.unrendered) == 0 && !slices.Contains([]string{"", NoObject, NotRead}, f.NotJudged)
+	})
+	d.Files = nil
+}
+
+// IsEmpty reports whether no object differs, and no file may change one.
+func IsEmpty(d *Diff) bool { return len(d.Objects) == 0 && d.Reservation() == "" && !d.hadHiddenEdits }
 
 // JudgesNothing reports whether no changed object is judged.
 func (d *Diff) JudgesNothing() bool { return !slices.ContainsFunc(d.Objects, isJudged) }

@@ -48,7 +48,7 @@ func (d *Diff) FileNotes() (notes []reports.Note) {
 	var reasons []string
 	paths := map[string][]string{}
 	for _, f := range d.Files {
-		if f.NotJudged != "" && !HasObjects(f) {
+		if f.NotJudged != "" && (!HasObjects(f) || len(f.unrendered) > 0) {
 			reasons = appendNew(reasons, f.NotJudged)
 			paths[f.NotJudged] = append(paths[f.NotJudged], f.Path)
 		}
@@ -94,6 +94,8 @@ func (d *Diff) Reservation() string {
 		return "a part of the change cannot be judged"
 	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d))+len(newWorkloads(d)) > 0:
 		return "the application's new settings are not tested"
+	case slices.ContainsFunc(d.Objects, hasNewImage):
+		return "the drill passes, and assumes that the new images work"
 	}
 	return ""
 }
@@ -130,6 +132,11 @@ func untested(d *Diff) (all []string) {
 // newWorkloads names the judged workloads that have no old version. All their settings are new.
 func newWorkloads(d *Diff) []string {
 	return namesOf(d.Objects, func(o *Object) bool { return o.isWorkload && o.Action == Added && isJudged(o) })
+}
+
+// hasNewImage reports whether a container gets an image. No registry is asked for it, and it does not run.
+func hasNewImage(o *Object) bool {
+	return slices.ContainsFunc(o.Fields, func(f Field) bool { return strings.HasSuffix(f.Path, "].image") && f.New != "" })
 }
 
 func ownerOf(image string) string { return image[:strings.LastIndex(image, "/")+1] }

@@ -24,7 +24,8 @@ var untestedFields = []untestedField{
 	{regexp.MustCompile(`\.livenessProbe\.(tcpSocket|grpc)\.port$`), isNew},
 	{regexp.MustCompile(`\.httpGet\.(scheme|host)$|\.(dnsPolicy|hostNetwork|enableServiceLinks)$`), always},
 	{regexp.MustCompile(`\.(hostPath|nfs)\.(path|server)$|\.volumeMounts\[.*\]\.subPath(Expr)?$`), always},
-	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$|^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
+	{regexp.MustCompile(`\.volumeMounts\[.*\]\.mountPath$`), always},
+	{regexp.MustCompile(`^spec\.(ingressClassName|loadBalancerIP|tls\[.*\]\.secretName)$`), wasSet},
 	{regexp.MustCompile(`^spec\.type$`), func(old, _ string) bool { return old == "LoadBalancer" || old == "NodePort" }},
 }
 

@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io/fs"
 	"path/filepath"
@@ -34,7 +35,7 @@ func placeInChange(err error, files editedFiles, old *inputs) {
 		case hasLine(e):
 			return reports.Place{}
 		case errors.Is(e, fs.ErrNotExist):
-			return files.listingOf(e.File)
+			return cmp.Or(files.listingOf(e.File), listingAmong(edits, e.File))
 		}
 		return causingEdit(e, edits)
 	})
@@ -63,6 +64,17 @@ func (e editedFiles) listingOf(path string) reports.Place {
 			return reports.Place{}
 		}
 	}
+}
+
+// listingAmong returns the entry for a path in an edited kustomization, or the zero value.
+func listingAmong(edits []diff.Edit, path string) reports.Place {
+	for _, edit := range edits {
+		entry, err := filepath.Rel(filepath.Dir(folders.Resolve(edit.Path)), folders.Resolve(path))
+		if line := lineOfEntry(edit.Present, filepath.ToSlash(entry)); err == nil && diff.IsKustomization(edit.Path) && line > 0 {
+			return reports.Place{File: edit.Path, Line: line}
+		}
+	}
+	return reports.Place{}
 }
 
 // lineOfEntry returns the first line that has a whole path outside of a comment, or 0.

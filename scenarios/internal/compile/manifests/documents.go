@@ -23,6 +23,8 @@ type givenInputs struct {
 	// leftOut are the skipped parts of kustomizations, and builtFrom has the file of each object that these build.
 	leftOut   []string
 	builtFrom map[reports.Ref]string
+	// chart is nil unless a ChartRenderer has rendered a given chart.
+	chart *renderedChart
 	// isRead ends the record of files.
 	isRead bool
 }

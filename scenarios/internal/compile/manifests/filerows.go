@@ -77,12 +77,13 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 			rows = append(rows, diff.Rows(r.Diff, g.objects...)...)
 		}
 	}
+	chart := r.present.given.chart
 	held := slices.IndexFunc(r.present.groups, func(g group) bool { return g.unapplied != "" && g.files.Has(path) })
 	if held >= 0 && (mayConfigure || alone.NotJudged != "" && len(rows) == 0) {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: r.present.groups[held].unapplied})
 		return rows
 	}
-	if reason := whySkipped(readers); mayConfigure && reason != "" {
+	if reason := whySkipped(readers); mayConfigure && reason != "" && chart.templateName(path) == "" {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: reason})
 		return rows
 	}
@@ -94,6 +95,9 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		alone = diff.NewFile(e.Path, rows)
 	} else if r.dropsFlawed(e) {
 		alone.NotJudged = "it drops a missing or unreadable file, which was already left out of the old version here"
+	}
+	if name := chart.templateName(path); name != "" {
+		diff.SetUnrendered(alone, chart.unrendered(name, e))
 	}
 	r.Files = append(r.Files, alone)
 	return rows

@@ -85,7 +85,7 @@ func placeNewObjects(err error, edits []diff.Edit) {
 		ref := reports.Ref{Kind: kind, Name: name}
 		var places []reports.Place
 		for _, edit := range edits {
-			if o, isAdded := addedManifest(edit, ref); isAdded && !hasLine(e) {
+			if o, isAdded := addedManifest(edit, ref); isAdded && kind != "" && !hasLine(e) {
 				places = append(places, o.Place)
 			}
 		}

@@ -42,6 +42,8 @@ type ChartRequest struct {
 	NextVersion bool
 	// Subcharts are the paths of dependencies that replace any in the chart's folder. Without names those that are left out.
 	Subcharts, Without []string
+	// Replaced has other texts for some templates, by their paths in the chart. They show which parts of a template are rendered.
+	Replaced map[string]string
 }
 
 // RenderedChart is the answer to a ChartRequest.
@@ -88,6 +90,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.given.chart = &renderedChart{request: request, render: o.Helm, searched: map[string][]int{}}
 	key := api.Key(request.Namespace, rendered.Release)
 	if r.releases[key] != nil {
 		r.chart.operation = upgrading

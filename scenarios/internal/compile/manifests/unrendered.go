@@ -1,0 +1,67 @@
+package manifests
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// Users install a chart with other values than those of a target. An edit in a part that these values turn off is thus not judged.
+
+// mostBranches limits the edited branches that are searched for each target, because each may take a run of helm.
+const mostBranches = 60
+
+// renderedChart is the chart that was given, with the request that has rendered it.
+type renderedChart struct {
+	request ChartRequest
+	render  ChartRenderer
+	// searched has the results of unrendered, and branches counts those that it has searched.
+	searched map[string][]int
+	branches int
+}
+
+// templateName returns the path in the chart of one of its own templates, or "" for other files. c may be nil.
+func (c *renderedChart) templateName(path string) string {
+	if c == nil {
+		return ""
+	}
+	name, err := filepath.Rel(folders.Resolve(filepath.Join(c.request.Chart, "templates")), folders.Resolve(path))
+	if err != nil || !filepath.IsLocal(name) {
+		return ""
+	}
+	return filepath.Join("templates", name)
+}
+
+// unrendered returns the first edited line of each branch of a template that is not known to be rendered.
+func (c *renderedChart) unrendered(name string, e diff.Edit) []int {
+	if lines, isKnown := c.searched[name]; isKnown {
+		return slices.Clone(lines)
+	}
+	var lines []int
+	for _, b := range c.unreached(name, e) {
+		lines = append(lines, b.Line)
+	}
+	c.searched[name] = lines
+	return slices.Clone(lines)
+}
+
+func (c *renderedChart) unreached(name string, e diff.Edit) []chartfiles.Branch {
+	branches := chartfiles.EditedBranches(string(e.Old), string(e.Present))
+	if c.branches+len(branches) > mostBranches {
+		return branches
+	}
+	c.branches += len(branches)
+	unreached, err := chartfiles.Unreached(string(e.Present), branches, func(text string) error {
+		request := c.request
+		request.Replaced = map[string]string{name: text}
+		_, err := c.render(request)
+		return err
+	})
+	if err != nil {
+		return branches
+	}
+	return unreached
+}
