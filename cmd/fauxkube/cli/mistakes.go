@@ -3,6 +3,7 @@ package cli
 import (
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"sigs.k8s.io/kustomize/api/konfig"
@@ -49,7 +50,11 @@ func placeInFolder(e *format.Error) reports.Place {
 		return reports.Place{File: e.File, Line: 1}
 	}
 	var places []reports.Place
-	if found := inTemplate.FindStringSubmatch(e.Error()); found != nil { //wording:allow It only finds a place to show.
+	includes := inTemplate.FindAllStringSubmatch(e.Error(), -1) //wording:allow It only finds a place to show.
+	if withLines := slices.DeleteFunc(slices.Clone(includes), func(found []string) bool { return found[2] == "" }); len(withLines) > 0 {
+		includes = withLines
+	}
+	for _, found := range slices.Backward(includes) { // The last one has failed. Those before it have included it.
 		line, _ := strconv.Atoi(found[2]) // It may be absent.
 		places = append(places, reports.Place{File: found[1], Line: max(line, 1)})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -71,8 +72,11 @@ func (o *Outcome) sheet(withDrawings bool) (s *sheet.Sheet, err error) {
 	if o.Drill != nil {
 		o.addLeveled(s)
 	}
+	if o.Problem != nil && o.Drill == nil && o.Problem.Place.File != "" {
+		s.Reason = filepath.Base(o.Problem.Place.File) + " has an error, so nothing was tried"
+	}
 	if o.Problem != nil {
-		text := strings.NewReplacer(":\n", ": ", "\n", "; ").Replace(o.Problem.Message)
+		text := strings.NewReplacer(":\n", ": ", "\n\n", "; ", "\n", "; ").Replace(o.Problem.Message)
 		s.Findings = append(s.Findings, sheet.Finding{Text: text, Place: o.Problem.Place.String()})
 	}
 	return s, err

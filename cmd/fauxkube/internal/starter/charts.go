@@ -75,6 +75,8 @@ func readChart(f *folder) *chart {
 		case entry.IsDir() && (isLeftOut(entry.Name()) || name != "ci" && slices.Contains(chartFolders, name)):
 			return fs.SkipDir
 		case !listing.IsYAML(name):
+		case path.Dir(name) == "ci" && f.tree.isEdited(file):
+			tests = slices.Insert(tests, 0, file)
 		case path.Dir(name) == "ci":
 			tests = append(tests, file)
 		case valuesFile.MatchString(name), c.takes(f.tree.keysOf(file)) && !isExample.MatchString(name):
@@ -143,6 +145,10 @@ func (c *chart) localDependencies(charts []*chart) map[string]string {
 	return sources
 }
 
+// A release with the name of its chart hides a template that uses the wrong one of the two, so the tests of a chart get another name.
+// longestTestedName leaves room for it in the names of objects.
+const longestTestedName = 30
+
 func (c *chart) candidates(sources map[string]string, isDependency bool) (all []*candidate) {
 	inputs, _ := helm.Inspect(helm.Release{Chart: c.tree.Path(c.path)}) // Reading the target reports the error.
 	plain := candidate{
@@ -158,6 +164,9 @@ func (c *chart) candidates(sources map[string]string, isDependency bool) (all []
 		if c.path == "." {
 			with.Name = path.Join(plain.Name, with.Name)
 		}
+		if with.isTest() && len(c.head.Name) <= longestTestedName {
+			with.Release = strings.ToLower(strings.ReplaceAll(c.head.Name, "_", "-")) + "-ci"
+		}
 		all = append(all, &with)
 	}
 	return append(all, &plain)
@@ -167,3 +176,6 @@ func (c *chart) candidates(sources map[string]string, isDependency bool) (all []
 func (c *candidate) isTest() bool {
 	return len(c.Values) > 0 && path.Dir(c.Values[0]) == path.Join(c.Chart, "ci")
 }
+
+// isSpareTest reports whether the values only test a chart, and no change edits them.
+func (c *candidate) isSpareTest() bool { return c.isTest() && !c.folder.tree.isEdited(c.Values[0]) }

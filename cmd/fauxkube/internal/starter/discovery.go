@@ -113,7 +113,7 @@ func (d *discovery) repeats(c *candidate) bool {
 	isNew := func(workload reports.Ref) bool {
 		return !slices.ContainsFunc(others, func(r *candidate) bool { return slices.Contains(r.outline.Objects, workload) })
 	}
-	return c.isTest() && len(others) >= mostTests && !slices.ContainsFunc(c.objectsOf(workloadKinds), isNew)
+	return c.isSpareTest() && len(others) >= mostTests && !slices.ContainsFunc(c.objectsOf(workloadKinds), isNew)
 }
 
 func (c *candidate) deploys(file string) bool {

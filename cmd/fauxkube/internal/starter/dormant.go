@@ -27,7 +27,7 @@ func (x *index) dormantPaths(root *folder) (all []string) {
 		}
 	}
 	for _, f := range root.all() {
-		add(f.path, f.commentedOut())
+		add(f.path, slices.DeleteFunc(f.commentedOut(), x.deploysItself))
 		add(f.path, deployedPaths(slices.DeleteFunc(f.objects(), func(h head) bool { return !h.Spec.Suspend })))
 	}
 	names := slices.Concat(slices.Sorted(maps.Keys(x.parts)), slices.Sorted(maps.Keys(x.objects)))
@@ -39,6 +39,14 @@ func (x *index) dormantPaths(root *folder) (all []string) {
 		}
 	}
 	return all
+}
+
+// deploysItself reports whether a folder has a unit for its own path. Once it is installed, it needs no entry in another folder.
+func (x *index) deploysItself(folder string) bool {
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(x.objects)), func(name string) bool {
+		active := slices.DeleteFunc(slices.Clone(x.objects[name]), func(h head) bool { return h.Spec.Suspend || h.Kind != "Application" })
+		return isBelow(name, folder) && slices.Contains(deployedPaths(active), folder)
+	})
 }
 
 func deployedPaths(objects []head) (all []string) {

@@ -87,7 +87,7 @@ func needsValues(text []byte) bool {
 func (s *search) skips(c *candidate) bool {
 	isListed := func(root *candidate) bool {
 		if c.Chart != "" {
-			return path.Join(root.Chart) == c.Chart && (c.isTest() || areBelow(c.Values, root.Values))
+			return path.Join(root.Chart) == c.Chart && (c.isSpareTest() || areBelow(c.Values, root.Values))
 		}
 		return len(c.Kustomize) > 0 && slices.Contains(root.Kustomize, c.Kustomize[0])
 	}

@@ -21,7 +21,12 @@ type Tree struct {
 	Load Loader
 	// Root is the path from the project's folder to the root of the checkout.
 	Root string
+
+	// edited is Change.Edited.
+	edited []string
 }
+
+func (t *Tree) isEdited(file string) bool { return slices.Contains(t.edited, t.resolved(file)) }
 
 func (t *Tree) resolved(file string) string { return outfile.Resolved(t.Path(file)) }
 
