@@ -279,7 +279,24 @@ func TestOneFaultDoesNotHideAnother(t *testing.T) {
 	late := with(shop, "env: []", "env: [{name: A, value: $(B)}, {name: B, value: b}]")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "variable", old: plain(shop + route), present: plain(late + wrongPort), says: "$(B)"},
-		{name: "target port", old: plain(shop + other + route), present: plain(shop + with(other, "8080", "admin") + wrongPort),
-			says: "service/other has a targetPort that no pod has"},
+		{name: "target port", old: plain(shop + other + route), present: plain(shop + with(other, "8080", "9090") + wrongPort),
+			says: "service/other has a targetPort"},
+	})
+}
+
+func TestAServiceMustNotCaptureAnotherProgram(t *testing.T) {
+	const search = `
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: search, namespace: default}, spec: {selector: {matchLabels: {role: search}},
+  template: {metadata: {labels: {app: web, role: search}}, spec: {containers: [{name: c, image: index, ports: [{containerPort: 8080}]}]}}}}`
+	const own = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: search, namespace: default},
+  spec: {selector: {role: search}, ports: [{port: 80, targetPort: 8080}]}}`
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "own Service", old: plain(shop), present: plain(shop + search + own), says: "also sends requests to deployment default/search"},
+		{name: "canary", old: plain(shop), present: plain(shop + with(search, "index", "'web:2'") + own)},
+		{name: "successor", old: plain(shop), present: plain(shop + search)},
+		{name: "as before", old: plain(shop + search + own), present: plain(with(shop, "web:1", "web:2") + search + own)},
 	})
 }
