@@ -110,6 +110,7 @@ func (d *projectDrill) open() (err error) {
 		}
 		d.changes = &targetChanges{projectDrill: d, old: project.ReadOld(version.Path(d.project.File), d.boundary)}
 		d.project.FollowRenames(d.flags.from.edits)
+		d.project.DropLostTests()
 		return d.project.CheckAbsent(d.changes.old)
 	}
 	return err

@@ -96,7 +96,7 @@ func (c *targetChanges) judgeRemoved() (all []*project.Outcome, problems []error
 	repeat := layout.Command(append([]string{"fauxkube", "drill", "--from", c.flags.from.name}, c.flags.download.words()...)...)
 	accepted, _ := c.project.Weaknesses(&project.Target{}, c.old) // The entries were checked when the file was read.
 	for _, entry := range c.project.Removed(c.old) {
-		if c.linked[entry] == nil {
+		if c.linked[entry] == nil || entry.IsTest() {
 			continue
 		}
 		if found, err := drill.Removal(c.linked[entry], drill.Options{Seed: 1, Repeat: repeat, Accept: accepted}); err == nil {

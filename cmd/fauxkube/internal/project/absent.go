@@ -39,6 +39,13 @@ func (p *Project) CheckAbsent(old *Project) error {
 	return errors.Join(problems...)
 }
 
+// DropLostTests removes the targets that only test a chart, with values that a change has deleted.
+func (p *Project) DropLostTests() {
+	p.Targets = slices.DeleteFunc(p.Targets, func(t Target) bool {
+		return t.IsTest() && slices.ContainsFunc(p.absent, func(a absentPath) bool { return a.path == t.Values[0] })
+	})
+}
+
 // absentNotes names the paths that CheckAbsent allows.
 func (p *Project) absentNotes() (notes []reports.Note) {
 	for _, a := range p.absent {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"sort"
@@ -188,6 +189,11 @@ func (p *Project) Removed(old *Project) (all []*Target) {
 // continues reports whether a target of an old version has a successor.
 func (p *Project) continues(t *Target, old *Project) bool {
 	return slices.ContainsFunc(p.Targets, func(present Target) bool { return p.Predecessor(&present, old) == t })
+}
+
+// IsTest reports whether the values of a target are only for testing its chart. Nothing is deployed with them.
+func (t *Target) IsTest() bool {
+	return len(t.Values) > 0 && path.Dir(t.Values[0]) == path.Join(t.Chart, "ci")
 }
 
 // Origins returns the files, the kustomizations and the chart.

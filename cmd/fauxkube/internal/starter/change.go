@@ -31,7 +31,7 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 	if len(c.Edited) == 0 {
 		return nil
 	}
-	c.Old.edited, c.Present.edited = c.Edited, c.Edited
+	c.Present.edited = c.Edited
 	before := &contents{}
 	given := p.Targets
 	if old.IsReadable() {
@@ -84,7 +84,7 @@ func (c Change) withoutIncomplete(ctx context.Context) *Tree {
 // has made unreadable. Their errors then count.
 func (c Change) addBroken(ctx context.Context, before, after *contents) {
 	after.unreadable = slices.DeleteFunc(after.unreadable, func(t *candidate) bool {
-		isNew := len(t.Kustomize) > 0 && !slices.ContainsFunc(t.own, c.Old.has) || t.isTest() && !c.Old.has(t.Values[0])
+		isNew := len(t.Kustomize) > 0 && !slices.ContainsFunc(t.own, c.Old.has) || t.IsTest() && !c.Old.has(t.Values[0])
 		needsOutsideInput := errors.As(t.err, new(*api.ErrNotServed)) || lacksIgnoredFile(ctx, t.err)
 		isBroken := c.touches(t) && (isNew || slices.Contains(before.idleNames(), t.Name)) && !needsOutsideInput
 		if isBroken && !slices.ContainsFunc(after.targets, (*candidate).isGitOpsRoot) { // Otherwise nothing seems to deploy it.

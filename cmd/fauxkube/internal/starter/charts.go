@@ -146,8 +146,11 @@ func (c *chart) localDependencies(charts []*chart) map[string]string {
 }
 
 // A release with the name of its chart hides a template that uses the wrong one of the two, so the tests of a chart get another name.
-// longestTestedName leaves room for it in the names of objects.
-const longestTestedName = 30
+const (
+	testSuffix = "-ci"
+	// longestTestedName leaves room for the suffix in the names of objects.
+	longestTestedName = 30
+)
 
 func (c *chart) candidates(sources map[string]string, isDependency bool) (all []*candidate) {
 	inputs, _ := helm.Inspect(helm.Release{Chart: c.tree.Path(c.path)}) // Reading the target reports the error.
@@ -164,18 +167,13 @@ func (c *chart) candidates(sources map[string]string, isDependency bool) (all []
 		if c.path == "." {
 			with.Name = path.Join(plain.Name, with.Name)
 		}
-		if with.isTest() && len(c.head.Name) <= longestTestedName {
-			with.Release = strings.ToLower(strings.ReplaceAll(c.head.Name, "_", "-")) + "-ci"
+		if with.IsTest() && len(c.head.Name) <= longestTestedName {
+			with.Release = strings.ToLower(strings.ReplaceAll(c.head.Name, "_", "-")) + testSuffix
 		}
 		all = append(all, &with)
 	}
 	return append(all, &plain)
 }
 
-// isTest reports whether the values of a candidate are only for testing its chart.
-func (c *candidate) isTest() bool {
-	return len(c.Values) > 0 && path.Dir(c.Values[0]) == path.Join(c.Chart, "ci")
-}
-
 // isSpareTest reports whether the values only test a chart, and no change edits them.
-func (c *candidate) isSpareTest() bool { return c.isTest() && !c.folder.tree.isEdited(c.Values[0]) }
+func (c *candidate) isSpareTest() bool { return c.IsTest() && !c.folder.tree.isEdited(c.Values[0]) }

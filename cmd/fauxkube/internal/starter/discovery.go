@@ -147,7 +147,7 @@ func (c *candidate) isDeployedBy(other *candidate) bool {
 	if c.isBootstrap() && slices.ContainsFunc(c.own, other.failsAt) { // The other root may be out of use.
 		return false
 	}
-	if len(c.Values) > 0 && !c.isTest() { // A unit may use the chart with other values.
+	if len(c.Values) > 0 && !c.IsTest() { // A unit may use the chart with other values.
 		isSame := func(file string) bool {
 			return c.folder.tree.resolved(filepath.Join(c.folder.tree.Root, file)) == c.folder.tree.resolved(c.Values[0])
 		}

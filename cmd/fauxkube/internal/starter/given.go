@@ -38,6 +38,9 @@ func isAsWritten(t project.Target) bool {
 	if len(t.SkipSources) > 0 {
 		written.SkipSources = []string{"remote"}
 	}
+	if t.IsTest() && strings.HasSuffix(t.Release, testSuffix) {
+		written.Release = t.Release
+	}
 	origins := t.Origins()
 	isAtTop := !slices.ContainsFunc(origins, func(name string) bool { return name != "." && (path.Dir(name) != "." || !isData(name)) })
 	hasName := isAtTop || areBelow(origins, []string{t.Name}) || len(t.Values) == 1 && strings.HasPrefix(t.Values[0], t.Name+".")

@@ -207,6 +207,7 @@ func (c *candidate) fields() (lines []string) {
 	add(len(c.Kustomize) > 0, "kustomize", list(c.Kustomize))
 	add(c.Chart != "", "chart", scalar(c.Chart))
 	add(len(c.Values) > 0, "values", list(c.Values))
+	add(c.Release != "", "release", scalar(c.Release))
 	add(c.CreateNamespaces, "createNamespaces", "true")
 	var sources []string
 	for _, name := range slices.Sorted(maps.Keys(c.Sources)) {

@@ -22,7 +22,7 @@ type Tree struct {
 	// Root is the path from the project's folder to the root of the checkout.
 	Root string
 
-	// edited is Change.Edited.
+	// edited is Change.Edited in the present version of a change.
 	edited []string
 }
 
