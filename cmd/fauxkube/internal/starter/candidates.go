@@ -142,7 +142,7 @@ func (x *index) candidates(f *folder, inOverlay bool) (all []*candidate) {
 	case f.path != "." && x.isOneApplication(f):
 		return plainCandidates(f, f.all(), nil)
 	default:
-		all = append(plainCandidates(f, []*folder{f}, x.included), x.looseFiles(f)...)
+		all = slices.Concat(x.cluster(f), plainCandidates(f, []*folder{f}, x.included), x.looseFiles(f))
 	}
 	for _, inner := range f.folders {
 		all = append(all, x.candidates(inner, inOverlay || f.kustomization != "" && f.path != ".")...)

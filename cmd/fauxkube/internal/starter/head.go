@@ -21,6 +21,7 @@ type head struct {
 		Source         struct{ Path string }
 		Selector       *struct{}
 		Suspend        bool
+		DependsOn      []dependency `yaml:"dependsOn"`
 	}
 
 	Resources, Bases, Components, Generators, Transformers []string

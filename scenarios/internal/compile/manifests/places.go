@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -40,6 +41,13 @@ func (r *reader) setPlace(place reports.Place, objects ...kubectl.Manifest) {
 	}
 	for _, m := range objects {
 		r.scenario.Places[refOf(m.Object())] = place
+	}
+}
+
+// placeBuiltUnits gives the objects of a given kustomization their places, for the units among them.
+func placeBuiltUnits(objects []gitops.Object, origins *kustomize.Origins) {
+	for i, o := range objects {
+		objects[i].Place = origins.Of(reports.Ref{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()})
 	}
 }
 

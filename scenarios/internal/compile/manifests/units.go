@@ -96,6 +96,9 @@ func (r *reader) readUnits(files []folders.File, o Options, cluster *Cluster) (e
 		for _, object := range objects {
 			object.SetNamespace(cmp.Or(object.GetNamespace(), o.Namespace))
 		}
+		if slices.Contains(o.Kustomizations, file.Path) {
+			placeBuiltUnits(objects, kustomize.OriginsIn(r.scenario.Read, file.Path))
+		}
 		given = append(given, objects...)
 	}
 	read := folders.WithFixedLayout(r.scenario.Read)
