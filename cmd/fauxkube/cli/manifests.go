@@ -264,8 +264,12 @@ func (m *manifestFlags) setDeployment(a *app, o *scenarios.ManifestOptions) {
 // chartRenderer renders the charts that Helm deploys.
 func chartRenderer(a *app) scenarios.ChartRenderer {
 	return func(r scenarios.ChartRequest) (scenarios.RenderedChart, error) {
+		var inline [][]byte
+		if r.Further != "" {
+			inline = append(inline, []byte(r.Further))
+		}
 		result, err := renderShipped(a, helm.Release{
-			Chart: r.Chart, Values: r.Values, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
+			Chart: r.Chart, Values: r.Values, Inline: inline, Files: r.Files, Name: r.Release, Namespace: r.Namespace,
 			Installed: r.Installed, Previous: r.Previous, KubeVersion: r.KubeVersion, APIVersions: r.APIVersions,
 			Revisions: r.Revisions, Objects: r.Objects, Placeholders: r.Placeholders, LastRevision: r.LastRevision, Guessed: r.Guessed,
 			Edit: helm.Edit{Next: r.NextVersion, Subcharts: r.Subcharts, Without: r.Without, Templates: r.Replaced},

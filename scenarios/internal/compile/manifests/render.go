@@ -44,6 +44,8 @@ type ChartRequest struct {
 	Subcharts, Without []string
 	// Replaced has other texts for some templates, by their paths in the chart. They show which parts of a template are rendered.
 	Replaced map[string]string
+	// Further, if not empty, is YAML with values that follow those of the files.
+	Further string
 }
 
 // RenderedChart is the answer to a ChartRequest.

@@ -20,9 +20,10 @@ func SameObjects(files []string, o Options, run Runner, old OldVersion) bool {
 	if err != nil {
 		return false
 	}
-	files, o = old.inputs(files, o)
-	earlier, _, err := readSnapshot(files, o, run, old.Edits)
-	same := err == nil && reflect.DeepEqual(present, earlier)
+	past := source{run: run}
+	past.files, past.options = old.inputs(files, o)
+	earlier, _, err := readSnapshot(past.files, past.options, run, old.Edits)
+	same := err == nil && reflect.DeepEqual(present, earlier) && checkSamples(source{files, o, run}, past, old.Edits) == nil
 	if same && old.SetAside != nil {
 		old.SetAside(setAsideNotes(found)...)
 	}

@@ -23,12 +23,17 @@ type renderedChart struct {
 	branches int
 }
 
-// templateName returns the path in the chart of one of its own templates, or "" for other files. c may be nil.
+// templateName is the function of that name for this chart. c may be nil.
 func (c *renderedChart) templateName(path string) string {
 	if c == nil {
 		return ""
 	}
-	name, err := filepath.Rel(folders.Resolve(filepath.Join(c.request.Chart, "templates")), folders.Resolve(path))
+	return templateName(c.request.Chart, path)
+}
+
+// templateName returns the path in a chart of one of its own templates, or "" for other files.
+func templateName(chart, path string) string {
+	name, err := filepath.Rel(folders.Resolve(filepath.Join(chart, "templates")), folders.Resolve(path))
 	if err != nil || !filepath.IsLocal(name) {
 		return ""
 	}

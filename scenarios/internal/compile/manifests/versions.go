@@ -144,6 +144,9 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	if err != nil {
 		return nil, err
 	}
+	if err := checkSamples(present, past, old.Edits); err != nil {
+		return nil, err
+	}
 	k.addSuspended(before.in, v.present.in)
 	k.addFilled(before.in, v.present.in)
 	uncompared := before.in.uncomparedNotes(v.present.in, old.Name)

@@ -21,20 +21,22 @@ type Branch struct {
 
 // EditedBranches returns the branches of a template that directly have a line which its old text lacks.
 // It returns none if the template cannot be parsed.
-func EditedBranches(old, present string) []Branch {
+func EditedBranches(old, present string) []Branch { return search(old, present).found }
+
+func search(old, present string) branchSearch {
 	const whole = "\x00"
 	tree := parse.New(whole)
 	tree.Mode = parse.SkipFuncCheck
 	trees := map[string]*parse.Tree{}
 	if _, err := tree.Parse(present, "", "", trees); err != nil {
-		return nil
+		return branchSearch{}
 	}
 	s := branchSearch{text: present, edited: editedLines(old, present)}
 	for _, name := range slices.Sorted(maps.Keys(trees)) {
 		s.visit(trees[name].Root, name != whole)
 	}
 	slices.SortFunc(s.found, func(a, b Branch) int { return a.start - b.start })
-	return s.found
+	return s
 }
 
 // editedLines returns the numbers of the new lines, without comments and empty ones.
@@ -54,6 +56,8 @@ type branchSearch struct {
 	text   string
 	edited map[int]bool
 	found  []Branch
+	// conditions are those that are edited, or that decide about an edited branch.
+	conditions []string
 }
 
 // chainedElse matches an action such as "else if". The parser makes it a branch, but the text has no place for its start.
@@ -69,12 +73,20 @@ func (s *branchSearch) visit(list *parse.ListNode, isBranch bool) {
 			first = s.editedLineOf(node)
 		}
 		if branches := branchesOf(node); branches != nil {
-			s.visit(branches.List, true)
-			s.visit(branches.ElseList, true)
+			s.visitBoth(branches)
 		}
 	}
 	if start := s.startOf(list.Nodes[0]); isBranch && first > 0 && !chainedElse.MatchString(s.text[start:]) {
 		s.found = append(s.found, Branch{Line: first, start: start})
+	}
+}
+
+func (s *branchSearch) visitBoth(branches *parse.BranchNode) {
+	found := len(s.found) + len(s.conditions)
+	s.visit(branches.List, true)
+	s.visit(branches.ElseList, true)
+	if len(s.found)+len(s.conditions) > found || s.editedLineOf(branches) > 0 {
+		s.conditions = append(s.conditions, branches.Pipe.String())
 	}
 }
 

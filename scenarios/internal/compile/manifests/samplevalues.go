@@ -1,0 +1,59 @@
+package manifests
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// mostSamples limits the runs of helm with sample values.
+const mostSamples = 20
+
+// checkSamples returns an error if a change breaks a chart for those who set a usual value, such as tolerations. A target with values of
+// its own is one installation, so only those values count for it.
+func checkSamples(present, past source, edits []diff.Edit) error {
+	for _, sample := range samplesOf(present.options, edits) {
+		err := present.readWith(sample)
+		if err != nil && !flaws.IsOfEnvironment(err) && present.readWith("") == nil && past.readWith(sample) == nil {
+			return fmt.Errorf("with the values %s: %w", sample, err)
+		}
+	}
+	return nil
+}
+
+func samplesOf(o Options, edits []diff.Edit) (all []string) {
+	if o.Chart == "" || o.Helm == nil || len(o.Values) > 0 {
+		return nil
+	}
+	read := o.Read
+	if read == nil {
+		read = folders.Disk
+	}
+	defaults, _ := read(filepath.Join(o.Chart, "values.yaml")) // It may be absent.
+	for _, e := range edits {
+		if templateName(o.Chart, e.Path) != "" {
+			for _, sample := range chartfiles.Samples(string(e.Old), string(e.Present), defaults) {
+				all = appendNew(all, sample)
+			}
+		}
+	}
+	return all[:min(len(all), mostSamples)]
+}
+
+// readWith reads the chart with further values, and returns only the error.
+func (from source) readWith(values string) error {
+	render := from.options.Helm
+	if render == nil || from.options.Chart == "" {
+		return fmt.Errorf("there is no chart for the values %s", values)
+	}
+	from.options.Helm = func(r ChartRequest) (RenderedChart, error) {
+		r.Further = values
+		return render(r)
+	}
+	_, err := from.build()
+	return err
+}
