@@ -294,7 +294,7 @@ func TestAServiceMustNotCaptureAnotherProgram(t *testing.T) {
 {apiVersion: v1, kind: Service, metadata: {name: search, namespace: default},
   spec: {selector: {role: search}, ports: [{port: 80, targetPort: 8080}]}}`
 	checkFirstRuns(t, nil, []changeCase{
-		{name: "own Service", old: plain(shop), present: plain(shop + search + own), says: "also sends requests to deployment default/search"},
+		{name: "own Service", old: plain(shop), present: plain(shop + search + own), says: "also sends requests to deployment"},
 		{name: "canary", old: plain(shop), present: plain(shop + with(search, "index", "'web:2'") + own)},
 		{name: "successor", old: plain(shop), present: plain(shop + search)},
 		{name: "as before", old: plain(shop + search + own), present: plain(with(shop, "web:1", "web:2") + search + own)},

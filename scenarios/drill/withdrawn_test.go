@@ -180,7 +180,8 @@ func changeWithoutRemotes(t *testing.T, old, present tree) *scenarios.Scenario {
 	t.Helper()
 	oldRoot, root := old.write(t), present.write(t)
 	gitOps := &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}, Skip: []string{"remote"}}
-	s, err := scenarios.FromChange([]string{filepath.Join(root, "app.yaml")}, scenarios.ManifestOptions{GitOps: gitOps}, scenarios.OldVersion{
+	files := []string{filepath.Join(root, "app.yaml")}
+	s, err := scenarios.FromChange(files, scenarios.ManifestOptions{GitOps: gitOps}, scenarios.OldVersion{
 		Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) },
 	})
 	if err != nil {

@@ -38,8 +38,10 @@ func (d Search) unreadableFiles() (all []Mistake) {
 			if len(earlier) == 0 || slices.ContainsFunc(earlier, allows) {
 				continue
 			}
-			isConverted := path.Ext(key) == "" && !strings.HasSuffix(strings.TrimSpace(text), "}")
-			if err := checkSyntax(formatOf(key, earlier[0].Data[key]), text); err != nil && !isConverted && !mayBeDialect.MatchString(text) {
+			if mayBeDialect.MatchString(text) || path.Ext(key) == "" && !strings.HasSuffix(strings.TrimSpace(text), "}") {
+				continue // A file without an extension may have been converted to another format.
+			}
+			if err := checkSyntax(formatOf(key, earlier[0].Data[key]), text); err != nil {
 				problem := "has a syntax error in its key " + key + ": " + err.Error()
 				all = append(all, Mistake{Object: ref, Others: []reports.Ref{ref}, Text: problem})
 				break

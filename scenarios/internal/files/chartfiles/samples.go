@@ -12,12 +12,13 @@ import (
 
 const (
 	sampleMapping = `{example.com/a: b, example.com/c: d}`
-	sampleTerm    = `{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}`
+	sampleTerms   = `{nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/os, operator: Exists}]}]}`
+	sampleSpread  = `{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {}}`
 )
 
 // samples has a valid value for each such name, as YAML.
 var samples = map[string]string{
-	"affinity":                  `{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [` + sampleTerm + `]}}}`,
+	"affinity":                  `{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: ` + sampleTerms + `}}`,
 	"annotations":               sampleMapping,
 	"commonLabels":              sampleMapping,
 	"hostAliases":               `[{ip: 192.0.2.1, hostnames: [a.example.com]}]`,
@@ -27,7 +28,7 @@ var samples = map[string]string{
 	"podLabels":                 sampleMapping,
 	"resources":                 `{requests: {cpu: 10m, memory: 10Mi}, limits: {memory: 1Gi}}`,
 	"tolerations":               `[{key: a, operator: Exists, effect: NoSchedule}]`,
-	"topologySpreadConstraints": `[{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: {}}]`,
+	"topologySpreadConstraints": `[` + sampleSpread + `]`,
 }
 
 var valuePath = regexp.MustCompile(`\.Values\.(\w+(?:\.\w+)*)`)
