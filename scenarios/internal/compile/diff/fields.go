@@ -109,3 +109,10 @@ func settingsOf(fields []Field) (names []string) {
 	}
 	return names
 }
+
+var isImmutableVersion = regexp.MustCompile(`^spec\.(selector|volumeClaimTemplates).*(\.chart|/chart\]|/version\])$`).MatchString
+
+// HasImmutableVersion reports whether a chart's version has changed in a selector or in the template of a claim.
+func HasImmutableVersion(o *Object) bool {
+	return slices.ContainsFunc(o.Fields, func(f Field) bool { return isImmutableVersion(f.Path) })
+}

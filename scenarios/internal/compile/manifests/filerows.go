@@ -29,7 +29,7 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 	}
 	for _, o := range r.Objects {
 		if o.NotJudged != reasonGenerated {
-			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), origins[o])
+			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), r.likelyEdits(o, origins[o]))
 		}
 	}
 	for _, o := range r.Objects {
@@ -41,6 +41,19 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 			}
 		}
 	}
+}
+
+func isChartFile(e diff.Edit) bool { return filepath.Base(e.Path) == "Chart.yaml" }
+
+// likelyEdits returns no edits for an object of a given chart if several may have changed it. Its template is then the better place.
+// The chart's version changes along with everything, so it counts only if it is in a field that cannot change.
+func (r *comparer) likelyEdits(o *diff.Object, edits []diff.Edit) []diff.Edit {
+	isOnlyVersion := func(e diff.Edit) bool { return isChartFile(e) && !diff.HasImmutableVersion(o) }
+	others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion)
+	if len(others) > 1 && r.present.given.chart.templateName(o.Place.File) != "" {
+		return nil
+	}
+	return edits
 }
 
 // wasListed reports whether an edit is of the kustomization beside an added object, which has listed the object's file before.
@@ -71,7 +84,7 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		return nil
 	}
 	rows := diff.Rows(r.Diff, written...)
-	mayConfigure := alone.NotJudged != "" && (len(written) == 0 || diff.IsKustomization(path))
+	mayConfigure := alone.NotJudged != "" && (len(written) == 0 || diff.IsKustomization(path) || isChartFile(e))
 	if mayConfigure {
 		for _, g := range readers {
 			rows = append(rows, diff.Rows(r.Diff, g.objects...)...)
