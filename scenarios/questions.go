@@ -56,7 +56,7 @@ func (q questions) traceStep(f *reports.Finding) *origins.Result {
 	case s.failedRow != nil:
 		return units{r}.causeOf(s)
 	case s.waiting != nil && s.waiting.Err == nil:
-		return t.Condition(r.conditionOf(s.waiting.Program(), true))
+		return units{r}.orLateWave(s, t.Condition(r.conditionOf(s.waiting.Program(), true)))
 	case decision.InputsOf(s.err) != nil:
 		return t.Failed(s.err)
 	}

@@ -39,8 +39,36 @@ func (u units) causeOf(s *step) *origins.Result {
 	if creator == nil || creator.heldBy != s {
 		return cmp.Or(traced, u.invalidObject(s))
 	}
+	return createdTooLate(missing, creator, s)
+}
+
+// orLateWave returns the cause of a wait outside of all units. It says so if only a step that has not begun creates a missing object.
+// traced may be nil.
+func (u units) orLateWave(s *step, traced *origins.Result) *origins.Result {
+	if traced == nil || traced.Cause.Kind != reports.CauseMissing || s.Unit != "" {
+		return traced
+	}
+	used := &u.r.plan.addOns
+	var planned *plannedStep
+	for _, m := range used.manifests {
+		if refs.Of(m.Object()) == traced.Cause.Object {
+			planned = used.steps[m.Object()]
+		}
+	}
+	for _, secret := range used.secrets {
+		if refs.To(api.Secrets, secret.Key()) == traced.Cause.Object {
+			planned = used.steps[secret.origin]
+		}
+	}
+	if planned == nil || u.r.byID[planned.ID] == nil || u.r.byID[planned.ID].hasBegan {
+		return traced
+	}
+	return createdTooLate(traced.Cause.Object, u.r.byID[planned.ID], s)
+}
+
+func createdTooLate(missing reports.Ref, creator, s *step) *origins.Result {
 	links := []string{
-		fmt.Sprintf("%s needs %s", s.Unit, refs.Title(missing)),
+		fmt.Sprintf("%s needs %s", cmp.Or(s.Unit, "step "+s.title()), refs.Title(missing)),
 		lateCreation(creator, s),
 	}
 	return &origins.Result{Cause: reports.RootCause{

@@ -35,3 +35,17 @@ func TestAServiceWithoutPodsIsPlacedAtTheRelabeledWorkload(t *testing.T) {
 		t.Errorf("want a finding in workload.yaml:\n%s", text)
 	}
 }
+
+func TestTheCauseOfAFailureIsNamed(t *testing.T) {
+	twoPorts := with(shop, "containerPort: 8080}", "containerPort: 8080}, {name: quic, containerPort: 8443, protocol: UDP}",
+		"[{port: 80, targetPort: 8080}]", "[{name: a, port: 80, targetPort: 8080}, {name: b, port: 443, protocol: UDP, targetPort: quic}]")
+	const late = `
+---
+{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default, annotations: {argocd.argoproj.io/sync-wave: "1"}}}`
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	checkDeployments(t, []changeCase{
+		{name: "lost port", old: plain(twoPorts), present: plain(with(twoPorts, "name: quic", "name: other")),
+			want: []string{"service-cut-off", "defect unknown-port"}, says: "has a targetPort that no pod has"},
+	})
+	checkFirstRuns(t, nil, []changeCase{{name: "later wave", old: plain(shop), present: plain(reads + late), says: "only the later step"}})
+}

@@ -306,12 +306,19 @@ func (r *Record) gapOf(s *service, p *port) Gap {
 		gap.Duration, gap.Lasts, gap.Reason = shortestGap, true, NoSelector
 	case !exists:
 		return Gap{}
+	case p.empty.open && present.TargetPort.StrVal != "" && r.servesOtherPort(s):
+		gap.Reason = TargetPort
 	case !p.empty.open && p.closed.open && p.wasDeclared && haveOtherPorts(r.backends(s, present)):
 		gap.Duration, gap.Lasts, gap.Reason, gap.Endpoints = max(p.closed.longest, shortestGap), true, TargetPort, p.closed.counts
 	case !p.empty.open && r.haveAllStopped(p.workloads):
 		return Gap{}
 	}
 	return gap
+}
+
+// servesOtherPort reports whether any port of a Service has an endpoint. Its selector is then not the reason for a gap.
+func (r *Record) servesOtherPort(s *service) bool {
+	return slices.ContainsFunc(portsOf(s.object), func(p corev1.ServicePort) bool { return len(r.backends(s, p)) > 0 })
 }
 
 // isAbandoned reports whether nothing updates the endpoints of a Service any more. They keep the addresses of the old pods.
