@@ -49,3 +49,19 @@ func TestTheCauseOfAFailureIsNamed(t *testing.T) {
 	})
 	checkFirstRuns(t, nil, []changeCase{{name: "later wave", old: plain(shop), present: plain(reads + late), says: "only the later step"}})
 }
+
+func TestADeletionIsPlacedWhereItsFolderIsUnlisted(t *testing.T) {
+	version := func(folders, clients string) tree {
+		files := withFlux(pruning, shop)
+		files["apps/kustomization.yaml"] = "resources:\n- shop.yaml\n- clients.yaml\n" + folders
+		files["apps/clients.yaml"] = "{apiVersion: v1, kind: ConfigMap, metadata: {name: clients, namespace: default}, data: {" + clients + "}}"
+		files["apps/store/kustomization.yaml"] = "resources: [claim.yaml]"
+		files["apps/store/claim.yaml"] = spareClaim
+		return files
+	}
+	old, present := version("- store\n", "a: the store"), version("", "")
+	r := drillChange(t, changeWithoutRemotes(t, old, present), Options{Skip: allBut()})
+	if !r.Failed() || !strings.HasSuffix(r.Findings[0].Place.File, "apps/kustomization.yaml") {
+		t.Errorf("want a finding in apps/kustomization.yaml:\n%s", textOf(t, r))
+	}
+}

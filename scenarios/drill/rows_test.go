@@ -260,11 +260,13 @@ func TestOneRunOfACronJobDoesNotJudgeItsTiming(t *testing.T) {
 
 func TestTheResultNamesWhatARunCannotShow(t *testing.T) {
 	twoPorts := with(shop, "[{port: 80, targetPort: 8080}]", "[{name: a, port: 80, targetPort: 8080}, {name: b, port: 80, protocol: UDP}]")
+	twice := with(shop, "env: []", "env: [{name: A, value: a}, {name: A, value: b}]")
 	probed := with(shop, "env: []", "livenessProbe: {tcpSocket: {port: 8080}, initialDelaySeconds: 30}")
 	for name, c := range map[string]struct{ old, present, begins, says, omits string }{
 		"lost port":         {twoPorts, with(twoPorts, ", {name: b, port: 80, protocol: UDP}", ""), "done", "its old ports", "removed"},
 		"renamed port":      {twoPorts, with(twoPorts, "name: b", "name: c"), "held", "judged 1 of 1", "removed"},
 		"renamed container": {probed, with(probed, "- name: web", "- name: server"), "held", "judged 1 of 1", "removed"},
+		"repeated variable": {twice, with(twice, "value: a", "value: c"), "held", "deployment/default/web (A)", "(0"},
 		"new image":         {shop, with(shop, "web:1", "web:2"), "held", "assumes that the new images work", "worse"},
 		"new workload":      {shop, shop + nightly, "held", "not tested with the real programs: cronjob/default/nightly", "without harm"},
 	} {

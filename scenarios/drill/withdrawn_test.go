@@ -1,7 +1,9 @@
 package drill
 
 import (
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -175,14 +177,20 @@ func TestADeletedUnitIsMissedBesideASkippedSource(t *testing.T) {
 	}
 }
 
-// changeWithoutRemotes is changeOfTrees with --skip-source remote.
+// changeWithoutRemotes is changeOfTrees with --skip-source remote, and with the edits of the files that remain.
 func changeWithoutRemotes(t *testing.T, old, present tree) *scenarios.Scenario {
 	t.Helper()
 	oldRoot, root := old.write(t), present.write(t)
 	gitOps := &scenarios.GitOpsOptions{Sources: map[string]string{"shop": root}, Skip: []string{"remote"}}
 	files := []string{filepath.Join(root, "app.yaml")}
+	var edits []scenarios.FileEdit
+	for _, name := range slices.Sorted(maps.Keys(present)) {
+		if old[name] != present[name] {
+			edits = append(edits, scenarios.FileEdit{Path: filepath.Join(root, name), Old: []byte(old[name]), Present: []byte(present[name])})
+		}
+	}
 	s, err := scenarios.FromChange(files, scenarios.ManifestOptions{GitOps: gitOps}, scenarios.OldVersion{
-		Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) },
+		Name: "main", Path: func(path string) string { return strings.Replace(path, root, oldRoot, 1) }, Edits: edits,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -150,7 +150,7 @@ func (c *comparison) compare(at path, old, present any) {
 
 // compareLists pairs elements by their names, if all have one, and otherwise by their positions.
 func (c *comparison) compareLists(at path, old, present []mapping) {
-	before, after := byName(old), byName(present)
+	before, after := byName(old, at.last == "env"), byName(present, at.last == "env")
 	if len(before) < len(old) || len(after) < len(present) {
 		before, after = byPosition(old), byPosition(present)
 	} else if at.last == "containers" || at.last == "initContainers" {
@@ -181,10 +181,14 @@ func mappingsIn(value any) (all []mapping, ok bool) {
 	return all, isList && len(all) == len(list)
 }
 
-func byName(list []mapping) mapping {
+func byName(list []mapping, isVariables bool) mapping {
 	elements := mapping{}
 	for _, m := range list {
-		if name, _ := m["name"].(string); name != "" {
+		name, _ := m["name"].(string)
+		if elements[name] != nil && isVariables { // The last one counts, but each may be edited.
+			name += " (again)"
+		}
+		if name != "" {
 			elements[name] = m
 		}
 	}

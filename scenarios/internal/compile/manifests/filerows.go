@@ -173,6 +173,12 @@ func unlists(e diff.Edit, name string) bool {
 	return bytes.Contains(e.Old, []byte(name)) && !bytes.Contains(e.Present, []byte(name))
 }
 
+// dropsEntry reports whether an edit removes a path that ends with a name. A longer word with that name in it does not count.
+func dropsEntry(e diff.Edit, name string) bool {
+	hasPath := regexp.MustCompile(`(?m)^[^#\n]*(/|^\s*- ["']?|[\[,] *["']?)` + regexp.QuoteMeta(name) + `/?["']?\s*($|[,\]#])`).Match
+	return hasPath(e.Old) && !hasPath(e.Present)
+}
+
 // changedPlace returns the first of an object's places that is in a changed file, or else the edit that is most likely to matter.
 func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
 	isDeleted := slices.ContainsFunc(edits, func(e diff.Edit) bool {
@@ -185,7 +191,7 @@ func changedPlace(places []reports.Place, edits []diff.Edit) reports.Place {
 		}
 	}
 	for _, name := range []string{filepath.Base(places[0].File), filepath.Base(filepath.Dir(places[0].File))} {
-		if i := slices.IndexFunc(edits, func(e diff.Edit) bool { return unlists(e, name) }); i >= 0 {
+		if i := slices.IndexFunc(edits, func(e diff.Edit) bool { return dropsEntry(e, name) }); i >= 0 {
 			return reports.Place{File: edits[i].Path, Line: diff.Line(edits[i])}
 		}
 	}
