@@ -277,6 +277,9 @@ func chartRenderer(a *app) scenarios.ChartRenderer {
 		if err != nil {
 			return scenarios.RenderedChart{}, err
 		}
+		if r.Further != "" || r.Replaced != nil { // The user has not asked for these values or templates.
+			result.Warnings = ""
+		}
 		return scenarios.RenderedChart{
 			Manifests: []byte(result.Manifests), Release: result.Release, HelmMajor: result.Major, NoValues: result.NoValues, Notes: chartNotes(a, result),
 		}, nil

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
@@ -37,7 +38,7 @@ func placeInChange(err error, files editedFiles, old *inputs) {
 		case errors.Is(e, fs.ErrNotExist):
 			return cmp.Or(files.listingOf(e.File), listingAmong(edits, e.File))
 		}
-		return causingEdit(e, edits)
+		return cmp.Or(lastEditedTemplate(e, edits), causingEdit(e, edits))
 	})
 }
 
@@ -81,6 +82,20 @@ func listingAmong(edits []diff.Edit, path string) reports.Place {
 func lineOfEntry(data []byte, path string) int {
 	hasEntry := regexp.MustCompile(`^[^#]*[\s"'=,\[](\./)?` + regexp.QuoteMeta(path) + `/?($|[\s"',\]}])`)
 	return 1 + slices.IndexFunc(bytes.Split(data, []byte("\n")), hasEntry.Match)
+}
+
+var templateLine = regexp.MustCompile(`(/templates/[^\s:"]+):(\d+)`)
+
+// lastEditedTemplate returns the innermost of the included templates in an error of helm that is edited, or the zero value.
+func lastEditedTemplate(e *format.Error, edits []diff.Edit) (place reports.Place) {
+	for _, match := range templateLine.FindAllStringSubmatch(e.What, -1) { //wording:allow It only finds a place to show.
+		file := folders.Resolve(filepath.Join(e.File, match[1]))
+		if i := slices.IndexFunc(edits, func(edit diff.Edit) bool { return folders.Resolve(edit.Path) == file }); i >= 0 {
+			line, _ := strconv.Atoi(match[2]) // It has only digits.
+			place = reports.Place{File: edits[i].Path, Line: line}
+		}
+	}
+	return place
 }
 
 // causingEdit returns the only edit, or the only one in the folders that kustomize names. It returns the zero value if a mistake is

@@ -29,7 +29,7 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 	}
 	for _, o := range r.Objects {
 		if o.NotJudged != reasonGenerated {
-			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), r.likelyEdits(o, origins[o]))
+			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), likelyEdits(o, origins[o]))
 		}
 	}
 	for _, o := range r.Objects {
@@ -45,12 +45,18 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 
 func isChartFile(e diff.Edit) bool { return filepath.Base(e.Path) == "Chart.yaml" }
 
-// likelyEdits returns no edits for an object of a given chart if several may have changed it. Its template is then the better place.
-// The chart's version changes along with everything, so it counts only if it is in a field that cannot change.
-func (r *comparer) likelyEdits(o *diff.Object, edits []diff.Edit) []diff.Edit {
-	isOnlyVersion := func(e diff.Edit) bool { return isChartFile(e) && !diff.HasImmutableVersion(o) }
-	others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion)
-	if len(others) > 1 && r.present.given.chart.templateName(o.Place.File) != "" {
+var (
+	appVersionIn = regexp.MustCompile(`(?m)^appVersion:.*`).Find
+	isTemplate   = regexp.MustCompile(`(^|[/\\])templates[/\\]`).MatchString
+)
+
+// likelyEdits returns no edits for an object of a chart if several may have changed it. Its template is then the better place.
+// The chart's own version changes along with everything, so it counts only if it is in a field that cannot change.
+func likelyEdits(o *diff.Object, edits []diff.Edit) []diff.Edit {
+	isOnlyVersion := func(e diff.Edit) bool {
+		return isChartFile(e) && bytes.Equal(appVersionIn(e.Old), appVersionIn(e.Present)) && !diff.HasImmutableVersion(o)
+	}
+	if others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion); len(others) > 1 && isTemplate(o.Place.File) {
 		return nil
 	}
 	return edits

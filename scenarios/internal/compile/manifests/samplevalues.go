@@ -17,15 +17,18 @@ const mostSamples = 20
 // its own is one installation, so only those values count for it.
 func checkSamples(present, past source, edits []diff.Edit) error {
 	for _, sample := range samplesOf(present.options, edits) {
-		err := present.readWith(sample)
-		if err != nil && !flaws.IsOfEnvironment(err) && present.readWith("") == nil && past.readWith(sample) == nil {
-			return fmt.Errorf("with the values %s: %w", sample, err)
+		err := present.readWith(sample.Values)
+		if err == nil || flaws.IsOfEnvironment(err) || sample.IsGuessed && !chartfiles.IsWrongScope(err) {
+			continue
+		}
+		if present.readWith("") == nil && past.readWith(sample.Values) == nil {
+			return fmt.Errorf("with the values %s: %w", sample.Values, err)
 		}
 	}
 	return nil
 }
 
-func samplesOf(o Options, edits []diff.Edit) (all []string) {
+func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {
 	if o.Chart == "" || o.Helm == nil || len(o.Values) > 0 {
 		return nil
 	}
@@ -50,10 +53,15 @@ func (from source) readWith(values string) error {
 	if render == nil || from.options.Chart == "" {
 		return fmt.Errorf("there is no chart for the values %s", values)
 	}
-	from.options.Helm = func(r ChartRequest) (RenderedChart, error) {
+	var ofHelm error
+	from.options.Helm = func(r ChartRequest) (rendered RenderedChart, _ error) {
 		r.Further = values
-		return render(r)
+		rendered, ofHelm = render(r)
+		return rendered, ofHelm
 	}
 	_, err := from.build()
+	if err == nil && chartfiles.IsWrongScope(ofHelm) { // A chart that lacks a dependency is left out for any error.
+		return ofHelm
+	}
 	return err
 }

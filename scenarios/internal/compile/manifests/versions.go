@@ -145,6 +145,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 		return nil, err
 	}
 	if err := checkSamples(present, past, old.Edits); err != nil {
+		placeInChange(err, edited, before.in)
 		return nil, err
 	}
 	k.addSuspended(before.in, v.present.in)

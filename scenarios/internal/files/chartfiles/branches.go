@@ -39,17 +39,35 @@ func search(old, present string) branchSearch {
 	return s
 }
 
-// editedLines returns the numbers of the new lines, without comments and empty ones.
+// editedLines returns the numbers of the new lines, without comments and empty ones. A line is new if the old text lacks it, or has it
+// less often and never between the same neighbours.
 func editedLines(old, present string) map[int]bool {
-	known, edited := map[string]bool{"": true}, map[int]bool{}
-	for line := range strings.Lines(old) {
-		known[strings.TrimSpace(line)] = true
+	before, after := trimmedLines(old), trimmedLines(present)
+	surplus, existed, surroundings := map[string]int{}, map[string]bool{}, map[[3]string]bool{}
+	for i := 1; i < len(before)-1; i++ {
+		surplus[before[i]]--
+		existed[before[i]] = true
+		surroundings[[3]string(before[i-1:])] = true
 	}
-	for i, line := range strings.Split(present, "\n") {
-		line = strings.TrimSpace(line)
-		edited[i+1] = !known[line] && !strings.HasPrefix(line, "#")
+	for _, line := range after {
+		surplus[line]++
+	}
+	edited := map[int]bool{}
+	for i := 1; i < len(after)-1; i++ {
+		line := after[i]
+		isNew := !existed[line] || surplus[line] > 0 && !surroundings[[3]string(after[i-1:])]
+		edited[i] = isNew && line != "" && !strings.HasPrefix(line, "#")
 	}
 	return edited
+}
+
+// trimmedLines has each line at its number, and an empty one at each end.
+func trimmedLines(text string) []string {
+	lines := strings.Split("\n"+text+"\n", "\n")
+	for i, line := range lines {
+		lines[i] = strings.TrimSpace(line)
+	}
+	return lines
 }
 
 type branchSearch struct {

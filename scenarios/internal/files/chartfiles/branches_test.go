@@ -45,6 +45,7 @@ f: 1
 		{"b: 1", "b: 2", nil},
 		{"c: 1", "c: 1\n# comment", nil},
 		{"if .Off", "if not .On", nil},
+		{"c: 1", "c: 1\nb: 1", []int{6}},
 		{"f: 1", "f: 2", nil},
 	} {
 		present := strings.ReplaceAll(old, c.from, c.to)

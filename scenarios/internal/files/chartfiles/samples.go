@@ -1,6 +1,7 @@
 package chartfiles
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,27 +34,62 @@ var samples = map[string]string{
 
 var valuePath = regexp.MustCompile(`\.Values\.(\w+(?:\.\w+)*)`)
 
-// Samples returns values that turn on edited parts of a template. Each is one line of YAML, and sets one value that is empty in the
-// chart's own values.
-func Samples(old, present string, values []byte) (all []string) {
+// Sample sets one value that is empty or false in a chart's own values.
+type Sample struct {
+	// Values is one line of YAML.
+	Values string
+	// IsGuessed says that the chart may need another form, or further values.
+	IsGuessed bool
+}
+
+// Samples returns the values that turn on edited parts of a template. values is the text of the chart's values.yaml.
+func Samples(old, present string, values []byte) (all []Sample) {
 	var defaults yaml.Node
 	if yaml.Unmarshal(values, &defaults) != nil || len(defaults.Content) == 0 {
 		return nil
 	}
 	for _, match := range valuePath.FindAllStringSubmatch(strings.Join(search(old, present).conditions, "\n"), -1) {
 		path := strings.Split(match[1], ".")
-		sample, isKnown := samples[path[len(path)-1]]
-		if !isKnown || !isEmptyLike(nodeAt(defaults.Content[0], path), sample) {
-			continue
-		}
+		sample, found := sampleFor(path[len(path)-1], nodeAt(defaults.Content[0], path))
 		for _, key := range slices.Backward(path) {
-			sample = "{" + key + ": " + sample + "}"
+			sample.Values = "{" + key + ": " + sample.Values + "}"
 		}
-		if !slices.Contains(all, sample) {
+		if found && !slices.Contains(all, sample) {
 			all = append(all, sample)
 		}
 	}
 	return all
+}
+
+// sampleFor finds none unless the default is empty or false. It may be nil.
+func sampleFor(name string, byDefault *yaml.Node) (_ Sample, found bool) {
+	var guess string
+	switch {
+	case byDefault == nil || len(byDefault.Content) > 0:
+		return Sample{}, false
+	case byDefault.Kind == yaml.MappingNode:
+		guess = "{a: {b: c}}"
+	case byDefault.Kind == yaml.SequenceNode:
+		guess = "[{a: b}]"
+	case byDefault.Tag == "!!bool" && byDefault.Value == "false":
+		guess = "true"
+	default:
+		return Sample{}, false
+	}
+	if known := samples[name]; known != "" && known[0] == guess[0] {
+		return Sample{Values: known}, true
+	}
+	return Sample{Values: guess, IsGuessed: true}, true
+}
+
+// wrongScope matches the errors of a template that reads a built-in object of Helm from the element of a range or a with.
+var wrongScope = regexp.MustCompile(`at <\.(Values|Release|Chart|Capabilities)\.(\w+)[\w.]*>:\s+` +
+	`(?:can't evaluate field (\w+) in type|nil pointer evaluating interface \{\}\.(\w+))`)
+
+// IsWrongScope reports whether an error of helm is about that. No values and no dependency avoid it. err may be nil.
+func IsWrongScope(err error) bool {
+	match := wrongScope.FindStringSubmatch(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
+	return match != nil && (match[1] == match[3] || match[2] == match[4])
 }
 
 // nodeAt returns nil if the path leads nowhere.
@@ -67,13 +103,4 @@ func nodeAt(node *yaml.Node, path []string) *yaml.Node {
 		}
 	}
 	return nil
-}
-
-// isEmptyLike reports whether a node is an empty list or mapping, whichever the sample is. The node may be nil.
-func isEmptyLike(node *yaml.Node, sample string) bool {
-	kind := yaml.MappingNode
-	if strings.HasPrefix(sample, "[") {
-		kind = yaml.SequenceNode
-	}
-	return node != nil && node.Kind == kind && len(node.Content) == 0
 }
