@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
@@ -38,7 +39,7 @@ func placeInChange(err error, files editedFiles, old *inputs) {
 		case errors.Is(e, fs.ErrNotExist):
 			return cmp.Or(files.listingOf(e.File), listingAmong(edits, e.File))
 		}
-		return cmp.Or(lastEditedTemplate(e, edits), causingEdit(e, edits))
+		return cmp.Or(lastEditedLine(e, edits), causingEdit(e, edits))
 	})
 }
 
@@ -86,12 +87,13 @@ func lineOfEntry(data []byte, path string) int {
 
 var templateLine = regexp.MustCompile(`(/templates/[^\s:"]+):(\d+)`)
 
-// lastEditedTemplate returns the innermost of the included templates in an error of helm that is edited, or the zero value.
-func lastEditedTemplate(e *format.Error, edits []diff.Edit) (place reports.Place) {
+// lastEditedLine returns the innermost of the lines in an error of helm that is edited, or the zero value.
+func lastEditedLine(e *format.Error, edits []diff.Edit) (place reports.Place) {
 	for _, match := range templateLine.FindAllStringSubmatch(e.What, -1) { //wording:allow It only finds a place to show.
 		file := folders.Resolve(filepath.Join(e.File, match[1]))
-		if i := slices.IndexFunc(edits, func(edit diff.Edit) bool { return folders.Resolve(edit.Path) == file }); i >= 0 {
-			line, _ := strconv.Atoi(match[2]) // It has only digits.
+		line, _ := strconv.Atoi(match[2]) // It has only digits.
+		i := slices.IndexFunc(edits, func(edit diff.Edit) bool { return folders.Resolve(edit.Path) == file })
+		if i >= 0 && chartfiles.EditedLines(string(edits[i].Old), string(edits[i].Present))[line] {
 			place = reports.Place{File: edits[i].Path, Line: line}
 		}
 	}

@@ -31,7 +31,7 @@ func search(old, present string) branchSearch {
 	if _, err := tree.Parse(present, "", "", trees); err != nil {
 		return branchSearch{}
 	}
-	s := branchSearch{text: present, edited: editedLines(old, present)}
+	s := branchSearch{text: present, edited: EditedLines(old, present)}
 	for _, name := range slices.Sorted(maps.Keys(trees)) {
 		s.visit(trees[name].Root, name != whole)
 	}
@@ -39,9 +39,9 @@ func search(old, present string) branchSearch {
 	return s
 }
 
-// editedLines returns the numbers of the new lines, without comments and empty ones. A line is new if the old text lacks it, or has it
+// EditedLines returns the numbers of the new lines, without comments and empty ones. A line is new if the old text lacks it, or has it
 // less often and never between the same neighbours.
-func editedLines(old, present string) map[int]bool {
+func EditedLines(old, present string) map[int]bool {
 	before, after := trimmedLines(old), trimmedLines(present)
 	surplus, existed, surroundings := map[string]int{}, map[string]bool{}, map[[3]string]bool{}
 	for i := 1; i < len(before)-1; i++ {
