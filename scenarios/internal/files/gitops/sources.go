@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
 // bootstrap is the name and namespace of the source and the Kustomization that flux bootstrap creates.
@@ -107,13 +108,25 @@ func (f *follower) compareRevision(u *Unit, s source, root string) {
 	if f.folderOfRevision(s, root) != "" {
 		return
 	}
-	head, _ := f.Read(filepath.Join(root, ".git", "HEAD")) // A linked worktree has none.
-	if strings.TrimSpace(string(head)) == "ref: refs/heads/"+revision {
+	if f.headOf(root) == "ref: refs/heads/"+revision {
 		return
 	}
 	f.warnings.add(CodeNotFollowed, "the files of the checkout stand for the revision "+s.revision, u.String())
 	u.revision = revision
 	u.otherRevision = !s.isBootstrap && (u.Parent == nil || u.Parent.revision != revision)
+}
+
+// confinement is a guard of inputs that takes a refused read for the cause of a later error.
+type confinement interface{ Allows(path string) error }
+
+// headOf returns the text of a checkout's file HEAD, or "" if that cannot be read.
+func (f *follower) headOf(root string) string {
+	path := filepath.Join(root, ".git", "HEAD")
+	if guard, isConfined := inputs.CurrentGuard().(confinement); isConfined && guard.Allows(path) != nil {
+		return ""
+	}
+	head, _ := f.Read(path) // A linked worktree has none.
+	return strings.TrimSpace(string(head))
 }
 
 // guess maps the source of a given unit to the checkout if that has the unit's folder, as it does in a fork or a mirror. This is an
