@@ -54,7 +54,8 @@ func TestADeletionIsPlacedWhereItsFolderIsUnlisted(t *testing.T) {
 	version := func(folders, clients string) tree {
 		files := withFlux(pruning, shop)
 		files["apps/kustomization.yaml"] = "resources:\n- shop.yaml\n- clients.yaml\n" + folders
-		files["apps/clients.yaml"] = "{apiVersion: v1, kind: ConfigMap, metadata: {name: clients, namespace: default}, data: {" + clients + "}}"
+		const head = "{apiVersion: v1, kind: ConfigMap, metadata: {name: clients, namespace: default}, "
+		files["apps/clients.yaml"] = head + "data: {" + clients + "}}"
 		files["apps/store/kustomization.yaml"] = "resources: [claim.yaml]"
 		files["apps/store/claim.yaml"] = spareClaim
 		return files

@@ -186,7 +186,8 @@ func changeWithoutRemotes(t *testing.T, old, present tree) *scenarios.Scenario {
 	var edits []scenarios.FileEdit
 	for _, name := range slices.Sorted(maps.Keys(present)) {
 		if old[name] != present[name] {
-			edits = append(edits, scenarios.FileEdit{Path: filepath.Join(root, name), Old: []byte(old[name]), Present: []byte(present[name])})
+			file := filepath.Join(root, name)
+			edits = append(edits, scenarios.FileEdit{Path: file, Old: []byte(old[name]), Present: []byte(present[name])})
 		}
 	}
 	s, err := scenarios.FromChange(files, scenarios.ManifestOptions{GitOps: gitOps}, scenarios.OldVersion{

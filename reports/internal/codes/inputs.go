@@ -43,7 +43,10 @@ var manifests = []Row{
 		Meaning: "hooks of Helm, or hooks and sync waves of Argo CD, are ignored, so their order is not tested"},
 	{Code: "hooks-not-run", Level: Detail, Class: Assumption,
 		Meaning: "some hooks are not run, because they are no part of this operation"},
-	{Code: "source-skipped", Class: Assumption, Meaning: "a chart, a base or a source of [Argo CD or Flux](manifests.md#argo-cd-and-flux) is left out"},
+	{
+		Code: "source-skipped", Class: Assumption,
+		Meaning: "a chart, a base or a source of [Argo CD or Flux](manifests.md#argo-cd-and-flux) is left out",
+	},
 	{Code: "source-assumed", Class: Assumption, Meaning: "objects are assumed to come from a skipped source, and are not checked"},
 	{Code: "stubs", Level: Detail, Class: Assumption,
 		Meaning: "[stubs](manifests.md#stubs) stand for objects outside of the manifests, or are not needed"},
