@@ -25,6 +25,9 @@ func (d *drill) judgeUnits() {
 		}
 		d.addMistake(mistakes.Mistake{Object: s.Object, Others: []reports.Ref{s.Object, s.Unit}, Text: text})
 	}
+	for _, m := range versions.ChartMistakes() {
+		d.addMistake(mistakes.Mistake{Object: m.Object, Others: appendNew(m.Others, m.Object), Text: m.Text, Place: m.Place})
+	}
 	for _, b := range versions.Blocked() {
 		name, problem := nameOf(b.Units[0]), b.Text
 		if b.Field != "" {

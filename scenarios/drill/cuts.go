@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -62,7 +63,7 @@ func (d *drill) addMistake(m mistakes.Mistake) {
 	}
 	f := reports.Finding{
 		Source: reports.SourceObject, Code: CodeHarmedByChange, Subject: nameOf(m.Object), Object: nameOf(m.Object),
-		Objects: appendNew([]reports.Ref{m.Object}, m.Others...), Place: place, Reason: reasonMistake,
+		Objects: appendNew([]reports.Ref{m.Object}, m.Others...), Place: cmp.Or(m.Place, place), Reason: reasonMistake,
 		Message: "after the change it " + m.Text,
 	}
 	entry := d.options.Accept.intending(m.Object)

@@ -19,6 +19,8 @@ type Mistake struct {
 	Others []reports.Ref
 	// Text continues "after the change it".
 	Text string
+	// Place is the zero value unless it is more exact than that of the objects.
+	Place reports.Place
 }
 
 // Mistakes returns what the change has broken, although no run shows it.

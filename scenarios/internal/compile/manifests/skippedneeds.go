@@ -1,14 +1,12 @@
 package manifests
 
 import (
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -48,12 +46,8 @@ func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 		return ref.Kind == api.Services.Kind && ref.Kind == missing.Kind && ref.Namespace == missing.Namespace && !p.has(ref) &&
 			strings.HasPrefix(missing.Name, ref.Name+"-")
 	}
-	adds := func(e diff.Edit) bool {
-		_, isAdded := addedManifest(e, missing)
-		return isAdded && !isTemplateFile(filepath.Base(e.Path))
-	}
 	isMisnamed := !slices.ContainsFunc(in.sync.skippedUnits(), isSource) && slices.ContainsFunc(objectsIn(in.all()), isNewService)
-	return isMisnamed || slices.ContainsFunc(v.edits, adds)
+	return isMisnamed || slices.ContainsFunc(v.edits, addsManifestOf(missing))
 }
 
 // keepingImmutable replaces the stubs of existing claims by those claims, which the API server would not let them update. p may be nil.

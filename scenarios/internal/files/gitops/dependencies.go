@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
-type dependency struct{ Name, Version, Repository string }
+type dependency struct{ Name, Version, Repository, Alias, Condition string }
 
 func (d dependency) remote() RemoteSource {
 	return RemoteSource{URL: d.Repository, Chart: d.Name, Version: d.Version}
@@ -44,7 +44,7 @@ func (f *follower) lackedDependencies(u *Unit, t *tree, chart string, file chart
 	for _, d := range wanted {
 		f.downloads.name(d.remote())
 		isCopy := func(c chartFile) bool { return c.Name == d.Name }
-		isSame := func(other dependency) bool { return other.Name == d.Name && (f.Downloader == nil || other == d) }
+		isSame := func(other dependency) bool { return other.Name == d.Name && (f.Downloader == nil || other.remote() == d.remote()) }
 		if d.Repository != "" && !slices.ContainsFunc(copies, isCopy) && !slices.ContainsFunc(lacked, isSame) {
 			lacked = append(lacked, d)
 		}

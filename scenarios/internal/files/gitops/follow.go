@@ -151,6 +151,8 @@ type Unit struct {
 	Files folders.Record
 	// Shadowed are the variables of scripts that the substitution of a Kustomization has replaced.
 	Shadowed []Shadowed
+	// SkippedCharts are those of its charts and their dependencies that are not rendered.
+	SkippedCharts []SkippedChart
 
 	reading
 }

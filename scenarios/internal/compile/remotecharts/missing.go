@@ -1,0 +1,113 @@
+package remotecharts
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+)
+
+// An object that values name may come from a chart, or from outside of the manifests. This file has the signs that it does not.
+
+// adviceFor returns "" unless the manifests show that a missing target is not meant to come from elsewhere.
+func (c *Change) adviceFor(chart Chart, r Reference) string {
+	if c.IsWritten(r.Target) {
+		return "the change adds its manifest, but nothing deploys that to the namespace " + r.Target.Namespace
+	}
+	var meant []string
+	for other := range c.Present.Objects { //sim:unordered the names are sorted below
+		isAlike := other.Kind == r.Target.Kind && other.Namespace == r.Target.Namespace
+		if isAlike && isNearly(other.Name, r.Target.Name) && !c.Present.uses(other) {
+			meant = append(meant, refs.Title(other))
+		}
+	}
+	if len(meant) > 0 {
+		return "did you mean " + slices.Min(meant) + "?"
+	}
+	if c.hasAllLike(chart, r) && !c.Present.mayCreate(chart, r) {
+		return "the manifests have all others that such values name"
+	}
+	return ""
+}
+
+// fewestExamples is the number of objects from which a habit of a repository is inferred.
+const fewestExamples = 10
+
+// hasAllLike reports whether the old values name many objects in the way of a reference, and none that comes from outside.
+// If the chart may create the target, only its own other releases count.
+func (c *Change) hasAllLike(chart Chart, r Reference) bool {
+	found := map[reports.Ref]bool{}
+	for _, old := range c.Old.Charts {
+		for _, other := range old.References() {
+			if other.Target.Kind != r.Target.Kind {
+				continue
+			}
+			_, exists := c.Old.Objects[other.Target]
+			if !exists && !c.MayExist(other.Target) && !c.Old.mayCreate(old, other) {
+				return false
+			}
+			if exists && (!r.MayBeOwn || other.MayBeOwn && old.Name == chart.Name) {
+				found[other.Target] = true
+			}
+		}
+	}
+	return len(found) >= fewestExamples
+}
+
+// mayCreate reports whether another release, a section of the values or a program may create the target of a reference.
+func (v Version) mayCreate(user Chart, r Reference) bool {
+	isNamesake := func(c Chart) bool {
+		isOther := c.Unit != user.Unit || c.Name != user.Name
+		return isOther && c.Namespace == r.Target.Namespace && strings.Contains(r.Target.Name, c.Release)
+	}
+	if slices.ContainsFunc(v.Charts, isNamesake) || user.mayCreate(r) {
+		return true
+	}
+	mentions := func(one value) bool { return kindNamedBy(one) == nil && strings.Contains(one.text, r.Target.Name) }
+	isInValues := func(c Chart) bool { return slices.ContainsFunc(c.Values.all, mentions) }
+	isInSpec := func(d diff.Document) bool {
+		isUnit := slices.ContainsFunc(v.Charts, func(c Chart) bool { return c.Unit == d.Ref })
+		return !isUnit && slices.ContainsFunc(specOf(d).all, mentions)
+	}
+	// Hosts, images and paths have the name of the release too.
+	return r.Target.Name != user.Release && (slices.ContainsFunc(v.Charts, isInValues) || slices.ContainsFunc(v.Documents, isInSpec))
+}
+
+// mayCreate reports whether the chart may have made a target that is named after its release. It may have made a claim in an earlier
+// version. For other kinds, its values have a section such as secrets.
+func (c Chart) mayCreate(r Reference) bool {
+	if r.Target.Kind == api.PersistentVolumeClaims.Kind {
+		return strings.Contains(r.Target.Name, c.Release)
+	}
+	kind := strings.ToLower(r.Target.Kind)
+	isOfKind := func(key string) bool { return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(key), "s"), kind) }
+	isInSection := func(one value) bool { return kindNamedBy(one) == nil && slices.ContainsFunc(one.path[:len(one.path)-1], isOfKind) }
+	return strings.HasPrefix(r.Target.Name, c.Release) && slices.ContainsFunc(c.Values.all, isInSection)
+}
+
+func specOf(d diff.Document) (spec Values) {
+	spec.add([]string{"spec"}, d.Content["spec"])
+	return spec
+}
+
+// usualEnding matches a word that says nothing about which object is meant.
+var usualEnding = regexp.MustCompile(`-(secrets?|configmap|pvc)$`)
+
+func isNearly(existing, named string) bool {
+	hasSameStem := usualEnding.ReplaceAllString(existing, "") == usualEnding.ReplaceAllString(named, "")
+	return hasSameStem || gitops.IsMisspelling(existing, named) || gitops.HasHash(existing, named)
+}
+
+// uses reports whether values or a workload may name an object in any way.
+func (v Version) uses(ref reports.Ref) bool {
+	isInValues := func(c Chart) bool { return c.Namespace == ref.Namespace && c.Values.hasText(ref.Name) }
+	isInSpec := func(d diff.Document) bool {
+		return d.Ref.Namespace == ref.Namespace && !strings.Contains(d.Ref.Kind, "Secret") && specOf(d).hasText(ref.Name)
+	}
+	return slices.ContainsFunc(v.Charts, isInValues) || slices.ContainsFunc(v.Documents, isInSpec)
+}
