@@ -35,6 +35,9 @@ func (d *drill) judgeDeletions(before []api.Object, store *cluster.Store) {
 	between.Intended, between.Remaining = d.givenUp(), c.remaining
 	deletion, search := destruction.Deletion{Change: between}, mistakes.Search{Change: between}
 	for _, loss := range deletion.Losses() {
+		if c.IsDeletedByEachUpgrade(loss.Object) {
+			continue
+		}
 		if doubt := c.DoubtAbout(loss.Object); doubt != "" {
 			loss.Text += "; " + doubt
 		}

@@ -51,6 +51,17 @@ func (v *Versions) Again(s *format.Scenario, rolling []reports.Ref, rest time.Du
 	return second.change(), busy, nil
 }
 
+// IsDeletedByEachUpgrade reports whether both versions install an object, and the old one also deletes it when it is deployed over
+// itself. A template that looks for its own definition does that.
+func (c *Change) IsDeletedByEachUpgrade(ref reports.Ref) bool {
+	v := c.versions
+	if v == nil || !slices.Contains(c.Removed, ref) || !refSet(v.present.in.all())[ref] {
+		return false
+	}
+	again, _, err := v.overOld(c.Scenario, time.Minute, v.known.addTo(*v.old).nextVersion()) // Nothing is run, so any time will do.
+	return err == nil && slices.Contains(again.last.in.removedRefs(), ref)
+}
+
 // nextVersion returns the source with renderers that raise the versions of charts.
 func (from source) nextVersion() source {
 	o := &from.options

@@ -13,38 +13,63 @@ import (
 // mostSamples limits the runs of helm with sample values.
 const mostSamples = 20
 
-// checkSamples returns an error if a change breaks a chart for those who set a usual value, such as tolerations. A target with values of
-// its own is one installation, so only those values count for it.
+// checkSamples returns an error if a change breaks a chart for those who set a usual value, such as tolerations, or turn something on.
+// A target with values of its own is one installation, so only those values count for it.
 func checkSamples(present, past source, edits []diff.Edit) error {
 	for _, sample := range samplesOf(present.options, edits) {
 		err := present.readWith(sample.Values)
-		if err == nil || flaws.IsOfEnvironment(err) || sample.IsGuessed && !chartfiles.IsWrongScope(err) {
+		if err == nil || flaws.IsOfEnvironment(err) || !isMistakeWith(sample.Kind, err) {
 			continue
 		}
-		if present.readWith("") == nil && past.readWith(sample.Values) == nil {
+		if present.readWith(sample.Switches) == nil && past.readWith(sample.Values) == nil {
 			return fmt.Errorf("with the values %s: %w", sample.Values, err)
 		}
 	}
 	return nil
 }
 
+// isMistakeWith is false for an error that may only mean that a sample is wrong or incomplete.
+func isMistakeWith(kind chartfiles.SampleKind, err error) bool {
+	switch {
+	case kind == chartfiles.Usual, chartfiles.IsWrongScope(err):
+		return true
+	case kind == chartfiles.Guessed:
+		return false
+	}
+	return flaws.UnknownKey(err) != "" || kind == chartfiles.OldSwitch && chartfiles.IsAccident(err)
+}
+
 func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {
 	if o.Chart == "" || o.Helm == nil || len(o.Values) > 0 {
 		return nil
+	}
+	defaults := defaultsOf(o, edits)
+	for _, e := range edits {
+		if templateName(o.Chart, e.Path) != "" {
+			for _, sample := range defaults.SamplesOfTemplate(string(e.Old), string(e.Present)) {
+				all = appendNew(all, sample)
+			}
+		}
+	}
+	for _, sample := range defaults.SamplesOfSections() {
+		all = appendNew(all, sample)
+	}
+	return all[:min(len(all), mostSamples)]
+}
+
+func defaultsOf(o Options, edits []diff.Edit) chartfiles.Defaults {
+	path := filepath.Join(o.Chart, "values.yaml")
+	for _, e := range edits {
+		if folders.Resolve(e.Path) == folders.Resolve(path) {
+			return chartfiles.ReadDefaults(e.Old, e.Present)
+		}
 	}
 	read := o.Read
 	if read == nil {
 		read = folders.Disk
 	}
-	defaults, _ := read(filepath.Join(o.Chart, "values.yaml")) // It may be absent.
-	for _, e := range edits {
-		if templateName(o.Chart, e.Path) != "" {
-			for _, sample := range chartfiles.Samples(string(e.Old), string(e.Present), defaults) {
-				all = appendNew(all, sample)
-			}
-		}
-	}
-	return all[:min(len(all), mostSamples)]
+	text, _ := read(path) // It may be absent.
+	return chartfiles.ReadDefaults(text, text)
 }
 
 // readWith reads the chart with further values, and returns only the error.

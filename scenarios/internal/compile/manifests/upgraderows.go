@@ -1,8 +1,11 @@
 package manifests
 
 import (
+	"regexp"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
@@ -13,6 +16,7 @@ import (
 
 // compareUpgraded returns the rows of the objects.
 func (r *comparer) compareUpgraded() []*diff.Object {
+	r.pairRandomHooks()
 	if r.change.deployed == nil {
 		return diff.Compare(r.old.all, r.present.all)
 	}
@@ -108,4 +112,35 @@ func (r *comparer) oldNameOf(installed, upgraded reports.Ref) reports.Ref {
 		return installed
 	}
 	return r.old.all[i].Ref
+}
+
+// randomEnd matches the usual end of a name from randAlphaNum.
+var randomEnd = regexp.MustCompile(`-[a-z0-9]{4,10}$`)
+
+// pairRandomHooks gives one name to the versions of a hook that no step writes, if only the ends of their names differ. Many tests of
+// charts get a random name each time.
+func (r *comparer) pairRandomHooks() {
+	stemOf := func(ref reports.Ref) reports.Ref {
+		ref.Name = randomEnd.ReplaceAllString(ref.Name, "-*")
+		return ref
+	}
+	for i := r.present.installed; i < len(r.present.all); i++ {
+		ref := r.present.all[i].Ref
+		old := slices.IndexFunc(r.old.all[r.old.installed:], func(d diff.Document) bool {
+			return r.old.hooks[d.Ref] && !r.present.has(d.Ref) && stemOf(d.Ref) == stemOf(ref) && len(d.Ref.Name) == len(ref.Name)
+		})
+		if old >= 0 && r.present.hooks[ref] && !r.old.has(ref) && ref.Kind == api.Pods.Kind {
+			r.old.renameHook(r.old.installed+old, stemOf(ref))
+			r.present.renameHook(i, stemOf(ref))
+		}
+	}
+}
+
+// renameHook also renames the content.
+func (d *documents) renameHook(i int, to reports.Ref) {
+	d.rename(d.all[i].Ref, to)
+	d.hooks[to] = true
+	renamed := (&unstructured.Unstructured{Object: d.all[i].Content}).DeepCopy()
+	renamed.SetName(to.Name)
+	d.all[i].Content = renamed.Object
 }

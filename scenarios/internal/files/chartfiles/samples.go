@@ -34,52 +34,132 @@ var samples = map[string]string{
 
 var valuePath = regexp.MustCompile(`\.Values\.(\w+(?:\.\w+)*)`)
 
+// SampleKind says how sure it is that a chart must work with a sample.
+type SampleKind int
+
+// Values of SampleKind.
+const (
+	// Usual is a valid value for its name.
+	Usual SampleKind = iota
+	// Guessed is a list or a mapping. The chart may need another form.
+	Guessed
+	// OldSwitch turns on something that users of the old version may have turned on.
+	OldSwitch
+	// NewSwitch turns on something new, which may need further values.
+	NewSwitch
+)
+
 // Sample sets one value that is empty or false in a chart's own values.
 type Sample struct {
-	// Values is one line of YAML.
-	Values string
-	// IsGuessed says that the chart may need another form, or further values.
-	IsGuessed bool
+	// Values is one line of YAML. It also turns on the sections that contain the value. Switches does only that, and may be empty.
+	Values, Switches string
+	Kind             SampleKind
 }
 
-// Samples returns the values that turn on edited parts of a template. values is the text of the chart's values.yaml.
-func Samples(old, present string, values []byte) (all []Sample) {
-	var defaults yaml.Node
-	if yaml.Unmarshal(values, &defaults) != nil || len(defaults.Content) == 0 {
-		return nil
+// Defaults are a chart's own values in two versions.
+type Defaults struct {
+	old, present *yaml.Node
+	edited       map[int]bool
+}
+
+// ReadDefaults takes the texts of values.yaml. One that cannot be read has no values.
+func ReadDefaults(old, present []byte) Defaults {
+	return Defaults{old: rootOf(old), present: rootOf(present), edited: EditedLines(string(old), string(present))}
+}
+
+func rootOf(text []byte) *yaml.Node {
+	var document yaml.Node
+	if yaml.Unmarshal(text, &document) != nil || len(document.Content) == 0 {
+		return &yaml.Node{}
 	}
+	return document.Content[0]
+}
+
+// SamplesOfTemplate returns the values that turn on the edited parts of a template.
+func (d Defaults) SamplesOfTemplate(old, present string) (all []Sample) {
 	for _, match := range valuePath.FindAllStringSubmatch(strings.Join(search(old, present).conditions, "\n"), -1) {
-		path := strings.Split(match[1], ".")
-		sample, found := sampleFor(path[len(path)-1], nodeAt(defaults.Content[0], path))
-		for _, key := range slices.Backward(path) {
-			sample.Values = "{" + key + ": " + sample.Values + "}"
-		}
-		if found && !slices.Contains(all, sample) {
+		if sample, found := d.sampleAt(strings.Split(match[1], ".")); found && !slices.Contains(all, sample) {
 			all = append(all, sample)
 		}
 	}
 	return all
 }
 
-// sampleFor finds none unless the default is empty or false. It may be nil.
-func sampleFor(name string, byDefault *yaml.Node) (_ Sample, found bool) {
-	var guess string
-	switch {
+// SamplesOfSections returns the values that turn on the sections whose defaults are edited.
+func (d Defaults) SamplesOfSections() (all []Sample) {
+	var visit func(path []string, node *yaml.Node) (isEdited bool)
+	visit = func(path []string, node *yaml.Node) bool {
+		isEdited := d.edited[node.Line]
+		for i, child := range node.Content {
+			inner := path
+			if node.Kind == yaml.MappingNode {
+				inner = append(slices.Clip(path), node.Content[i-i%2].Value)
+			}
+			isEdited = visit(inner, child) || isEdited
+		}
+		if isEdited && nodeAt(d.present, path) == node && isFalse(nodeAt(node, []string{sectionSwitch})) {
+			sample, _ := d.sampleAt(append(slices.Clip(path), sectionSwitch)) // It is false.
+			all = append(all, sample)
+		}
+		return isEdited
+	}
+	visit(nil, d.present)
+	return all
+}
+
+// sectionSwitch is the key that turns on the values beside it.
+const sectionSwitch = "enabled"
+
+// isFalse takes nil too.
+func isFalse(node *yaml.Node) bool { return node != nil && node.Tag == "!!bool" && node.Value == "false" }
+
+// sampleAt finds none unless the default is empty or false.
+func (d Defaults) sampleAt(path []string) (s Sample, found bool) {
+	switch byDefault := nodeAt(d.present, path); {
 	case byDefault == nil || len(byDefault.Content) > 0:
-		return Sample{}, false
+		return s, false
 	case byDefault.Kind == yaml.MappingNode:
-		guess = "{a: {b: c}}"
+		s = Sample{Values: "{a: {b: c}}", Kind: Guessed}
 	case byDefault.Kind == yaml.SequenceNode:
-		guess = "[{a: b}]"
-	case byDefault.Tag == "!!bool" && byDefault.Value == "false":
-		guess = "true"
+		s = Sample{Values: "[{a: b}]", Kind: Guessed}
+	case isFalse(byDefault) && nodeAt(d.old, path) != nil:
+		s = Sample{Values: "true", Kind: OldSwitch}
+	case isFalse(byDefault):
+		s = Sample{Values: "true", Kind: NewSwitch}
 	default:
-		return Sample{}, false
+		return s, false
 	}
-	if known := samples[name]; known != "" && known[0] == guess[0] {
-		return Sample{Values: known}, true
+	if known := samples[path[len(path)-1]]; known != "" && known[0] == s.Values[0] {
+		s = Sample{Values: known, Kind: Usual}
 	}
-	return Sample{Values: guess, IsGuessed: true}, true
+	for i, key := range slices.Backward(path) {
+		var switches []string
+		if key != sectionSwitch && isFalse(nodeAt(d.present, append(slices.Clone(path[:i]), sectionSwitch))) {
+			switches = append(switches, sectionSwitch+": true")
+		}
+		s.Values = mappingOf(append(slices.Clone(switches), key+": "+s.Values))
+		if s.Switches != "" {
+			switches = append(switches, key+": "+s.Switches)
+		}
+		s.Switches = mappingOf(switches)
+	}
+	return s, true
+}
+
+// mappingOf returns "" for no entries.
+func mappingOf(entries []string) string {
+	if len(entries) == 0 {
+		return ""
+	}
+	return "{" + strings.Join(entries, ", ") + "}"
+}
+
+// accident matches the errors of helm that no chart means to cause. A call of required or fail has another text.
+var accident = regexp.MustCompile(`nil pointer evaluating|YAML parse error|no template "|wrong type for value|can't evaluate field`)
+
+// IsAccident reports whether an error is one of those. err may be nil.
+func IsAccident(err error) bool {
+	return accident.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
 }
 
 // wrongScope matches the errors of a template that reads a built-in object of Helm from the element of a range or a with.
