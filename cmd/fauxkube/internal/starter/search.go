@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
 )
@@ -138,7 +140,8 @@ func (s *search) keeps(c *candidate) bool {
 // keepsFiles is false if the roots have all files of a target in another form. Otherwise it drops the roots that repeat the target.
 func (s *search) keepsFiles(c *candidate) bool {
 	isLost := func(file string) bool {
-		return !slices.ContainsFunc(s.roots, func(r *candidate) bool { return r.mayReplace(c) && r.has(file) })
+		isBuilt := slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file)) // The target can no longer read it.
+		return !slices.ContainsFunc(s.roots, func(r *candidate) bool { return (isBuilt || r.mayReplace(c)) && r.has(file) })
 	}
 	i := slices.IndexFunc(s.roots, c.hasInputsOf)
 	if i < 0 && !slices.ContainsFunc(c.own, isLost) {
