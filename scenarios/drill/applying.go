@@ -77,7 +77,10 @@ func (d *drill) judgeTransition(between *transition.Record) {
 // judgeReferences reports what the change has taken from objects that need not become ready, and what they newly lack.
 func (d *drill) judgeReferences(store *cluster.Store, before []transition.Dangling) {
 	for _, r := range transition.DanglingOf(store, d.options.change.Unready) {
-		if slices.Contains(before, r) || r.Target.Kind == api.StorageClasses.Kind { // Claims can bind without their class.
+		wasIt := func(old transition.Dangling) bool {
+			return old == r || old.Part == r.Part && old.Target.Kind == r.Target.Kind && d.options.change.IsRenamed(old.User, r.User)
+		}
+		if slices.ContainsFunc(before, wasIt) || r.Target.Kind == api.StorageClasses.Kind { // Claims can bind without their class.
 			continue
 		}
 		if slices.Contains(d.options.change.OfSkipped, r.Target) || d.options.change.IsLeftToController(r.Target) {

@@ -324,6 +324,33 @@ func TestAChangeMayShowWhereItsSecretComesFrom(t *testing.T) {
 		{name: "copy", old: plain(shop), present: source("kubed.appscode.com/sync: ''"),
 			says: "check that secret/kube-system/login creates"},
 	})
+	configured := with(shop, "env: []", "envFrom: [{configMapRef: {name: login}}]")
+	checkFirstRun(t, "ConfigMap", plain(shop), plain(configured+"\n# kubectl create configmap login --from-literal=a=b"), false)
+	checkFirstRun(t, "command for another kind", plain(shop), plain(reads+"\n# kubectl create configmap login"), true)
 	checkFirstRun(t, "command for another one", plain(shop), creating("log-in"), true)
 	checkFirstRun(t, "wrong namespace", plain(shop), source(""), true)
+}
+
+func TestAMistakeOfTheOldVersionMayBeRenamed(t *testing.T) {
+	const route = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: old-front, namespace: default}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: old-front, namespace: default},
+  spec: {defaultBackend: {service: {name: old-front, port: {number: 4318}}}}}`
+	renamed := strings.ReplaceAll(route, "old-front", "front")
+	checkFirstRun(t, "renamed", plain(shop+route), plain(shop+renamed), false)
+	checkFirstRun(t, "another mistake", plain(shop+route), plain(shop+with(renamed, "4318", "4317")), true)
+	checkFirstRun(t, "a new mistake", plain(shop+with(route, "4318", "80")), plain(shop+renamed), true)
+}
+
+func TestANewSourceOfASecretIsNamedAsUntested(t *testing.T) {
+	const external = `
+---
+{apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: login, namespace: default},
+  spec: {secretStoreRef: {kind: ClusterSecretStore, name: vault}, data: [{secretKey: password, remoteRef: {key: a}}]}}`
+	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
+	checkDeployments(t, []changeCase{
+		{name: "added", old: plain(shop), present: plain(reads + external), says: "real store, key or issuer: externalsecret/default/login"},
+	})
 }

@@ -103,6 +103,9 @@ func (d *drill) withFurtherAssumptions(ctx context.Context, o Options) (*drill, 
 			next = c.versions.ToleratingInherited(findings)
 		}
 		if next == nil && err == nil {
+			next = c.versions.ToleratingRenamed(findings)
+		}
+		if next == nil && err == nil {
 			next, err = c.assumingUpgrade(ctx, findings)
 		}
 		if next == nil || err != nil {

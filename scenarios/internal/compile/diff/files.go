@@ -23,7 +23,7 @@ type Edit struct {
 }
 
 var (
-	isDocumentation = regexp.MustCompile(`(?i)(\.(md|md\.gotmpl|rst|adoc|png|jpe?g|svg|gif)|^notes\.txt|^license|owners)$`).MatchString
+	isDocumentation = regexp.MustCompile(`(?i)(\.(md|md\.gotmpl|rst|adoc|png|jpe?g|svg|gif)|^notes\.txt|^license|owners|^\.(git)?keep)$`).MatchString
 	isConfiguration = regexp.MustCompile(`\.(ya?ml|jsonnet|libsonnet|cue|tpl|tmpl|gotmpl|j2|tgz)$`).MatchString
 	isOfDeployment  = regexp.MustCompile(`(?i)values|helmfile|argocd|sonnet$`).MatchString
 	hasObject       = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`).Match

@@ -92,7 +92,7 @@ func (d *Diff) Reservation() string {
 	switch {
 	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
 		return "a part of the change cannot be judged"
-	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d))+len(newWorkloads(d)) > 0:
+	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d))+len(newWorkloads(d))+len(newSecretSources(d)) > 0:
 		return "the application's new settings are not tested"
 	case slices.ContainsFunc(d.Objects, hasNewImage):
 		return "the drill passes, and assumes that the new images work"
@@ -134,6 +134,12 @@ func newWorkloads(d *Diff) []string {
 	return namesOf(d.Objects, func(o *Object) bool { return o.isWorkload && o.Action == Added && isJudged(o) })
 }
 
+// newSecretSources names the judged objects from which an add-on makes a new Secret.
+func newSecretSources(d *Diff) []string {
+	kinds := []string{"ExternalSecret", "SealedSecret", "Certificate"}
+	return namesOf(d.Objects, func(o *Object) bool { return slices.Contains(kinds, o.Ref.Kind) && o.Action == Added && isJudged(o) })
+}
+
 // hasNewImage reports whether a container gets an image. No registry is asked for it, and it does not run.
 func hasNewImage(o *Object) bool {
 	return slices.ContainsFunc(o.Fields, func(f Field) bool { return strings.HasSuffix(f.Path, "].image") && f.New != "" })
@@ -167,6 +173,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 	add("restarted", namesOf(d.Objects, func(o *Object) bool { return o.Restarted }))
 	add("images from another registry or owner, assumed to exist", movedImages(d))
 	add("new, and not tested with the real programs", newWorkloads(d))
+	add("new, and not tested with the real store, key or issuer", newSecretSources(d))
 	add("values that only the application reads", settings(d, isValue))
 	add("security settings whose effect on the application is not tested", settings(d, isLimit))
 	add("not tested with your programs and clients", untested(d))

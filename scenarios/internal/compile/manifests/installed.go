@@ -1,7 +1,6 @@
 package manifests
 
 import (
-	"bytes"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -59,16 +58,17 @@ func (c creators) hasWorkloadIn(namespace string) bool {
 var (
 	isTemplateFile = regexp.MustCompile(`(?i)(^|[._-])(example|sample|template|tmpl|dist)([._-]|$)`).MatchString
 	// creatingCommand matches the arguments of kubectl, as a line of a shell or as a list.
-	creatingCommand = regexp.MustCompile(`\bcreate\W+secret\W+(?:generic|tls|docker-registry)\W+([\w.-]+)`)
+	creatingCommand = regexp.MustCompile(`\bcreate\W+(?:(secret)\W+(?:generic|tls|docker-registry)|configmap|cm)\W+([\w.-]+)`)
 )
 
-// isCreatedByHand reports whether the change adds a command that creates a missing Secret, or an example of its manifest.
+// isCreatedByHand reports whether the change adds a command that creates a missing Secret or ConfigMap, or an example of its manifest.
 func (c creators) isCreatedByHand(missing reports.Ref) bool {
-	if missing.Kind != api.Secrets.Kind || c.old.has(missing) {
+	isSecret := missing.Kind == api.Secrets.Kind
+	if !isSecret && missing.Kind != api.ConfigMaps.Kind || c.old.has(missing) {
 		return false
 	}
 	return slices.ContainsFunc(c.edits, func(e diff.Edit) bool {
-		creates := func(match [][]byte) bool { return bytes.Equal(match[1], []byte(missing.Name)) }
+		creates := func(match [][]byte) bool { return isSecret == (match[1] != nil) && string(match[2]) == missing.Name }
 		isExample := isTemplateFile(filepath.Base(e.Path)) && hasManifestOf(e, missing)
 		return isExample || slices.ContainsFunc(creatingCommand.FindAllSubmatch(e.Present, -1), creates)
 	})

@@ -125,6 +125,9 @@ func (in *inputs) repairedNotes(next *inputs) []reports.Note {
 //wording:allow It only avoids repeating a name.
 func describeFlaw(f flaws.Flaw) string {
 	text := layout.OneLine(f.Err.Error())
+	if errors.As(f.Err, new(unknownFieldError)) {
+		text = strings.ReplaceAll(text, " unknown field ", ", ")
+	}
 	if f.Ref.Name == "" || strings.Contains(text, references.Title(f.Ref)) {
 		return text
 	}
