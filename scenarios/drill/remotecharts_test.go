@@ -153,3 +153,33 @@ func TestAChartMustSupportTheAPIVersionsOfItsObjects(t *testing.T) {
 		{name: "own definitions", old: at("0.16.2", "", beta), present: at("0.17.0", "installCRDs: false", beta)},
 	})
 }
+
+func TestAWrongValueIsPlacedAtItsLine(t *testing.T) {
+	const release = `
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata:
+  namespace: default
+  name: login
+spec:
+  interval: 1m
+  chart: {spec: {chart: a, sourceRef: {kind: HelmRepository, name: charts}}}
+  values:
+    secretRef:
+      name: login`
+	old, present := releases(""), releases("")
+	present["apps/login.yaml"] = release + secretNamed("loign")
+	checkWithoutRemotes(t, []changeCase{{name: "new file", old: old, present: present, says: "apps/login.yaml:13)"}})
+}
+
+func TestANewReleaseWithItsClaimNeedsNoTrials(t *testing.T) {
+	const claim = `
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data, namespace: default},
+  spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}`
+	r := drillChange(t, changeWithoutRemotes(t, releases(""), releases(cacheWith("existingClaim: data")+claim)), Options{Full: true})
+	if r.Failed() || r.Trials > 0 {
+		t.Errorf("want no trials:\n%s", textOf(t, r))
+	}
+}

@@ -30,6 +30,12 @@ const (
 	noProgram = "the programs that need permissions do not run"
 )
 
+// passiveKinds have no effect unless a pod names their objects, or runs in them.
+var passiveKinds = []string{
+	api.Secrets.Kind, api.ConfigMaps.Kind, api.PersistentVolumeClaims.Kind, api.ServiceAccounts.Kind, api.Namespaces.Kind,
+	"ExternalSecret", "SealedSecret",
+}
+
 // IsInert reports whether a change only has rows that no trial can depend on either. Judge must have seen them.
 func IsInert(rows *manifests.Rows) bool {
 	mayMatter := func(row *diff.Object) bool {
@@ -40,7 +46,7 @@ func IsInert(rows *manifests.Rows) bool {
 		case diff.ForApplication:
 			return losesKey
 		case noUser:
-			return row.Action != diff.Added || row.Ref.Kind != api.Secrets.Kind && row.Ref.Kind != api.ConfigMaps.Kind
+			return row.Action != diff.Added || !slices.Contains(passiveKinds, row.Ref.Kind)
 		}
 		return true
 	}

@@ -36,7 +36,7 @@ func (v *Versions) ChartMistakes() (all []ChartMistake) {
 	change.IsBootstrapped = func(chart string) bool { return slices.ContainsFunc(v.earlier.edits, bootstraps(chart)) }
 	for _, m := range change.Mistakes() {
 		if !v.Inherits(m.Object) && !v.wasUnreadable(m.Object) {
-			all = append(all, ChartMistake{Mistake: m, Place: placeOfText(v.earlier.edits, m.Value, v.present.scenario.Places[m.Object])})
+			all = append(all, ChartMistake{Mistake: m, Place: placeOfValue(v.earlier.edits, m, v.present.scenario.Places[m.Object])})
 		}
 	}
 	return all
@@ -73,14 +73,27 @@ func bootstraps(chart string) func(diff.Edit) bool {
 	}
 }
 
-// placeOfText returns a line that the change adds with a text at its end. Of several, it prefers one in the folder of a place.
-func placeOfText(edits []diff.Edit, text string, near reports.Place) (place reports.Place) {
+// placeOfValue returns the line that the change adds for a mistake. It prefers one below the right key, and then one beside the unit.
+func placeOfValue(edits []diff.Edit, m remotecharts.Mistake, unit reports.Place) (place reports.Place) {
+	const linesToKey = 3
+	best := 0
 	for _, e := range edits {
 		edited := chartfiles.EditedLines(string(e.Old), string(e.Present))
-		for i, line := range strings.Split(string(e.Present), "\n") {
+		lines := strings.Split(string(e.Present), "\n")
+		for i, line := range lines {
 			line, _, _ = strings.Cut(line, " #")
-			isBetter := place.File == "" || place.File != e.Path && filepath.Dir(e.Path) == filepath.Dir(near.File)
-			if text != "" && edited[i+1] && isBetter && strings.HasSuffix(strings.TrimRight(line, "\"'}] \r"), text) {
+			if m.Value == "" || !edited[i+1] || !strings.HasSuffix(strings.TrimRight(line, "\"'}] \r"), m.Value) {
+				continue
+			}
+			score := 1
+			if strings.Contains(strings.Join(lines[max(i-linesToKey, 0):i+1], "\n"), m.Key+":") {
+				score += 2
+			}
+			if filepath.Dir(e.Path) == filepath.Dir(unit.File) {
+				score++
+			}
+			if score > best {
+				best = score
 				place = reports.Place{File: e.Path, Line: i + 1}
 			}
 		}

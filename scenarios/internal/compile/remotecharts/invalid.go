@@ -15,7 +15,7 @@ func (c *Change) invalidValue(chart Chart) *Mistake {
 	for _, v := range chart.Values.all {
 		problem := chart.Values.problemOf(v)
 		if problem != "" && !c.Old.hasProblem(v, problem) {
-			return &Mistake{Object: chart.Unit, Text: "has " + problem + " in the value " + v.where(), Value: v.text}
+			return &Mistake{Object: chart.Unit, Text: "has " + problem + " in the value " + v.where(), Value: v.text, Key: v.key(1)}
 		}
 	}
 	return nil

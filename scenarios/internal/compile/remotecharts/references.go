@@ -19,8 +19,8 @@ type Reference struct {
 	Where string
 	// MayBeOwn says that the chart may create the target, because that is named after the release.
 	MayBeOwn bool
-	// key is the one of the target that is read, or empty.
-	key string
+	// key is the one of the target that is read, or empty. field is the key in the path that says what is named.
+	key, field string
 }
 
 // referring has the ends of the paths that name an object. They are fields of pods, or say that the chart does not create it.
@@ -42,7 +42,10 @@ func (c Chart) References() (all []Reference) {
 		}
 		r := Reference{Target: refs.To(kind, api.Key(c.Namespace, v.text)), Where: v.where()}
 		r.MayBeOwn = strings.HasPrefix(v.text, c.Release) && !strings.HasPrefix(v.key(0), "existing")
-		if strings.HasSuffix(v.key(1), "KeyRef") {
+		if r.field = v.key(0); r.field == "name" {
+			r.field = v.key(1)
+		}
+		if strings.HasSuffix(r.field, "KeyRef") {
 			r.key = c.Values.beside(v, "key")
 		}
 		all = append(all, r)
@@ -65,7 +68,7 @@ func kindNamedBy(v value) *api.Resource {
 // wrongReference returns the first reference that the change breaks by adding it, or by removing its key.
 func (c *Change) wrongReference(chart Chart) *Mistake {
 	for _, r := range chart.References() {
-		m := &Mistake{Object: chart.Unit, Others: []reports.Ref{chart.Unit, r.Target}, Value: r.Target.Name}
+		m := &Mistake{Object: chart.Unit, Others: []reports.Ref{chart.Unit, r.Target}, Value: r.Target.Name, Key: r.field}
 		_, exists := c.Present.Objects[r.Target]
 		switch {
 		case c.Present.lacksKey(r) && !c.Old.reads(r, c.Old.lacksKey):

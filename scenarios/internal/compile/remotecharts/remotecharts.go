@@ -51,8 +51,8 @@ type Mistake struct {
 	Others []reports.Ref
 	// Text continues "after the change it".
 	Text string
-	// Value is the text of the wrong value, or empty. It is only for finding the line.
-	Value string
+	// Value is the text of the wrong value, and Key a key just above it. They may be empty, and are only for finding the line.
+	Value, Key string
 }
 
 // Mistakes returns at most one of each kind for a chart.
