@@ -41,6 +41,7 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 	after := searchIn(ctx, b, c.withoutIncomplete(ctx), given, p.Discover.Except)
 	c.addBroken(ctx, before, after)
 	after.dropPartsOfIncomplete(ctx)
+	notes = after.dropUnlistedUnits()
 	p.Targets = nil
 	for _, t := range after.targets {
 		wasTouched := func(earlier *candidate) bool { return t.Name == earlier.Name && c.touches(earlier) }
@@ -106,6 +107,31 @@ func (c *contents) dropPartsOfIncomplete(ctx context.Context) {
 			c.targets = slices.DeleteFunc(c.targets, isPart)
 		}
 	}
+}
+
+// dropUnlistedUnits drops the new targets whose units cannot be read alone, and that are below a kustomization of another root.
+// They need the sources and units of that root, which does not list them.
+func (c *contents) dropUnlistedUnits() (notes []reports.Note) {
+	roots := slices.Clone(c.targets)
+	c.targets = slices.DeleteFunc(c.targets, func(t *candidate) bool {
+		isAbove := func(root *candidate) bool { return root != t && root.isGitOpsRoot() && root.buildsAbove(t.folder) }
+		isUnlisted := !t.isGiven && t.isGitOpsRoot() && t.err != nil && slices.ContainsFunc(roots, isAbove)
+		if isUnlisted {
+			message := t.Name + " is not judged, because no target deploys its units; check that a kustomization lists them"
+			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeLeftOut, Subject: t.Name, Message: message})
+		}
+		return isUnlisted
+	})
+	return notes
+}
+
+// buildsAbove reports whether a candidate reads the kustomization of a folder's parent.
+func (c *candidate) buildsAbove(f *folder) bool {
+	isRead := func(name string) bool {
+		file := path.Join(path.Dir(f.path), name)
+		return f.tree.has(file) && c.files[f.tree.resolved(file)]
+	}
+	return slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), isRead)
 }
 
 // lacksIgnoredFile reports whether an error is about a missing file that git ignores.
