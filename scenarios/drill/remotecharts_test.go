@@ -122,10 +122,14 @@ func TestARepositoryWithAllItsSecretsLacksANewOne(t *testing.T) {
 func TestFluxCannotApplyObjectsTogetherWithTheChartThatDefinesThem(t *testing.T) {
 	const pool = "\n---\n{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: pool, namespace: default}, spec: {}}"
 	operator, empty := remoteRelease("metallb", "metallb", "1.0.0", ""), releases("")
+	const rule = "\n---\n{apiVersion: monitoring.coreos.com/v1, kind: PrometheusRule, metadata: {name: a, namespace: default}, spec: {}}"
+	definitions := remoteRelease("prometheus-operator-crds", "prometheus-operator-crds", "1.0.0", "")
 	bootstrapped := releases(operator + pool)
 	bootstrapped["bootstrap/helmfile.yaml"] = "releases: [{name: metallb}]"
 	checkWithoutRemotes(t, []changeCase{
 		{name: "together", old: empty, present: releases(operator + pool), says: "is applied together with the new helmrelease default/metallb"},
+		{name: "chart of definitions", old: empty, present: releases(definitions + rule), says: "before that defines its kind"},
+		{name: "other unit of definitions", old: empty, present: releases(operator + pool + remoteRelease("metallb-crds", "b", "1.0.0", ""))},
 		{name: "later", old: releases(operator), present: releases(operator + pool)},
 		{name: "kind in use", old: releases(pool), present: releases(operator + pool)},
 		{name: "other chart", old: empty, present: releases(cacheWith("") + pool)},

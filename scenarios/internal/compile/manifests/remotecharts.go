@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/remotecharts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -33,7 +34,7 @@ func (v *Versions) ChartMistakes() (all []ChartMistake) {
 	change := remotecharts.Change{Old: v.earlier.ofCharts(), Present: v.present.ofCharts()}
 	change.MayExist = func(ref reports.Ref) bool { return (&Change{versions: v}).mayHave(ref) || v.creators().isCreatedByHand(ref) }
 	change.IsWritten = func(ref reports.Ref) bool { return slices.ContainsFunc(v.earlier.edits, addsManifestOf(ref)) }
-	change.IsBootstrapped = func(chart string) bool { return slices.ContainsFunc(v.earlier.edits, bootstraps(chart)) }
+	change.IsBootstrapped = v.bootstraps
 	for _, m := range change.Mistakes() {
 		if !v.Inherits(m.Object) && !v.wasUnreadable(m.Object) {
 			all = append(all, ChartMistake{Mistake: m, Place: placeOfValue(v.earlier.edits, m, v.present.scenario.Places[m.Object])})
@@ -66,11 +67,13 @@ func addsManifestOf(ref reports.Ref) func(diff.Edit) bool {
 
 var isForInstalling = regexp.MustCompile(`(?i)bootstrap|helmfile|crds|\.(sh|tf)$`).MatchString
 
-func bootstraps(chart string) func(diff.Edit) bool {
-	return func(e diff.Edit) bool {
+// bootstraps reports whether the change names a chart in a script or a file of another tool.
+func (v *Versions) bootstraps(chart string) bool {
+	deployed := filesOfUnits(v.present.in.units()).Resolved()
+	return slices.ContainsFunc(v.earlier.edits, func(e diff.Edit) bool {
 		name := filepath.Join(filepath.Base(filepath.Dir(e.Path)), filepath.Base(e.Path))
-		return isForInstalling(name) && bytes.Contains(e.Present, []byte(chart))
-	}
+		return isForInstalling(name) && bytes.Contains(e.Present, []byte(chart)) && !deployed.Has(folders.Resolve(e.Path))
+	})
 }
 
 // placeOfValue returns the line that the change adds for a mistake. It prefers one below the right key, and then one beside the unit.

@@ -1,6 +1,7 @@
 package remotecharts
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ func (c *Change) earlyObject(chart Chart) *Mistake {
 		return nil
 	}
 	for _, ref := range chart.Neighbours {
-		if isNamedAfter(ref.Group, chart.Name) && !c.Old.mayDefine(ref.Group) && !c.Present.definesElsewhere(ref.Group, chart) {
+		if isDefinedBy(ref.Group, chart.Name) && !c.Old.mayDefine(ref.Group) && !c.Present.definesElsewhere(ref.Group, chart) {
 			text := "is applied together with the new " + refs.Title(chart.Unit) + ", before that defines its kind, so Flux applies " +
 				"neither; move it to a Kustomization that depends on this one"
 			return &Mistake{Object: ref, Others: []reports.Ref{ref, chart.Unit}, Text: text}
@@ -30,26 +31,43 @@ func (c *Change) earlyObject(chart Chart) *Mistake {
 	return nil
 }
 
-// isNamedAfter reports whether an API group begins with the name of a chart or a unit, as metallb.io and longhorn.io do.
-func isNamedAfter(group, name string) bool {
+// groupsOfCharts has the API groups that are not named after the charts which define them.
+var groupsOfCharts = map[string]string{
+	"cloudnative-pg":           "postgresql.cnpg.io",
+	"kube-prometheus-stack":    "monitoring.coreos.com",
+	"prometheus-operator-crds": "monitoring.coreos.com",
+	"rook-ceph":                "ceph.rook.io",
+	"sealed-secrets":           "bitnami.com",
+}
+
+var endingOfOperator = regexp.MustCompile(`(-operator)?(-crds?)?$`)
+
+// isDefinedBy reports whether an API group begins with the name of a chart or a unit, as metallb.io does, or is known to be its own.
+func isDefinedBy(group, name string) bool {
 	first, _, isQualified := strings.Cut(group, ".")
-	return isQualified && first == strings.TrimSuffix(name, "-operator")
+	stem := endingOfOperator.ReplaceAllString(name, "")
+	return isQualified && (first == stem || groupsOfCharts[name] == group)
 }
 
 // mayDefine reports whether the name of any object shows that a version has the definitions of an API group, or relies on them.
 func (v Version) mayDefine(group string) bool {
-	first, _, _ := strings.Cut(group, ".")
-	isOfGroup := func(d diff.Document) bool { return d.Ref.Group == group || d.Ref.Kind != "Namespace" && strings.Contains(d.Ref.Name, first) }
-	return slices.ContainsFunc(v.Documents, isOfGroup) || slices.ContainsFunc(v.Charts, func(c Chart) bool { return isNamedAfter(group, c.Name) })
+	isOfGroup := func(d diff.Document) bool {
+		isNamed := isDefinedBy(group, d.Ref.Name) || strings.HasSuffix(d.Ref.Name, "."+group)
+		return d.Ref.Group == group || isNamed && d.Ref.Kind != "Namespace" && !strings.HasSuffix(d.Ref.Kind, "Repository")
+	}
+	isDefining := func(c Chart) bool { return isDefinedBy(group, c.Name) }
+	return slices.ContainsFunc(v.Documents, isOfGroup) || slices.ContainsFunc(v.Charts, isDefining)
 }
 
 // definesElsewhere reports whether the definitions of a group may come from other objects, or the chart is told to leave them out.
 func (v Version) definesElsewhere(group string, chart Chart) bool {
-	first, _, _ := strings.Cut(group, ".")
-	return chart.skipsDefinitions() || slices.ContainsFunc(v.Documents, func(d diff.Document) bool {
+	mayHaveThem := func(d diff.Document) bool {
 		isDefinition := d.Ref.Kind == "CustomResourceDefinition" && strings.HasSuffix(d.Ref.Name, "."+group)
-		return isDefinition || strings.Contains(d.Ref.Name, first) && strings.Contains(d.Ref.Name, "crd")
-	})
+		isUnit := d.Ref.Kind == "Kustomization" || d.Ref.Kind == "HelmRelease"
+		isOfDefinitions := isUnit && strings.Contains(d.Ref.Name, "crd") && isDefinedBy(group, d.Ref.Name)
+		return isDefinition || isOfDefinitions && d.Ref.Name != chart.Unit.Name
+	}
+	return chart.skipsDefinitions() || slices.ContainsFunc(v.Documents, mayHaveThem)
 }
 
 // skipsDefinitions reports whether a value such as installCRDs is false.
