@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -83,9 +84,13 @@ func (r *Result) judgeDefects(o *Options, acceptUnready []string) {
 	r.dropUnusedNotes(o.Accept)
 }
 
-// failsChange reports whether a defect is that of a misled Service, which has no finding yet.
+// failsChange reports whether a defect is that of a misled Service, or a dead port of a Service that the old version has too.
+// It is false if that Service has a finding.
 func (r *Result) failsChange(n *reports.Note) bool {
-	if n.Code != "undeclared-port" && n.Code != "selects-other-pods" || !slices.Contains(r.misled, n.Objects[0]) {
+	isMisled := (n.Code == "undeclared-port" || n.Code == "selects-other-pods") && slices.Contains(r.misled, n.Objects[0])
+	isNew := func(row *diff.Object) bool { return row.Ref == n.Objects[0] && row.Action != diff.Changed }
+	isDead := n.Code == "unknown-port" && r.Change.hasOldVersion() && r.Diff != nil && !slices.ContainsFunc(r.Diff.Objects, isNew)
+	if !isMisled && !isDead {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return slices.Contains(f.Objects, n.Objects[0]) })

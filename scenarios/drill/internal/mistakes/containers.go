@@ -36,7 +36,7 @@ func (c *container) beside(r *api.Resource, name string) reports.Ref {
 	return refs.To(r, api.Key(c.workload.Namespace, name))
 }
 
-// brokenContainers returns the containers that newly lack a variable or a mounted file which they name.
+// brokenContainers returns the containers that newly lack a variable or a mounted file which they name, or cannot mount a file.
 func (d Search) brokenContainers() (all []Mistake) {
 	before, after := delta.ByRef(d.Before), delta.ByRef(d.After)
 	for _, o := range d.After {
@@ -49,7 +49,7 @@ func (d Search) brokenContainers() (all []Mistake) {
 			if i := slices.IndexFunc(earlier, func(other container) bool { return other.Name == c.Name }); i >= 0 {
 				old = earlier[i]
 			}
-			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old))
+			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old), c.nestedFile(&old))
 		}
 	}
 	return all

@@ -44,11 +44,21 @@ func (c *comparison) add(at path, old, present any) {
 	case isCall(at.general) && present != nil:
 		f.Setting = nameOfCall(at)
 	case isPermission(at.general) && at.last != "runAsNonRoot":
-		f.Setting = c.secrets.Redact(at.last)
+		f.Setting = c.secrets.Redact(nameOfPermission(at))
 	case isArgument(at.general), isData(at.general), isAnnotation(at.general) && isFreeText && !isOfTool(at.last):
 		f.Setting = c.secrets.Redact(at.last)
 	}
 	c.fields = append(c.fields, f)
+}
+
+var securitySetting = regexp.MustCompile(`\.securityContext\.(\w+)`)
+
+// nameOfPermission returns a name such as sysctls for all fields below it.
+func nameOfPermission(at path) string {
+	if match := securitySetting.FindStringSubmatch(at.general); match != nil {
+		return match[1]
+	}
+	return at.last
 }
 
 var callerOf = regexp.MustCompile(`\w+Probe|preStop|postStart`).FindString

@@ -52,7 +52,7 @@ func (v *Versions) Excusing(old *format.Scenario, findings []reports.Finding) (*
 		refused = append(refused, refusalsOfStep(f)...)
 	}
 	addedObjects := anyOf(k.addParts(before, v.present.in), v.excuseMissing(k, before, findings))
-	if !anyOf(addedObjects, k.confirmRefusals(refused), k.excuseImages(before, findings)) {
+	if !anyOf(addedObjects, k.confirmRefusals(refused), k.addMadeUp(refused), k.excuseImages(before, findings)) {
 		return nil, nil
 	}
 	return v.knowing(*k)

@@ -48,6 +48,8 @@ type allowances struct {
 	pulling, unusual []reports.Ref
 	// suspended are the CronJobs that are tried although they are suspended.
 	suspended []reports.Ref
+	// madeUp are the objects that are refused only for values which stand for unknown ones.
+	madeUp []reports.Ref
 	// unclassed are the Services that are deployed without their loadBalancerClass.
 	unclassed []reports.Ref
 	// sysctls are the names of those that the kubelets allow.

@@ -26,6 +26,8 @@ type refusal struct {
 	answer string
 	// lasts says that the present version of the object is set aside too: it is the same, or has got the same answer.
 	lasts bool
+	// isOfStandIns says that the answer is only about values which stand for unknown ones.
+	isOfStandIns bool
 }
 
 // errRefused takes the place of the answer in notes, because that may quote a secret.
@@ -55,7 +57,12 @@ func (r *reader) withoutRefused(objects []kubectl.Manifest) []kubectl.Manifest {
 			return false
 		}
 		ref := stableRef(m.Object())
-		r.setAside(gitops.Object{Unstructured: &unstructured.Unstructured{Object: m.Document()}, File: m.Source(), Place: m.Place()}, ref)
+		o := gitops.Object{Unstructured: &unstructured.Unstructured{Object: m.Document()}, File: m.Source(), Place: m.Place()}
+		r.setAside(o, ref)
+		if slices.Contains(r.variant.madeUp, ref) {
+			r.unapplied[len(r.unapplied)-1].reason = "it needs the real values of encrypted or unknown variables to be valid"
+			return true
+		}
 		r.refused = append(r.refused, flaws.Flaw{Ref: ref, Err: errRefused, LeftOut: jsonOf(m.Object())})
 		return true
 	})
@@ -88,7 +95,7 @@ func refusalsOfStep(f reports.Finding) (all []refusal) {
 		}
 		//wording:allow The answer is only compared with that for the other version, whatever its words are.
 		answer = strings.ReplaceAll(beforeAnswer.ReplaceAllString(answer, ""), ref.Name, "")
-		all = append(all, refusal{ref: ref, answer: flaws.Signature(errors.New(answer))})
+		all = append(all, refusal{ref: ref, answer: flaws.Signature(errors.New(answer)), isOfStandIns: gitops.RefusesOnlyStandIns(answer)})
 	}
 	return all
 }
@@ -113,6 +120,18 @@ func (k *known) confirmRefusals(present []refusal) (confirmed bool) {
 		}
 	}
 	return confirmed
+}
+
+// addMadeUp sets aside the objects that are refused only for values which stand for unknown ones.
+func (k *known) addMadeUp(all []refusal) (added bool) {
+	for _, r := range all {
+		r.lasts = true
+		if r.isOfStandIns && k.addRefusals(r) {
+			k.madeUp = append(slices.Clip(k.madeUp), r.ref)
+			added = true
+		}
+	}
+	return added
 }
 
 // setAsideIfStuck empties a unit of variant.stuck.

@@ -135,6 +135,9 @@ func (r *comparer) explain(o *diff.Object) {
 	}
 	skipped, configured := r.unitsOf(o.Ref)
 	switch isTool := r.old.tools[o.Ref] || r.present.tools[o.Ref]; {
+	case skipped != nil && unitRef(skipped) == o.Ref && skipped.LacksParameters():
+		o.NotJudged = "its generator needs inputs from outside, such as clusters"
+		return
 	case skipped != nil && unitRef(skipped) == o.Ref:
 		o.NotJudged = sourceSkipped
 		return

@@ -3,6 +3,7 @@ package gitops
 import (
 	"encoding/base64"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -126,9 +127,22 @@ func placeholderFor(key string) string {
 			return "192.0.2.0/24"
 		case "DOMAIN":
 			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
+		case "PATH", "DIR":
+			return "/" + placeholder
 		case "TZ", "TIMEZONE":
 			return "Etc/UTC"
 		}
 	}
 	return placeholder
+}
+
+var (
+	fieldError   = regexp.MustCompile(`: (Invalid value|Unsupported value|Required value|Forbidden|Duplicate value|Not found|Too long)\b`)
+	aboutStandIn = regexp.MustCompile(`: (Invalid|Unsupported) value: "([^"(]*[^"(\w])?` + placeholder + `\b`)
+)
+
+// RefusesOnlyStandIns reports whether all errors in an answer of the API server are about values that stand for unknown ones.
+func RefusesOnlyStandIns(answer string) bool {
+	count := len(aboutStandIn.FindAllString(answer, -1))
+	return count > 0 && count == len(fieldError.FindAllString(answer, -1))
 }
