@@ -12,11 +12,19 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// judgeCuts reports the workloads that NetworkPolicies newly keep from a Service which they name.
+// judgeCuts reports the connections that the change prevents: by losing a port, or by NetworkPolicies.
 func (d *drill) judgeCuts(between mistakes.Search) {
 	c := d.options.change
 	if !d.hasOldVersion() {
 		return
+	}
+	for _, m := range between.MergedPorts(c.Written()) {
+		d.addMistake(m)
+	}
+	for _, m := range between.MisplacedPeers() {
+		if !hasPoliciesOfPlugins(c.remaining(m.Object)) && !d.isInherited(m.Object) {
+			d.addMistake(m)
+		}
 	}
 	for _, cut := range between.Cuts(c.Written()) {
 		if hasPoliciesOfPlugins(c.remaining(cut.Service)) || d.isInherited(cut.Client) {

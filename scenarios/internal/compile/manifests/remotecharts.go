@@ -32,7 +32,9 @@ func (v *Versions) ChartMistakes() (all []ChartMistake) {
 		return nil
 	}
 	change := remotecharts.Change{Old: v.earlier.ofCharts(), Present: v.present.ofCharts()}
-	change.MayExist = func(ref reports.Ref) bool { return (&Change{versions: v}).mayHave(ref) || v.creators().isCreatedByHand(ref) }
+	change.MayExist = func(ref reports.Ref) bool {
+		return (&Change{versions: v}).mayHave(ref) || v.creators().isCreatedByHand(ref)
+	}
 	change.IsWritten = func(ref reports.Ref) bool { return slices.ContainsFunc(v.earlier.edits, addsManifestOf(ref)) }
 	change.IsBootstrapped = v.bootstraps
 	for _, m := range change.Mistakes() {

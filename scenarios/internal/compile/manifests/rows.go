@@ -60,6 +60,9 @@ func (v *Versions) Rows(c *Change) *Rows {
 	}
 	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), inactive: v.known.inactive}
 	r.change = cmp.Or(c, &Change{doubts: v.known.doubts})
+	if v.earlier.in == nil && v.present.in != nil { // Then all needs are new.
+		r.present.doubts = append(r.present.doubts, doubtsAboutUsers(v.present.in.ofSkipped...)...)
+	}
 	r.newKinds = v.known.newKinds
 	r.causes = v.known.causes
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: r.compareUpgraded()}

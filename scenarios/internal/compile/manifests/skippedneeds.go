@@ -7,7 +7,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
@@ -33,6 +35,9 @@ func (p *previous) ownObjects(next *inputs) map[reports.Ref]bool {
 // manifest for the object that is not deployed there, or if it adds a Service whose name begins that of the missing one.
 func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 	p := v.previous
+	if in.isNamedLikeNewWorkload(missing, v) {
+		return true
+	}
 	wasNeeded := func(n *needs.Need) bool { return refOf(n.Object) == missing }
 	if p == nil || in.given.isPartial || slices.ContainsFunc(in.units(), (*gitops.Unit).IsPartial) {
 		return false
@@ -48,6 +53,26 @@ func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 	}
 	isMisnamed := !slices.ContainsFunc(in.sync.skippedUnits(), isSource) && slices.ContainsFunc(objectsIn(in.all()), isNewService)
 	return isMisnamed || slices.ContainsFunc(v.edits, addsManifestOf(missing))
+}
+
+// isNamedLikeNewWorkload reports whether a missing Service or account has the name of a workload that the change adds, and no skipped
+// unit has a part of that name. A chart would give the same name to a workload of its own.
+func (in *inputs) isNamedLikeNewWorkload(missing reports.Ref, v variant) bool {
+	if missing.Kind != api.Services.Kind && missing.Kind != api.ServiceAccounts.Kind || v.isOld || len(in.given.leftOut) > 0 {
+		return false
+	}
+	isSource := func(u *gitops.Unit) bool {
+		isBeside := func(o gitops.Object) bool { return o.GetName() == missing.Name }
+		return strings.Contains(missing.Name, u.GetName()) || u.IsPartial() && slices.ContainsFunc(u.Objects, isBeside)
+	}
+	isNewChart := slices.ContainsFunc(v.edits, func(e diff.Edit) bool {
+		return isChartFile(e) && e.Old == nil && in.given.files.Resolved().Has(folders.Resolve(e.Path))
+	})
+	isNew := func(o api.Object) bool {
+		isNamesake := o.GetName() == missing.Name && o.GetNamespace() == missing.Namespace && hasReplicas(o)
+		return isNamesake && (v.previous == nil && isNewChart || v.previous != nil && !v.previous.has(refOf(o)))
+	}
+	return slices.ContainsFunc(objectsIn(in.all()), isNew) && !slices.ContainsFunc(in.sync.skippedUnits(), isSource)
 }
 
 // keepingImmutable replaces the stubs of existing claims by those claims, which the API server would not let them update. p may be nil.
@@ -71,8 +96,15 @@ func (in *inputs) doubtNewNeeds(p *previous) {
 			continue
 		}
 		in.doubts = append(in.doubts, doubt{refOf(n.Object), "it is still needed, and only a skipped source could create it"})
+		in.doubts = append(in.doubts, doubtsAboutUsers(n)...)
+	}
+}
+
+func doubtsAboutUsers(ofSkipped ...*needs.Need) (all []doubt) {
+	for _, n := range ofSkipped {
 		for _, user := range n.Users {
-			in.doubts = append(in.doubts, doubt{user, "it now needs " + n.String() + ", which only a skipped source could create"})
+			all = append(all, doubt{user, "it now needs " + n.String() + ", which only a skipped source could create"})
 		}
 	}
+	return all
 }

@@ -1,0 +1,115 @@
+package drill
+
+import "testing"
+
+func TestAFileCannotBeMountedInsideTheVolumeOfAConfigMap(t *testing.T) {
+	const workload = `
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: default}, spec: {selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {
+    volumes: [{name: outer, configMap: {name: files}}, {name: inner, configMap: {name: files}}],
+    containers: [{name: c, image: "web:1", volumeMounts: [{name: outer, mountPath: /etc/web}]}]}}}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: files, namespace: default}, data: {a.py: a}}`
+	nested := with(workload, "/etc/web}", "/etc/web}, {name: inner, mountPath: /etc/web/b.py, subPath: a.py}")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "file", old: plain(workload), present: plain(nested), says: "mounts the file /etc/web/b.py in container c inside the volume outer"},
+		{name: "directory", old: plain(workload), present: plain(with(nested, ", subPath: a.py", ""))},
+		{name: "beside it", old: plain(workload), present: plain(with(nested, "/etc/web/b.py", "/etc/web2/b.py"))},
+		{name: "in an emptyDir", old: plain(workload), present: plain(with(nested, "outer, configMap: {name: files}", "outer, emptyDir: {}"))},
+		{name: "in both", old: plain(nested), present: plain(with(nested, "web:1", "web:2"))},
+	})
+}
+
+func TestAServiceMayNotGetADeadPort(t *testing.T) {
+	const service = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: front, namespace: default}, spec: {selector: {app: web}, ports: [{name: a, port: 8080}]}}`
+	dead := with(service, "8080}", "8080}, {name: b, port: 4317, targetPort: otlp}")
+	for name, c := range map[string]struct {
+		old, present string
+		fails        bool
+	}{
+		"added":       {shop + service, shop + dead, true},
+		"in both":     {shop + dead, with(shop, "web:1", "web:2") + dead, false},
+		"new Service": {shop, shop + dead, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if r := drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: allBut()}); r.Failed() != c.fails {
+				t.Errorf("want a failure: %v\n%s", c.fails, textOf(t, r))
+			}
+		})
+	}
+}
+
+func TestAValueThatStandsForAnUnknownOneFailsNothing(t *testing.T) {
+	const volume = `
+---
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: files},
+  spec: {accessModes: [ReadWriteMany], capacity: {storage: 1Gi}, nfs: {server: nas, path: "${EXPORT}/files"}}}`
+	version := func(text string) tree {
+		return withFlux("prune: true, postBuild: {substituteFrom: [{kind: Secret, name: settings}]}", shop+text)
+	}
+	checkFirstRun(t, "any name", version(""), version(volume), false)
+	checkFirstRun(t, "a path", version(""), version(with(volume, "EXPORT", "NFS_PATH")), false)
+	checkFirstRun(t, "another mistake", version(""), version(with(volume, "server: nas, ", "")), true)
+}
+
+func TestAPeerWithoutANamespaceIsInThatOfItsPolicy(t *testing.T) {
+	const proxy = `
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: front, namespace: kube-system}, spec: {selector: {matchLabels: {app: proxy}},
+  template: {metadata: {labels: {app: proxy}}, spec: {containers: [{name: c, image: proxy}]}}}}`
+	const policy = `
+---
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: web, namespace: default},
+  spec: {podSelector: {matchLabels: {app: web}}, ingress: [{from: [{podSelector: {matchLabels: {app: proxy}}}]}]}}`
+	old, beside := shop+proxy, with(proxy, "kube-system", "default")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "elsewhere", old: plain(old), present: plain(old + policy), says: "does not admit deployment kube-system/front"},
+		{name: "with a namespace", old: plain(old), present: plain(old + with(policy, "from: [{", "from: [{namespaceSelector: {}, "))},
+		{name: "further peer", old: plain(old), present: plain(old + with(policy, "from: [", "from: [{namespaceSelector: {}}, "))},
+		{name: "also beside it", old: plain(old + beside), present: plain(old + beside + policy)},
+		{name: "nowhere", old: plain(shop), present: plain(shop + policy)},
+		{name: "in both", old: plain(old + policy), present: plain(with(shop, "web:1", "web:2") + proxy + policy)},
+	})
+	release := with(remoteRelease("proxy", "proxy", "1.0.0", ""), "interval: 1m", "interval: 1m\n  targetNamespace: kube-system")
+	release = with(release, "name: proxy, namespace: default", "name: proxy, namespace: kube-system", "name: charts", "name: charts, namespace: default")
+	own := remoteRelease("proxy", "proxy", "1.0.0", "")
+	checkWithoutRemotes(t, []changeCase{
+		{name: "skipped", old: releases(release), present: releases(release + policy), says: "does not admit the pods of helmrelease"},
+		{name: "skipped beside it", old: releases(own), present: releases(own + policy)},
+	})
+}
+
+func TestAnUpdateMergesPortsWithTheSameNumber(t *testing.T) {
+	const service = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: front, namespace: default}, spec: {selector: {app: web}, ports: [{name: a, port: 8080}]}}`
+	twice := with(service, "8080}", "8080}, {name: b, port: 8080, protocol: UDP}")
+	adding := func(port string) tree { return plain(shop + with(service, "8080}", "8080}, "+port)) }
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "same number", old: plain(shop + service), present: adding("{name: b, port: 8080, protocol: UDP}"), says: "because the update merges"},
+		{name: "not applied", old: withFlux(pruning, shop+service), present: withFlux(pruning+", suspend: true", shop+twice)},
+		{name: "other number", old: plain(shop + service), present: adding("{name: b, port: 80, targetPort: 8080}")},
+	})
+}
+
+func TestASkippedSourceHasNoServiceForANewWorkload(t *testing.T) {
+	const workload = `
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: mail, namespace: default}, spec: {selector: {matchLabels: {app: mail}},
+  template: {metadata: {labels: {app: mail}}, spec: {containers: [{name: c, image: mail}]}}}}`
+	const ingress = `
+---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: a, namespace: default},
+  spec: {defaultBackend: {service: {name: mail, port: {number: 80}}}}}`
+	cache := cacheWith("")
+	account := with(workload, "spec: {containers", "spec: {serviceAccountName: mail, containers")
+	checkWithoutRemotes(t, []changeCase{
+		{name: "Service", old: releases(cache), present: releases(cache + workload + ingress), says: "default/mail"},
+		{name: "account", old: releases(cache), present: releases(cache + account), says: "mail"},
+		{name: "no such workload", old: releases(cache), present: releases(cache + ingress)},
+		{name: "namesake", old: releases(""), present: releases(remoteRelease("mail", "mail", "1.0.0", "") + workload + ingress)},
+	})
+}
