@@ -351,6 +351,9 @@ func TestANewSourceOfASecretIsNamedAsUntested(t *testing.T) {
   spec: {secretStoreRef: {kind: ClusterSecretStore, name: vault}, data: [{secretKey: password, remoteRef: {key: a}}]}}`
 	reads := with(shop, "env: []", "envFrom: [{secretRef: {name: login}}]")
 	checkDeployments(t, []changeCase{
-		{name: "added", old: plain(shop), present: plain(reads + external), says: "real store, key or issuer: externalsecret/default/login"},
+		{
+			name: "added", old: plain(shop), present: plain(reads + external),
+			says: "real store, key or issuer: externalsecret/default/login",
+		},
 	})
 }

@@ -12,10 +12,16 @@ func TestAFileCannotBeMountedInsideTheVolumeOfAConfigMap(t *testing.T) {
 {apiVersion: v1, kind: ConfigMap, metadata: {name: files, namespace: default}, data: {a.py: a}}`
 	nested := with(workload, "/etc/web}", "/etc/web}, {name: inner, mountPath: /etc/web/b.py, subPath: a.py}")
 	checkFirstRuns(t, nil, []changeCase{
-		{name: "file", old: plain(workload), present: plain(nested), says: "mounts the file /etc/web/b.py in container c inside the volume outer"},
+		{
+			name: "file", old: plain(workload), present: plain(nested),
+			says: "mounts the file /etc/web/b.py in container c inside the volume outer",
+		},
 		{name: "directory", old: plain(workload), present: plain(with(nested, ", subPath: a.py", ""))},
 		{name: "beside it", old: plain(workload), present: plain(with(nested, "/etc/web/b.py", "/etc/web2/b.py"))},
-		{name: "in an emptyDir", old: plain(workload), present: plain(with(nested, "outer, configMap: {name: files}", "outer, emptyDir: {}"))},
+		{
+			name: "in an emptyDir", old: plain(workload),
+			present: plain(with(nested, "outer, configMap: {name: files}", "outer, emptyDir: {}")),
+		},
 		{name: "in both", old: plain(nested), present: plain(with(nested, "web:1", "web:2"))},
 	})
 }
@@ -73,9 +79,8 @@ func TestAPeerWithoutANamespaceIsInThatOfItsPolicy(t *testing.T) {
 		{name: "nowhere", old: plain(shop), present: plain(shop + policy)},
 		{name: "in both", old: plain(old + policy), present: plain(with(shop, "web:1", "web:2") + proxy + policy)},
 	})
-	release := with(remoteRelease("proxy", "proxy", "1.0.0", ""), "interval: 1m", "interval: 1m\n  targetNamespace: kube-system")
-	release = with(release, "name: proxy, namespace: default", "name: proxy, namespace: kube-system", "name: charts", "name: charts, namespace: default")
 	own := remoteRelease("proxy", "proxy", "1.0.0", "")
+	release := with(own, "namespace: default", "namespace: kube-system", "name: charts", "name: charts, namespace: default")
 	checkWithoutRemotes(t, []changeCase{
 		{name: "skipped", old: releases(release), present: releases(release + policy), says: "does not admit the pods of helmrelease"},
 		{name: "skipped beside it", old: releases(own), present: releases(own + policy)},
@@ -89,7 +94,10 @@ func TestAnUpdateMergesPortsWithTheSameNumber(t *testing.T) {
 	twice := with(service, "8080}", "8080}, {name: b, port: 8080, protocol: UDP}")
 	adding := func(port string) tree { return plain(shop + with(service, "8080}", "8080}, "+port)) }
 	checkFirstRuns(t, nil, []changeCase{
-		{name: "same number", old: plain(shop + service), present: adding("{name: b, port: 8080, protocol: UDP}"), says: "because the update merges"},
+		{
+			name: "same number", old: plain(shop + service), present: adding("{name: b, port: 8080, protocol: UDP}"),
+			says: "because the update merges",
+		},
 		{name: "not applied", old: withFlux(pruning, shop+service), present: withFlux(pruning+", suspend: true", shop+twice)},
 		{name: "other number", old: plain(shop + service), present: adding("{name: b, port: 80, targetPort: 8080}")},
 	})

@@ -48,13 +48,17 @@ func TestValuesOfASkippedChartMustBeValidForPods(t *testing.T) {
 	low := with(fine, "3Gi", "2000Mi")
 	old := releases(cacheWith(fine))
 	application := func(values string) tree {
-		const text = `{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: cache, namespace: argocd}, spec: {project: default,
+		const text = `{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: cache, namespace: argocd},
+  spec: {project: default,
   destination: {server: "https://kubernetes.default.svc", namespace: default},
   source: {repoURL: "https://charts.example.com", chart: cache, targetRevision: 1.0.0, helm: {valuesObject: {%s}}}}}`
 		return plain(shop + "\n---\n" + fmt.Sprintf(text, values))
 	}
 	checkWithoutRemotes(t, []changeCase{
-		{name: "low limit", old: old, present: releases(cacheWith(low)), says: "a limit below its request in the value resources.limits.memory"},
+		{
+			name: "low limit", old: old, present: releases(cacheWith(low)),
+			says: "a limit below its request in the value resources.limits.memory",
+		},
 		{name: "with Argo CD", old: application(fine), present: application(low), says: "a limit below its request"},
 		{name: "unit", old: old, present: releases(cacheWith(with(fine, "3Gi", "3GB"))), says: "a quantity that Kubernetes cannot read"},
 		{name: "short digest", old: old, present: releases(cacheWith("image: {tag: '1@sha256:abc'}")), says: "does not have 64 digits"},
@@ -85,15 +89,30 @@ func TestValuesOfASkippedChartMustNameWhatExists(t *testing.T) {
 		{name: "exists", old: empty, present: releases(names + login)},
 		{name: "from outside", old: empty, present: releases(names)},
 		{name: "misspelled", old: empty, present: releases(names + secretNamed("loign")), says: "did you mean secret default/loign?"},
-		{name: "other ending", old: empty, present: releases(names + secretNamed("login-secret")), says: "names a missing Secret in the value auth"},
-		{name: "both are used", old: empty, present: releases(cacheWith("existingSecret: login, b: login-secret") + secretNamed("login-secret"))},
+		{
+			name: "other ending", old: empty, present: releases(names + secretNamed("login-secret")),
+			says: "names a missing Secret in the value auth",
+		},
+		{
+			name: "both are used", old: empty,
+			present: releases(cacheWith("existingSecret: login, b: login-secret") + secretNamed("login-secret")),
+		},
 		{name: "optional", old: empty, present: releases(cacheWith("secretRef: {name: login, optional: true}") + secretNamed("loign"))},
 		{name: "not deployed", old: empty, present: unlisted, says: "the change adds its manifest, but nothing deploys that"},
-		{name: "wrong key", old: empty, present: releases(with(reads, "password", "token") + login), says: "names a key that secret default/login"},
+		{
+			name: "wrong key", old: empty, present: releases(with(reads, "password", "token") + login),
+			says: "names a key that secret default/login",
+		},
 		{name: "lost key", old: releases(reads + external), present: releases(reads + with(external, "password", "token")), says: "lacks"},
 		{name: "right key", old: empty, present: releases(reads + external)},
-		{name: "unknown keys", old: empty, present: releases(reads + with(external, "data: [{secretKey: password, remoteRef", "dataFrom: [{extract"))},
-		{name: "deleted", old: releases(names + login), present: releases(names), says: "still names that in the value auth.existingSecret"},
+		{
+			name: "unknown keys", old: empty,
+			present: releases(reads + with(external, "data: [{secretKey: password, remoteRef", "dataFrom: [{extract")),
+		},
+		{
+			name: "deleted", old: releases(names + login), present: releases(names),
+			says: "still names that in the value auth.existingSecret",
+		},
 		{name: "source deleted", old: releases(names + external), present: releases(names), says: "deletes its Secret login, although"},
 		{name: "replaced", old: releases(names + login), present: releases(names + external)},
 		{name: "no longer named", old: releases(names + login), present: empty},
@@ -127,13 +146,22 @@ func TestFluxCannotApplyObjectsTogetherWithTheChartThatDefinesThem(t *testing.T)
 	bootstrapped := releases(operator + pool)
 	bootstrapped["bootstrap/helmfile.yaml"] = "releases: [{name: metallb}]"
 	checkWithoutRemotes(t, []changeCase{
-		{name: "together", old: empty, present: releases(operator + pool), says: "is applied together with the new helmrelease default/metallb"},
+		{
+			name: "together", old: empty, present: releases(operator + pool),
+			says: "is applied together with the new helmrelease default/metallb",
+		},
 		{name: "chart of definitions", old: empty, present: releases(definitions + rule), says: "before that defines its kind"},
-		{name: "other unit of definitions", old: empty, present: releases(operator + pool + remoteRelease("metallb-crds", "b", "1.0.0", ""))},
+		{
+			name: "other unit of definitions", old: empty,
+			present: releases(operator + pool + remoteRelease("metallb-crds", "b", "1.0.0", "")),
+		},
 		{name: "later", old: releases(operator), present: releases(operator + pool)},
 		{name: "kind in use", old: releases(pool), present: releases(operator + pool)},
 		{name: "other chart", old: empty, present: releases(cacheWith("") + pool)},
-		{name: "without definitions", old: empty, present: releases(with(operator, "values: {}", "values: {crds: {enabled: false}}") + pool)},
+		{
+			name: "without definitions", old: empty,
+			present: releases(with(operator, "values: {}", "values: {crds: {enabled: false}}") + pool),
+		},
 		{name: "bootstrapped", old: empty, present: bootstrapped},
 	})
 }
@@ -147,9 +175,18 @@ func TestAChartMustSupportTheAPIVersionsOfItsObjects(t *testing.T) {
 	}
 	stable := with(beta, "v1beta1", "v1")
 	checkWithoutRemotes(t, []changeCase{
-		{name: "raised", old: at("0.16.2", "", beta), present: at("0.17.0", "", beta), says: "does not support external-secrets.io/v1beta1"},
-		{name: "old object", old: at("1.0.0", "", ""), present: at("1.0.0", "", beta), says: "has the API version external-secrets.io/v1beta1"},
-		{name: "too early", old: at("0.15.1", "", beta), present: at("0.15.1", "", stable), says: "has the API version external-secrets.io/v1,"},
+		{
+			name: "raised", old: at("0.16.2", "", beta), present: at("0.17.0", "", beta),
+			says: "does not support external-secrets.io/v1beta1",
+		},
+		{
+			name: "old object", old: at("1.0.0", "", ""), present: at("1.0.0", "", beta),
+			says: "has the API version external-secrets.io/v1beta1",
+		},
+		{
+			name: "too early", old: at("0.15.1", "", beta), present: at("0.15.1", "", stable),
+			says: "has the API version external-secrets.io/v1,",
+		},
 		{name: "migrated", old: at("0.16.2", "", beta), present: at("0.17.0", "", stable)},
 		{name: "in both", old: at("0.17.0", "", beta), present: at("0.18.0", "", beta)},
 		{name: "range", old: at("0.16.2", "", beta), present: at("0.x", "", beta)},

@@ -21,7 +21,7 @@ func (c *container) nestedFile(old *container) []Mistake {
 	if earlier, _ := old.firstNestedFile(); file == "" || earlier != "" {
 		return nil
 	}
-	const text = "mounts the file %s in container %s inside the volume %s, so the container cannot start; put both into one projected volume"
+	const text = "mounts the file %s in container %s inside the volume %s, so the container cannot start; use one projected volume"
 	return []Mistake{{Object: c.workload, Others: []reports.Ref{c.workload}, Text: fmt.Sprintf(text, file, c.Name, outer)}}
 }
 

@@ -55,7 +55,8 @@ func isLocal(peer networkingv1.NetworkPolicyPeer) bool {
 // mayAdmitOthers reports whether a policy may let pods of other namespaces reach the pods of another one, or of itself.
 func (d Search) mayAdmitOthers(p *networkingv1.NetworkPolicy) bool {
 	isOpen := func(rule networkingv1.NetworkPolicyIngressRule) bool {
-		return len(rule.From) == 0 || slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool { return !isLocal(peer) })
+		isOutside := func(peer networkingv1.NetworkPolicyPeer) bool { return !isLocal(peer) }
+		return len(rule.From) == 0 || slices.ContainsFunc(rule.From, isOutside)
 	}
 	return slices.ContainsFunc(delta.OfType[*networkingv1.NetworkPolicy](d.After), func(other *networkingv1.NetworkPolicy) bool {
 		areApart := slices.ContainsFunc(api.SortedKeys(p.Spec.PodSelector.MatchLabels), func(key string) bool {

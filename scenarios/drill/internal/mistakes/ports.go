@@ -28,7 +28,8 @@ func (d Search) MergedPorts(written []api.Object) (all []Mistake) {
 			isTwin := func(other corev1.ServicePort) bool { return other.Port == port.Port && other.Name != port.Name }
 			isSame := func(other corev1.ServicePort) bool { return pathOf(other) == pathOf(port) }
 			if slices.ContainsFunc(s.Spec.Ports, isTwin) && !slices.ContainsFunc(stored.Spec.Ports, isSame) {
-				text := fmt.Sprintf("lacks the port of spec.ports[%d], because the update merges the ports with the number %d", i, port.Port)
+				const lacks = "lacks the port of spec.ports[%d], because the update merges the ports with the number %d"
+				text := fmt.Sprintf(lacks, i, port.Port)
 				all = append(all, Mistake{Object: refs.Of(s), Others: []reports.Ref{refs.Of(s)}, Text: text})
 				break
 			}

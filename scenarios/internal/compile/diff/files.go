@@ -23,7 +23,9 @@ type Edit struct {
 }
 
 var (
-	isDocumentation = regexp.MustCompile(`(?i)(\.(md|md\.gotmpl|rst|adoc|png|jpe?g|svg|gif)|^notes\.txt|^license|owners|^\.(git)?keep)$`).MatchString
+	isDocumentation = regexp.MustCompile(`(?i)(\.(md|md\.gotmpl|rst|adoc|png|jpe?g|svg|gif)|^notes\.txt|^license|owners)$`).MatchString
+	// isPlaceholder matches the files that only keep an empty folder in git.
+	isPlaceholder   = regexp.MustCompile(`^\.(git)?keep$`).MatchString
 	isConfiguration = regexp.MustCompile(`\.(ya?ml|jsonnet|libsonnet|cue|tpl|tmpl|gotmpl|j2|tgz)$`).MatchString
 	isOfDeployment  = regexp.MustCompile(`(?i)values|helmfile|argocd|sonnet$`).MatchString
 	hasObject       = regexp.MustCompile(`(?m)^[\s{-]*"?apiVersion"?\s*:`).Match
@@ -34,7 +36,7 @@ var (
 // Row returns the row of a file that has changed no object, or nil if it is of no concern. isRead says that a target reads it.
 func (e Edit) Row(isRead bool) *File {
 	switch {
-	case isDocumentation(filepath.Base(e.Path)), e.has(isOwnFormat), !isRead && !e.mayBeDeployed():
+	case isDocumentation(filepath.Base(e.Path)), isPlaceholder(filepath.Base(e.Path)), e.has(isOwnFormat), !isRead && !e.mayBeDeployed():
 		return nil
 	case HasSameData(e):
 		return &File{Path: e.Path}

@@ -114,7 +114,7 @@ func (c *Change) unservedVersion(chart Chart) *Mistake {
 			text := "has a version of its chart that does not support " + a.apiVersion + ", which " + refs.Title(objects[0]) + " still has"
 			return &Mistake{Object: chart.Unit, Others: []reports.Ref{chart.Unit, objects[0]}, Text: text, Value: chart.Version}
 		}
-		text := "has the API version " + a.apiVersion + ", which the version of the chart in " + refs.Title(chart.Unit) + " does not support"
+		text := "has the API version " + a.apiVersion + ", which the chart of " + refs.Title(chart.Unit) + " does not support"
 		return &Mistake{Object: objects[0], Others: []reports.Ref{objects[0], chart.Unit}, Text: text, Value: a.apiVersion}
 	}
 	return nil

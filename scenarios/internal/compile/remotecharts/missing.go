@@ -86,7 +86,9 @@ func (c Chart) mayCreate(r Reference) bool {
 	}
 	kind := strings.ToLower(r.Target.Kind)
 	isOfKind := func(key string) bool { return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(key), "s"), kind) }
-	isInSection := func(one value) bool { return kindNamedBy(one) == nil && slices.ContainsFunc(one.path[:len(one.path)-1], isOfKind) }
+	isInSection := func(one value) bool {
+		return kindNamedBy(one) == nil && slices.ContainsFunc(one.path[:len(one.path)-1], isOfKind)
+	}
 	return strings.HasPrefix(r.Target.Name, c.Release) && slices.ContainsFunc(c.Values.all, isInSection)
 }
 

@@ -111,7 +111,9 @@ func (d Defaults) SamplesOfSections() (all []Sample) {
 const sectionSwitch = "enabled"
 
 // isFalse takes nil too.
-func isFalse(node *yaml.Node) bool { return node != nil && node.Tag == "!!bool" && node.Value == "false" }
+func isFalse(node *yaml.Node) bool {
+	return node != nil && node.Tag == "!!bool" && node.Value == "false"
+}
 
 // sampleAt finds none unless the default is empty or false.
 func (d Defaults) sampleAt(path []string) (s Sample, found bool) {

@@ -44,7 +44,9 @@ func (f *follower) lackedDependencies(u *Unit, t *tree, chart string, file chart
 	for _, d := range wanted {
 		f.downloads.name(d.remote())
 		isCopy := func(c chartFile) bool { return c.Name == d.Name }
-		isSame := func(other dependency) bool { return other.Name == d.Name && (f.Downloader == nil || other.remote() == d.remote()) }
+		isSame := func(other dependency) bool {
+			return other.Name == d.Name && (f.Downloader == nil || other.remote() == d.remote())
+		}
 		if d.Repository != "" && !slices.ContainsFunc(copies, isCopy) && !slices.ContainsFunc(lacked, isSame) {
 			lacked = append(lacked, d)
 		}
