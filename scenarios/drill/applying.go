@@ -64,7 +64,9 @@ func (d *drill) isRemoved(w *Workload) bool {
 // judgeTransition reports what has happened between the two versions.
 func (d *drill) judgeTransition(between *transition.Record) {
 	for _, gap := range gapsIn(between, d.options.change.Change) {
-		d.addGap(gap)
+		if !d.options.change.HasUnknownPort(gap.Service) {
+			d.addGap(gap)
+		}
 	}
 	for _, denial := range between.Denials() {
 		d.addDenial(denial)

@@ -26,7 +26,7 @@ func (d *drill) judgeUnits() {
 		d.addMistake(mistakes.Mistake{Object: s.Object, Others: []reports.Ref{s.Object, s.Unit}, Text: text})
 	}
 	for _, m := range versions.ChartMistakes() {
-		d.addMistake(mistakes.Mistake{Object: m.Object, Others: appendNew(m.Others, m.Object), Text: m.Text, Place: m.Place})
+		d.addMistake(mistakes.Mistake{Object: m.Object, Others: m.Others, Text: m.Text, Place: m.Place})
 	}
 	for _, b := range versions.Blocked() {
 		name, problem := nameOf(b.Units[0]), b.Text
@@ -47,7 +47,7 @@ func (d *drill) judgeUnits() {
 func (r *Result) judgeBlockingFiles() {
 	for _, f := range r.Findings {
 		for _, row := range r.Diff.Files {
-			if f.Reason == reasonBlocked && f.Place.File == row.Path {
+			if (f.Reason == reasonBlocked || f.Reason == reasonMistake) && f.Place.File == row.Path {
 				row.NotJudged = ""
 			}
 		}

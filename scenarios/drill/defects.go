@@ -6,9 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/usage"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -84,16 +85,25 @@ func (r *Result) judgeDefects(o *Options, acceptUnready []string) {
 	r.dropUnusedNotes(o.Accept)
 }
 
-// failsChange reports whether a defect is that of a misled Service, or a dead port of a Service that the old version has too.
+// failsChange reports whether a defect is that of a misled Service, or a dead port of an established one.
 // It is false if that Service has a finding.
 func (r *Result) failsChange(n *reports.Note) bool {
 	isMisled := (n.Code == "undeclared-port" || n.Code == "selects-other-pods") && slices.Contains(r.misled, n.Objects[0])
-	isNew := func(row *diff.Object) bool { return row.Ref == n.Objects[0] && row.Action != diff.Changed }
-	isDead := n.Code == "unknown-port" && r.Change.hasOldVersion() && r.Diff != nil && !slices.ContainsFunc(r.Diff.Objects, isNew)
+	isDead := n.Code == "unknown-port" && slices.Contains(r.established, n.Objects[0])
 	if !isMisled && !isDead {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return slices.Contains(f.Objects, n.Objects[0]) })
+}
+
+// establishedServices returns those among the objects before a change whose pods get no sidecars, which may have further ports.
+func establishedServices(before []api.Object, store *cluster.Store) (all []reports.Ref) {
+	for _, o := range before {
+		if api.ResourceOf(o) == api.Services && !usage.MayInjectSidecars(store, o.GetNamespace()) {
+			all = append(all, refs.Of(o))
+		}
+	}
+	return all
 }
 
 // firstOnlyStrict returns the index of the first finding that is only a warning without Options.Strict, or the number of findings.

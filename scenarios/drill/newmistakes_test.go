@@ -31,12 +31,14 @@ func TestAServiceMayNotGetADeadPort(t *testing.T) {
 ---
 {apiVersion: v1, kind: Service, metadata: {name: front, namespace: default}, spec: {selector: {app: web}, ports: [{name: a, port: 8080}]}}`
 	dead := with(service, "8080}", "8080}, {name: b, port: 4317, targetPort: otlp}")
+	meshed := shop + "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {istio-injection: enabled}}}"
 	for name, c := range map[string]struct {
 		old, present string
 		fails        bool
 	}{
 		"added":       {shop + service, shop + dead, true},
 		"in both":     {shop + dead, with(shop, "web:1", "web:2") + dead, false},
+		"with a mesh": {meshed + service, meshed + dead, false},
 		"new Service": {shop, shop + dead, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -57,6 +59,14 @@ func TestAValueThatStandsForAnUnknownOneFailsNothing(t *testing.T) {
 		return withFlux("prune: true, postBuild: {substituteFrom: [{kind: Secret, name: settings}]}", shop+text)
 	}
 	checkFirstRun(t, "any name", version(""), version(volume), false)
+	const service = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: front, namespace: default},
+  spec: {type: NodePort, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}`
+	checkWithoutRemotes(t, []changeCase{
+		{name: "node port", old: version(service), present: version(with(service, "port: 80", `port: 80, nodePort: "${A}"`))},
+		{name: "target port", old: version(service), present: version(with(service, "8080", `"${A}"`))},
+	})
 	checkFirstRun(t, "a path", version(""), version(with(volume, "EXPORT", "NFS_PATH")), false)
 	checkFirstRun(t, "another mistake", version(""), version(with(volume, "server: nas, ", "")), true)
 }
@@ -70,11 +80,14 @@ func TestAPeerWithoutANamespaceIsInThatOfItsPolicy(t *testing.T) {
 ---
 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: web, namespace: default},
   spec: {podSelector: {matchLabels: {app: web}}, ingress: [{from: [{podSelector: {matchLabels: {app: proxy}}}]}]}}`
+	twoRules := with(policy, "ingress: [{", "ingress: [{ports: [{port: 9090}], from: [{namespaceSelector: {}}]}, {ports: [{port: 8080}], ")
 	old, beside := shop+proxy, with(proxy, "kube-system", "default")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "elsewhere", old: plain(old), present: plain(old + policy), says: "does not admit deployment kube-system/front"},
 		{name: "with a namespace", old: plain(old), present: plain(old + with(policy, "from: [{", "from: [{namespaceSelector: {}, "))},
 		{name: "further peer", old: plain(old), present: plain(old + with(policy, "from: [", "from: [{namespaceSelector: {}}, "))},
+		{name: "peer for another port", old: plain(old), present: plain(old + twoRules), says: "does not admit"},
+		{name: "peer for that port", old: plain(old), present: plain(old + with(twoRules, "9090", "8080"))},
 		{name: "also beside it", old: plain(old + beside), present: plain(old + beside + policy)},
 		{name: "nowhere", old: plain(shop), present: plain(shop + policy)},
 		{name: "in both", old: plain(old + policy), present: plain(with(shop, "web:1", "web:2") + proxy + policy)},
@@ -117,6 +130,7 @@ func TestASkippedSourceHasNoServiceForANewWorkload(t *testing.T) {
 	checkWithoutRemotes(t, []changeCase{
 		{name: "Service", old: releases(cache), present: releases(cache + workload + ingress), says: "default/mail"},
 		{name: "account", old: releases(cache), present: releases(cache + account), says: "mail"},
+		{name: "in the values", old: releases(cache), present: releases(cacheWith("serviceAccount: {name: mail}") + account)},
 		{name: "no such workload", old: releases(cache), present: releases(cache + ingress)},
 		{name: "namesake", old: releases(""), present: releases(remoteRelease("mail", "mail", "1.0.0", "") + workload + ingress)},
 	})

@@ -54,6 +54,10 @@ func TestValuesOfASkippedChartMustBeValidForPods(t *testing.T) {
   source: {repoURL: "https://charts.example.com", chart: cache, targetRevision: 1.0.0, helm: {valuesObject: {%s}}}}}`
 		return plain(shop + "\n---\n" + fmt.Sprintf(text, values))
 	}
+	withParameter := func(files tree, limit string) tree {
+		return plain(with(files["app.yaml"], "helm: {", "helm: {parameters: [{name: resources.limits.memory, value: "+limit+"}], "))
+	}
+	const fromSecret = "\n  valuesFrom: [{kind: Secret, name: sizes, valuesKey: a, targetPath: resources.limits.memory}]"
 	checkWithoutRemotes(t, []changeCase{
 		{
 			name: "low limit", old: old, present: releases(cacheWith(low)),
@@ -63,6 +67,9 @@ func TestValuesOfASkippedChartMustBeValidForPods(t *testing.T) {
 		{name: "unit", old: old, present: releases(cacheWith(with(fine, "3Gi", "3GB"))), says: "a quantity that Kubernetes cannot read"},
 		{name: "short digest", old: old, present: releases(cacheWith("image: {tag: '1@sha256:abc'}")), says: "does not have 64 digits"},
 		{name: "whole digest", old: old, present: releases(cacheWith("image: {tag: '1@sha256:" + strings.Repeat("a", 64) + "'}"))},
+		{name: "raised by a parameter", old: application(fine), present: withParameter(application(low), "3Gi")},
+		{name: "lowered by a parameter", old: application(fine), present: withParameter(application(fine), "1Gi"), says: "a limit below"},
+		{name: "set from a Secret", old: old, present: releases(cacheWith(low) + fromSecret)},
 		{name: "equal limit", old: old, present: releases(cacheWith(with(fine, "3Gi", "2048Mi")))},
 		{name: "template", old: old, present: releases(cacheWith(with(fine, "3Gi", "'{{ .Values.size }}'")))},
 		{name: "turned off", old: old, present: releases(cacheWith("metrics: {enabled: false, " + low + "}"))},
@@ -83,6 +90,7 @@ func TestValuesOfASkippedChartMustNameWhatExists(t *testing.T) {
 	login, empty := secretNamed("login"), releases(cacheWith(""))
 	names := cacheWith("auth: {existingSecret: login}")
 	reads := cacheWith("env: {A: {secretKeyRef: {name: login, key: password}}}")
+	const inValues, elsewhere = "extraDeploy: [{kind: Secret, metadata: {name: login}}]", "\n  targetNamespace: kube-system"
 	unlisted := releases(names)
 	unlisted["other/login.yaml"] = login
 	checkWithoutRemotes(t, []changeCase{
@@ -115,6 +123,8 @@ func TestValuesOfASkippedChartMustNameWhatExists(t *testing.T) {
 		},
 		{name: "source deleted", old: releases(names + external), present: releases(names), says: "deletes its Secret login, although"},
 		{name: "replaced", old: releases(names + login), present: releases(names + external)},
+		{name: "moved into the values", old: releases(names + login), present: releases(with(names, "auth:", inValues+", auth:"))},
+		{name: "left behind", old: releases(names + login), present: releases(names + elsewhere + login), says: "has stayed in the old"},
 		{name: "no longer named", old: releases(names + login), present: empty},
 	})
 }
@@ -177,7 +187,7 @@ func TestAChartMustSupportTheAPIVersionsOfItsObjects(t *testing.T) {
 	checkWithoutRemotes(t, []changeCase{
 		{
 			name: "raised", old: at("0.16.2", "", beta), present: at("0.17.0", "", beta),
-			says: "does not support external-secrets.io/v1beta1",
+			says: "0.17.0 of its chart, which does not support the external-secrets.io/v1beta1",
 		},
 		{
 			name: "old object", old: at("1.0.0", "", ""), present: at("1.0.0", "", beta),

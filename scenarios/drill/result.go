@@ -59,6 +59,8 @@ type Result struct {
 	courses map[courseID]*course
 	// misled are the Services of a change for which a new defect of a port is a failure.
 	misled []reports.Ref
+	// established are the Services of the old version for which a new port without a container is a failure.
+	established []reports.Ref
 	// briefly has short forms of the subjects of notes about what was not tried.
 	briefly map[string]string
 	// routine has the subjects of those that every drill leaves out.

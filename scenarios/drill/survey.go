@@ -107,6 +107,10 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	if d.deploysChange() {
 		d.result.misled = d.installation(run.Cluster().Store()).MisledServices()
 	}
+	if d.hasOldVersion() {
+		d.result.misled = slices.DeleteFunc(d.result.misled, d.options.change.HasUnknownPort)
+		d.result.established = establishedServices(before, run.Cluster().Store())
+	}
 	if !ready && between != nil && isOnlyIneffective(report) {
 		d.judgeTransition(between)
 	}

@@ -21,24 +21,35 @@ import (
 
 // MisplacedPeers returns the policies that newly admit pods in that way, although these run only in another namespace.
 func (d Search) MisplacedPeers() (all []Mistake) {
-	old := delta.OfType[*networkingv1.NetworkPolicy](d.Before)
 	for _, p := range delta.OfType[*networkingv1.NetworkPolicy](d.After) {
-		for _, peer := range clientsOf(p) {
-			hadIt := func(earlier *networkingv1.NetworkPolicy) bool {
-				isSame := func(other networkingv1.NetworkPolicyPeer) bool { return reflect.DeepEqual(other, peer) }
-				return earlier.Namespace == p.Namespace && slices.ContainsFunc(clientsOf(earlier), isSame)
-			}
-			if !isLocal(peer) || slices.ContainsFunc(old, hadIt) || d.mayAdmitOthers(p) {
-				continue
-			}
-			if meant := d.onlyElsewhere(p, peer.PodSelector); meant != "" {
-				text := "does not admit " + meant + ", because a podSelector without a namespaceSelector means the policy's own namespace"
-				all = append(all, Mistake{Object: refs.Of(p), Others: []reports.Ref{refs.Of(p)}, Text: text})
-				break
-			}
+		if meant := d.firstMisplacedPeer(p); meant != "" {
+			text := "does not admit " + meant + ", because a podSelector without a namespaceSelector means the policy's own namespace"
+			all = append(all, Mistake{Object: refs.Of(p), Others: []reports.Ref{refs.Of(p)}, Text: text})
 		}
 	}
 	return all
+}
+
+// firstMisplacedPeer names what such a peer means, or returns "".
+func (d Search) firstMisplacedPeer(p *networkingv1.NetworkPolicy) string {
+	for _, rule := range p.Spec.Ingress {
+		for _, peer := range rule.From {
+			if !isLocal(peer) || d.hadPeer(p.Namespace, peer) || d.mayAdmitOthers(p, rule.Ports) {
+				continue
+			}
+			if meant := d.onlyElsewhere(p, peer.PodSelector); meant != "" {
+				return meant
+			}
+		}
+	}
+	return ""
+}
+
+func (d Search) hadPeer(namespace string, peer networkingv1.NetworkPolicyPeer) bool {
+	isSame := func(other networkingv1.NetworkPolicyPeer) bool { return reflect.DeepEqual(other, peer) }
+	return slices.ContainsFunc(delta.OfType[*networkingv1.NetworkPolicy](d.Before), func(old *networkingv1.NetworkPolicy) bool {
+		return old.Namespace == namespace && slices.ContainsFunc(clientsOf(old), isSame)
+	})
 }
 
 func clientsOf(p *networkingv1.NetworkPolicy) (all []networkingv1.NetworkPolicyPeer) {
@@ -52,11 +63,11 @@ func isLocal(peer networkingv1.NetworkPolicyPeer) bool {
 	return peer.NamespaceSelector == nil && peer.PodSelector != nil
 }
 
-// mayAdmitOthers reports whether a policy may let pods of other namespaces reach the pods of another one, or of itself.
-func (d Search) mayAdmitOthers(p *networkingv1.NetworkPolicy) bool {
+// mayAdmitOthers reports whether a policy may let pods of other namespaces reach some ports of the pods of p.
+func (d Search) mayAdmitOthers(p *networkingv1.NetworkPolicy, ports []networkingv1.NetworkPolicyPort) bool {
 	isOpen := func(rule networkingv1.NetworkPolicyIngressRule) bool {
 		isOutside := func(peer networkingv1.NetworkPolicyPeer) bool { return !isLocal(peer) }
-		return len(rule.From) == 0 || slices.ContainsFunc(rule.From, isOutside)
+		return mayOverlap(ports, rule.Ports) && (len(rule.From) == 0 || slices.ContainsFunc(rule.From, isOutside))
 	}
 	return slices.ContainsFunc(delta.OfType[*networkingv1.NetworkPolicy](d.After), func(other *networkingv1.NetworkPolicy) bool {
 		areApart := slices.ContainsFunc(api.SortedKeys(p.Spec.PodSelector.MatchLabels), func(key string) bool {
@@ -64,6 +75,19 @@ func (d Search) mayAdmitOthers(p *networkingv1.NetworkPolicy) bool {
 			return hasKey && value != p.Spec.PodSelector.MatchLabels[key]
 		})
 		return other.Namespace == p.Namespace && !areApart && slices.ContainsFunc(other.Spec.Ingress, isOpen)
+	})
+}
+
+// mayOverlap is false only if both lists have single ports by number, and none is in both.
+func mayOverlap(a, b []networkingv1.NetworkPolicyPort) bool {
+	isVague := func(p networkingv1.NetworkPolicyPort) bool {
+		return p.Port == nil || p.Port.IntVal == 0 || p.EndPort != nil
+	}
+	if len(a) == 0 || len(b) == 0 || slices.ContainsFunc(slices.Concat(a, b), isVague) {
+		return true
+	}
+	return slices.ContainsFunc(a, func(x networkingv1.NetworkPolicyPort) bool {
+		return slices.ContainsFunc(b, func(y networkingv1.NetworkPolicyPort) bool { return x.Port.IntVal == y.Port.IntVal })
 	})
 }
 

@@ -43,7 +43,7 @@ func (v *Versions) excuseFor(m reports.Missing, old *inputs, c creators) string 
 	switch {
 	case isAccounted && m.Object.Namespace == "", mayBeOutside(m.Object, old), v.isInheritedNeed(m, old):
 		return needs + ", which is not in the manifests; check that it exists"
-	case isAccounted, v.present.in.mayBeFilled(m.Object), v.present.in.mayEncrypt(m.Object, old):
+	case isAccounted, slices.Contains(v.known.madeUp, m.Object), v.present.in.mayBeFilled(m.Object), v.present.in.mayEncrypt(m.Object, old):
 		return needs + ", whose contents are not known"
 	case m.Object.Kind == api.Nodes.Kind && v.mayHaveNodes(m, old):
 		return "it needs nodes that the old version does not use; check that your cluster has them"

@@ -39,10 +39,23 @@ func (v *Versions) ChartMistakes() (all []ChartMistake) {
 	change.IsBootstrapped = v.bootstraps
 	for _, m := range change.Mistakes() {
 		if !v.Inherits(m.Object) && !v.wasUnreadable(m.Object) {
-			all = append(all, ChartMistake{Mistake: m, Place: placeOfValue(v.earlier.edits, m, v.present.scenario.Places[m.Object])})
+			all = append(all, ChartMistake{Mistake: m, Place: v.placeOfMistake(m)})
 		}
 	}
 	return all
+}
+
+// placeOfMistake returns the line of the wrong value, or else an edit of the unit's files, or else the zero value.
+func (v *Versions) placeOfMistake(m remotecharts.Mistake) reports.Place {
+	place := placeOfValue(v.earlier.edits, m, v.present.scenario.Places[m.Object])
+	for _, u := range v.present.in.units() {
+		files := u.Files.Resolved()
+		i := slices.IndexFunc(v.earlier.edits, func(e diff.Edit) bool { return e.Present != nil && files.Has(folders.Resolve(e.Path)) })
+		if place.File == "" && unitRef(u) == m.Others[0] && i >= 0 {
+			place = reports.Place{File: v.earlier.edits[i].Path, Line: diff.Line(v.earlier.edits[i])}
+		}
+	}
+	return place
 }
 
 // wasUnreadable reports whether the mistakes of a unit's old version are not known, because it or a unit above it was set aside.
@@ -176,10 +189,14 @@ func (c *Change) withdrawnFromCharts() (all []Withdrawal) {
 			sources[refs(api.Secrets, s.Source.GetNamespace(), s.Name)[0]] = source
 		}
 	}
-	for _, chart := range c.deployed.skippedCharts() {
+	old, charts := c.versions.earlier.in.skippedCharts(), c.deployed.skippedCharts()
+	for _, chart := range charts {
 		for _, r := range chart.References() {
 			source, isGone := sources[r.Target]
-			mayBeReplaced := r.MayBeOwn && slices.Contains(c.Changed, chart.Unit)
+			mayBeReplaced := isGone && slices.ContainsFunc(charts, func(other remotecharts.Chart) bool {
+				isOwn := other.Unit == chart.Unit && r.MayBeOwn
+				return (isOwn || other.MayCreate(r.Target)) && !slices.ContainsFunc(old, other.Equals)
+			})
 			if !isGone || mayBeReplaced || r.Target.Kind == api.PersistentVolumeClaims.Kind || c.mayHave(r.Target) {
 				continue
 			}

@@ -1,9 +1,11 @@
 package manifests
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
@@ -22,7 +24,7 @@ func checkSamples(present, past source, edits []diff.Edit) error {
 			continue
 		}
 		if present.readWith(sample.Switches) == nil && past.readWith(sample.Values) == nil {
-			return fmt.Errorf("with the values %s: %w", sample.Values, err)
+			return fmt.Errorf("with the sample values %s: %w", sample.Values, err)
 		}
 	}
 	return nil
@@ -31,12 +33,16 @@ func checkSamples(present, past source, edits []diff.Edit) error {
 // isMistakeWith is false for an error that may only mean that a sample is wrong or incomplete.
 func isMistakeWith(kind chartfiles.SampleKind, err error) bool {
 	switch {
-	case kind == chartfiles.Usual, chartfiles.IsWrongScope(err):
+	case chartfiles.IsWrongScope(err):
 		return true
+	case kind == chartfiles.Usual:
+		return !chartfiles.IsGuard(err)
 	case kind == chartfiles.Guessed:
 		return false
 	}
-	return flaws.UnknownKey(err) != "" || kind == chartfiles.OldSwitch && chartfiles.IsAccident(err)
+	unserved, isUnserved := errors.AsType[*api.ErrNotServed](err)
+	isRemoved := isUnserved && !mayBeDefined(unserved)
+	return isRemoved || flaws.UnknownKey(err) != "" || kind == chartfiles.OldSwitch && chartfiles.IsAccident(err)
 }
 
 func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {

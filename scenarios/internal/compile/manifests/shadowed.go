@@ -3,6 +3,7 @@ package manifests
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
@@ -36,6 +37,25 @@ func (v *Versions) Shadowed() (all []Shadowed) {
 		}
 	}
 	return all
+}
+
+const reasonUnknownPort = "one of its ports comes from an encrypted or unknown variable"
+
+// HasUnknownPort reports whether a port of a Service only stands for such a variable.
+func (c *Change) HasUnknownPort(service reports.Ref) bool {
+	return slices.Contains(c.doubts, doubt{service, reasonUnknownPort})
+}
+
+// addUnknownPorts keeps the Services from being judged whose ports come from variables with unknown values.
+func (k *known) addUnknownPorts(present *inputs) {
+	for _, u := range present.units() {
+		for _, o := range u.WithUnknownPorts {
+			if ref := (reports.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}); o.Kind == api.Services.Kind {
+				k.unready = appendNew(k.unready, ref)
+				k.doubts = appendNew(k.doubts, doubt{ref, reasonUnknownPort})
+			}
+		}
+	}
 }
 
 // refOfName adds the API group to the name of an object of the present version.

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/remotecharts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -72,7 +73,10 @@ func (in *inputs) isNamedLikeNewWorkload(missing reports.Ref, v variant) bool {
 		isNamesake := o.GetName() == missing.Name && o.GetNamespace() == missing.Namespace && hasReplicas(o)
 		return isNamesake && (v.previous == nil && isNewChart || v.previous != nil && !v.previous.has(refOf(o)))
 	}
-	return slices.ContainsFunc(objectsIn(in.all()), isNew) && !slices.ContainsFunc(in.sync.skippedUnits(), isSource)
+	if !slices.ContainsFunc(objectsIn(in.all()), isNew) || slices.ContainsFunc(in.sync.skippedUnits(), isSource) {
+		return false
+	}
+	return !slices.ContainsFunc(in.skippedCharts(), func(c remotecharts.Chart) bool { return c.MayCreate(missing) })
 }
 
 // keepingImmutable replaces the stubs of existing claims by those claims, which the API server would not let them update. p may be nil.

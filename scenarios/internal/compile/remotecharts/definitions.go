@@ -111,7 +111,8 @@ func (c *Change) unservedVersion(chart Chart) *Mistake {
 			continue
 		}
 		if len(old) > 0 {
-			text := "has a version of its chart that does not support " + a.apiVersion + ", which " + refs.Title(objects[0]) + " still has"
+			text := "asks for version " + chart.Version + " of its chart, which does not support the " + a.apiVersion + " of " +
+				refs.Title(objects[0])
 			return &Mistake{Object: chart.Unit, Others: []reports.Ref{chart.Unit, objects[0]}, Text: text, Value: chart.Version}
 		}
 		text := "has the API version " + a.apiVersion + ", which the chart of " + refs.Title(chart.Unit) + " does not support"

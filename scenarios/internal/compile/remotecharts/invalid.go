@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // Charts copy resources and digests into their pods as they are.
@@ -15,7 +17,8 @@ func (c *Change) invalidValue(chart Chart) *Mistake {
 	for _, v := range chart.Values.all {
 		problem := chart.Values.problemOf(v)
 		if problem != "" && !c.Old.hasProblem(v, problem) {
-			return &Mistake{Object: chart.Unit, Text: "has " + problem + " in the value " + v.where(), Value: v.text, Key: v.key(1)}
+			text := "has " + problem + " in the value " + v.where()
+			return &Mistake{Object: chart.Unit, Others: []reports.Ref{chart.Unit}, Text: text, Value: v.text, Key: v.key(1)}
 		}
 	}
 	return nil

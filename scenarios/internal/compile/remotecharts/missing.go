@@ -19,6 +19,9 @@ func (c *Change) adviceFor(chart Chart, r Reference) string {
 	if c.IsWritten(r.Target) {
 		return "the change adds its manifest, but nothing deploys that to the namespace " + r.Target.Namespace
 	}
+	if old, found := c.leftBehind(chart, r); found {
+		return refs.Title(old) + " has stayed in the old namespace of the release"
+	}
 	var meant []string
 	for other := range c.Present.Objects { //sim:unordered the names are sorted below
 		isAlike := other.Kind == r.Target.Kind && other.Namespace == r.Target.Namespace
@@ -33,6 +36,26 @@ func (c *Change) adviceFor(chart Chart, r Reference) string {
 		return "the manifests have all others that such values name"
 	}
 	return ""
+}
+
+// leftBehind returns the object that a reference has led to, if the release has moved to another namespace without it.
+func (c *Change) leftBehind(chart Chart, r Reference) (old reports.Ref, found bool) {
+	for _, earlier := range c.Old.Charts {
+		old = r.Target
+		old.Namespace = earlier.Namespace
+		if _, exists := c.Present.Objects[old]; exists && earlier.Unit == chart.Unit && c.Old.names(old) && !r.MayBeOwn {
+			return old, true
+		}
+	}
+	return old, false
+}
+
+// MayCreate reports whether the values or the name of a release suggest that it creates an object.
+func (c Chart) MayCreate(ref reports.Ref) bool {
+	mentions := func(v value) bool {
+		return kindNamedBy(v) == nil && (v.text == ref.Name || strings.Contains(v.text, "name: "+ref.Name) || slices.Contains(v.path, ref.Name))
+	}
+	return c.Namespace == ref.Namespace && (c.Release == ref.Name || slices.ContainsFunc(c.Values.all, mentions))
 }
 
 // fewestExamples is the number of objects from which a habit of a repository is inferred.
@@ -65,7 +88,7 @@ func (v Version) mayCreate(user Chart, r Reference) bool {
 		isOther := c.Unit != user.Unit || c.Name != user.Name
 		return isOther && c.Namespace == r.Target.Namespace && strings.Contains(r.Target.Name, c.Release)
 	}
-	if slices.ContainsFunc(v.Charts, isNamesake) || user.mayCreate(r) {
+	if slices.ContainsFunc(v.Charts, isNamesake) || user.mayOwn(r) {
 		return true
 	}
 	mentions := func(one value) bool { return kindNamedBy(one) == nil && strings.Contains(one.text, r.Target.Name) }
@@ -78,9 +101,9 @@ func (v Version) mayCreate(user Chart, r Reference) bool {
 	return r.Target.Name != user.Release && (slices.ContainsFunc(v.Charts, isInValues) || slices.ContainsFunc(v.Documents, isInSpec))
 }
 
-// mayCreate reports whether the chart may have made a target that is named after its release. It may have made a claim in an earlier
+// mayOwn reports whether the chart may have made a target that is named after its release. It may have made a claim in an earlier
 // version. For other kinds, its values have a section such as secrets.
-func (c Chart) mayCreate(r Reference) bool {
+func (c Chart) mayOwn(r Reference) bool {
 	if r.Target.Kind == api.PersistentVolumeClaims.Kind {
 		return strings.Contains(r.Target.Name, c.Release)
 	}

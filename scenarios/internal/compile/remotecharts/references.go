@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -35,6 +36,9 @@ var referring = []struct {
 
 // References returns those that are not optional, and that are to the chart's own namespace.
 func (c Chart) References() (all []Reference) {
+	if slices.ContainsFunc(c.Values.all, func(v value) bool { return v.key(0) == "namespaceOverride" && v.text != "" }) {
+		return nil
+	}
 	for _, v := range c.Values.all {
 		kind := kindNamedBy(v)
 		if kind == nil || c.Values.beside(v, "optional") == "true" || c.Values.beside(v, "namespace") != "" {
@@ -72,7 +76,8 @@ func (c *Change) wrongReference(chart Chart) *Mistake {
 		_, exists := c.Present.Objects[r.Target]
 		switch {
 		case c.Present.lacksKey(r) && !c.Old.reads(r, c.Old.lacksKey):
-			m.Text = "names a key that " + refs.Title(r.Target) + " lacks, beside the value " + r.Where
+			m.Text = "names a key that " + refs.Title(r.Target) + " lacks in the value " + strings.TrimSuffix(r.Where, "name") + "key; " +
+				"it has " + format.Abridge(c.Present.Objects[r.Target])
 			m.Value = r.key
 			return m
 		case exists, c.Old.names(r.Target):

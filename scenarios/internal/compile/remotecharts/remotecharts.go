@@ -7,6 +7,7 @@
 package remotecharts
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -23,6 +24,11 @@ type Chart struct {
 	Values             Values
 	// Neighbours are the objects that a Kustomization of Flux applies together with the unit.
 	Neighbours []reports.Ref
+}
+
+// Equals reports whether two charts have the same unit, version and values.
+func (c Chart) Equals(other Chart) bool {
+	return c.Unit == other.Unit && c.Name == other.Name && c.Version == other.Version && reflect.DeepEqual(c.Values, other.Values)
 }
 
 // Version is what the manifests have before or after a change.

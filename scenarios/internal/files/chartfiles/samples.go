@@ -164,6 +164,11 @@ func IsAccident(err error) bool {
 	return accident.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
 }
 
+// IsGuard reports whether a chart has refused its values on purpose, with required or fail. err may be nil.
+func IsGuard(err error) bool {
+	return strings.Contains(fmt.Sprint(err), "execution error at (") //wording:allow helm has its errors only as text.
+}
+
 // wrongScope matches the errors of a template that reads a built-in object of Helm from the element of a range or a with.
 var wrongScope = regexp.MustCompile(`at <\.(Values|Release|Chart|Capabilities)\.(\w+)[\w.]*>:\s+` +
 	`(?:can't evaluate field (\w+) in type|nil pointer evaluating interface \{\}\.(\w+))`)

@@ -107,7 +107,7 @@ func standIn(key, encrypted string) any {
 		return int64(1)
 	case strings.HasSuffix(encrypted, "type:bool]"):
 		return false
-	case placeholderFor(key) != placeholder:
+	case !strings.HasPrefix(placeholderFor(key), placeholder):
 		return placeholderFor(key)
 	}
 	return fmt.Sprintf("%s-%04x", placeholder, sim.HashString(encrypted)%(1<<16))
@@ -125,7 +125,7 @@ func placeholderFor(key string) string {
 			return fmt.Sprint("192.0.2.", 1+hash%254) // RFC 5737 reserves this network for examples.
 		case "CIDR":
 			return "192.0.2.0/24"
-		case "DOMAIN":
+		case "DOMAIN", "HOST", "HOSTNAME", "FQDN":
 			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
 		case "PATH", "DIR":
 			return "/" + placeholder

@@ -56,6 +56,8 @@ type Unit struct {
 	Files folders.Record
 	// Shadowed are the variables of scripts that the substitution of a Kustomization has replaced.
 	Shadowed []Shadowed
+	// WithUnknownPorts are the objects in which a variable with an unknown value is a port.
+	WithUnknownPorts []Reference
 	// SkippedCharts are those of its charts and their dependencies that are not rendered.
 	SkippedCharts []SkippedChart
 

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 type postBuild struct {
@@ -43,6 +44,8 @@ type variables struct {
 	lacking func(o Object, text, name string)
 	// retyped is called for a variable whose placeholder is a number or a boolean.
 	retyped func(name, value string)
+	// hasUnknownPort is called for an object with such a number as a port.
+	hasUnknownPort func(o Object)
 }
 
 func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
@@ -61,6 +64,7 @@ func (f *follower) variables(u *Unit, p postBuild) (variables, error) {
 	v.retyped = func(name, value string) {
 		f.warnings.add(codeUnknown, "variables with unknown values get one of their field's type", "${"+name+"}="+value+" in "+u.String())
 	}
+	v.hasUnknownPort = func(o Object) { u.WithUnknownPorts = append(u.WithUnknownPorts, o.Reference()) }
 	v.lacking = func(o Object, text, name string) { u.addShadowed(o, text, name, certain && !v.incomplete) }
 	defined := slices.Sorted(maps.Keys(v.values))
 	v.undefined = func(o Object, name string) {
@@ -100,14 +104,43 @@ func (v variables) substitute(o Object) error {
 	if err != nil && len(madeUp) == 0 {
 		return refusedError{err}
 	}
+	text := string(data)
+	if withPorts := v.withPorts(o, text, madeUp); err == nil && withPorts != text {
+		text = withPorts
+		content, madeUp, err = v.evaluate(o, text)
+	}
 	if err == nil && len(madeUp) > 0 && !isDecodable(content) {
-		content, err = v.evaluateByType(o, string(data), madeUp)
+		content, err = v.evaluateByType(o, text, madeUp)
 	}
 	if err != nil {
 		return err
 	}
 	o.SetUnstructuredContent(content)
 	return nil
+}
+
+var portVariable = regexp.MustCompile(`(?m)^([ -]*(?:port|targetPort|nodePort): )\$\{(\w+)(?::?[=-]\d+)?\}$`)
+
+// withPorts gives the ports of a built-in object a number for each variable with an unknown value. It is that of evaluateByType,
+// except for node ports.
+func (v variables) withPorts(o Object, text string, madeUp []string) string {
+	const firstNodePort, nodePorts = 30000, 2768
+	if group := o.GroupVersionKind().Group; strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
+		return text
+	}
+	return portVariable.ReplaceAllStringFunc(text, func(line string) string {
+		match := portVariable.FindStringSubmatch(line)
+		if !slices.Contains(madeUp, match[2]) {
+			return line
+		}
+		number := "1"
+		if strings.HasSuffix(match[1], "nodePort: ") {
+			number = fmt.Sprint(firstNodePort + sim.HashString(match[2])%nodePorts)
+		}
+		v.retyped(match[2], number)
+		v.hasUnknownPort(o)
+		return match[1] + number
+	})
 }
 
 // evaluate returns the object of a text, and the variables that it has placeholders for. It evaluates strictly: each failure shows one
