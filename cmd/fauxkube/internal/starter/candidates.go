@@ -19,6 +19,8 @@ type candidate struct {
 	own []string
 	// mayDeployOthers says that it seems to have objects of Argo CD or Flux.
 	mayDeployOthers bool
+	// deploysOwnFolder says that it is an Application for the kustomization beside it.
+	deploysOwnFolder bool
 	// isFallback says that it is a part of another candidate, which may be unreadable, or that it seems to be out of use.
 	isFallback bool
 	// isExample says that its values are used only if its chart cannot be rendered with any others.
@@ -136,7 +138,7 @@ func (x *index) isNamed(folder string) bool {
 func (x *index) candidates(f *folder, inOverlay bool) (all []*candidate) {
 	switch {
 	case f.kustomization != "":
-		all = append(x.overlay(f), x.looseFiles(f)...)
+		all = slices.Concat(x.ownApplication(f), x.overlay(f), x.looseFiles(f))
 	case inOverlay && !slices.ContainsFunc(f.objects(), head.deploysOthers):
 		all = x.looseFiles(f)
 	case f.path != "." && x.isOneApplication(f):
@@ -158,6 +160,21 @@ func (x *index) overlay(f *folder) []*candidate {
 	if f.tree.headOf(f.kustomization).Kind == "Component" || c.isFallback && !c.mayDeployOthers && !x.has(f.path, head.isWorkload) {
 		return nil
 	}
+	return []*candidate{c}
+}
+
+// ownApplication returns a candidate for the one Application that deploys the kustomization beside it, if nothing lists either.
+func (x *index) ownApplication(f *folder) []*candidate {
+	own := slices.DeleteFunc(slices.Clone(f.manifests), func(m manifest) bool {
+		deploysIt := func(h head) bool { return h.deploysFolder(f.path) }
+		return x.included[m.path] || x.patches[m.path] || !slices.ContainsFunc(m.objects, deploysIt)
+	})
+	if len(own) != 1 || x.included[f.path] {
+		return nil
+	}
+	c := plainCandidate(f, own)
+	c.Files = project.Paths{own[0].path}
+	c.deploysOwnFolder = true
 	return []*candidate{c}
 }
 

@@ -141,7 +141,7 @@ func (r *reading) hasBootstrap() bool {
 
 func (c *candidate) isDeployedBy(other *candidate) bool {
 	isOnlyDependency := c.Chart != "" && other.Chart != "" && other.outline.Units == 0 && !c.isFallback // It may be turned off there.
-	if other.folder == c.folder || isOnlyDependency {
+	if other.folder == c.folder && !other.deploysOwnFolder || isOnlyDependency {
 		return false
 	}
 	if c.isBootstrap() && slices.ContainsFunc(c.own, other.failsAt) { // The other root may be out of use.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ type head struct {
 	Spec       struct {
 		Path, Schedule string
 		Source         struct{ Path string }
+		Sources        []struct{ Path string }
 		Selector       *struct{}
 		Suspend        bool
 		DependsOn      []dependency `yaml:"dependsOn"`
@@ -56,6 +58,12 @@ func (h head) isWorkload() bool {
 func (h head) deploysOthers() bool {
 	return strings.HasPrefix(h.APIVersion, "argoproj.io/") && strings.HasPrefix(h.Kind, "Application") ||
 		strings.Contains(h.APIVersion, "fluxcd.") && slices.Contains([]string{"Kustomization", "FluxInstance"}, h.Kind)
+}
+
+// deploysFolder reports whether the object is an Application with a source in a folder.
+func (h head) deploysFolder(folder string) bool {
+	isIt := func(source struct{ Path string }) bool { return source.Path != "" && path.Clean(source.Path) == folder }
+	return h.deploysOthers() && (isIt(h.Spec.Source) || slices.ContainsFunc(h.Spec.Sources, isIt))
 }
 
 // headsIn returns the documents of a file, as far as they can be decoded.

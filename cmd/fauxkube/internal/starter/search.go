@@ -27,6 +27,7 @@ func searchIn(ctx context.Context, b *project.Boundary, tree *Tree, targets []pr
 	s := &search{discovery: discovery{boundary: b, load: tree.Load}, given: givenCandidates(root, targets, except)}
 	root.hide(except)
 	candidates := candidatesIn(root)
+	s.followMovedCharts(candidates)
 	for _, c := range s.given {
 		if c.isFixed || len(c.Files) == 0 && len(c.own) > 0 {
 			s.addGiven(c, candidates)
@@ -39,6 +40,16 @@ func searchIn(ctx context.Context, b *project.Boundary, tree *Tree, targets []pr
 	makeNamesUnique(found.targets)
 	found.markFound()
 	return found
+}
+
+// followMovedCharts keeps a listed chart a deployment of its own in another folder, even if a further chart depends on it.
+func (s *search) followMovedCharts(candidates []*candidate) {
+	for _, c := range candidates {
+		wasIt := func(given *candidate) bool { return path.Base(given.Chart) == path.Base(c.Chart) && !given.exists() }
+		if c.Chart != "" && c.Chart != "." && !c.isExample && slices.ContainsFunc(s.given, wasIt) {
+			c.isFallback = false
+		}
+	}
 }
 
 // hide takes some paths out of the folder and those below it.
