@@ -3,13 +3,12 @@ package drill
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/drill/internal/usage"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/tolerance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -90,16 +89,18 @@ func (r *Result) judgeDefects(o *Options, acceptUnready []string) {
 func (r *Result) failsChange(n *reports.Note) bool {
 	isMisled := (n.Code == "undeclared-port" || n.Code == "selects-other-pods") && slices.Contains(r.misled, n.Objects[0])
 	isDead := n.Code == "unknown-port" && slices.Contains(r.established, n.Objects[0])
-	if !isMisled && !isDead {
+	if !isMisled && (!isDead || isAboutSidecar(n.Message)) { //wording:allow The note has the name of the port only in its text.
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return slices.Contains(f.Objects, n.Objects[0]) })
 }
 
-// establishedServices returns those among the objects before a change whose pods get no sidecars, which may have further ports.
-func establishedServices(before []api.Object, store *cluster.Store) (all []reports.Ref) {
-	for _, o := range before {
-		if api.ResourceOf(o) == api.Services && !usage.MayInjectSidecars(store, o.GetNamespace()) {
+// isAboutSidecar matches a note about a port that the sidecar of Istio or Linkerd has. Sidecars are not simulated.
+var isAboutSidecar = regexp.MustCompile(`called (http-envoy-prom|linkerd-proxy|linkerd-admin) `).MatchString
+
+func servicesAmong(objects []api.Object) (all []reports.Ref) {
+	for _, o := range objects {
+		if api.ResourceOf(o) == api.Services {
 			all = append(all, refs.Of(o))
 		}
 	}

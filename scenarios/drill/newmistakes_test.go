@@ -31,15 +31,14 @@ func TestAServiceMayNotGetADeadPort(t *testing.T) {
 ---
 {apiVersion: v1, kind: Service, metadata: {name: front, namespace: default}, spec: {selector: {app: web}, ports: [{name: a, port: 8080}]}}`
 	dead := with(service, "8080}", "8080}, {name: b, port: 4317, targetPort: otlp}")
-	meshed := shop + "\n---\n{apiVersion: v1, kind: Namespace, metadata: {name: default, labels: {istio-injection: enabled}}}"
 	for name, c := range map[string]struct {
 		old, present string
 		fails        bool
 	}{
-		"added":       {shop + service, shop + dead, true},
-		"in both":     {shop + dead, with(shop, "web:1", "web:2") + dead, false},
-		"with a mesh": {meshed + service, meshed + dead, false},
-		"new Service": {shop, shop + dead, false},
+		"added":        {shop + service, shop + dead, true},
+		"in both":      {shop + dead, with(shop, "web:1", "web:2") + dead, false},
+		"of a sidecar": {shop + service, shop + with(dead, "otlp", "http-envoy-prom"), false},
+		"new Service":  {shop, shop + dead, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -63,7 +62,9 @@ func TestAValueThatStandsForAnUnknownOneFailsNothing(t *testing.T) {
 ---
 {apiVersion: v1, kind: Service, metadata: {name: front, namespace: default},
   spec: {type: NodePort, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}`
+	two := with(service, "{port: 80, targetPort: 8080}", `{name: a, port: 80, targetPort: 8080}, {name: b, port: 81, targetPort: "${A}"}`)
 	checkWithoutRemotes(t, []changeCase{
+		{name: "selector beside such a port", old: version(two), present: version(with(two, "app: web", "app: wbe")), says: "front"},
 		{name: "node port", old: version(service), present: version(with(service, "port: 80", `port: 80, nodePort: "${A}"`))},
 		{name: "target port", old: version(service), present: version(with(service, "8080", `"${A}"`))},
 	})
@@ -131,6 +132,7 @@ func TestASkippedSourceHasNoServiceForANewWorkload(t *testing.T) {
 		{name: "Service", old: releases(cache), present: releases(cache + workload + ingress), says: "default/mail"},
 		{name: "account", old: releases(cache), present: releases(cache + account), says: "mail"},
 		{name: "in the values", old: releases(cache), present: releases(cacheWith("serviceAccount: {name: mail}") + account)},
+		{name: "only used there", old: releases(cache), present: releases(cacheWith("serviceAccountName: mail") + account), says: "mail"},
 		{name: "no such workload", old: releases(cache), present: releases(cache + ingress)},
 		{name: "namesake", old: releases(""), present: releases(remoteRelease("mail", "mail", "1.0.0", "") + workload + ingress)},
 	})

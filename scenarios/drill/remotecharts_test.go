@@ -91,6 +91,7 @@ func TestValuesOfASkippedChartMustNameWhatExists(t *testing.T) {
 	names := cacheWith("auth: {existingSecret: login}")
 	reads := cacheWith("env: {A: {secretKeyRef: {name: login, key: password}}}")
 	const inValues, elsewhere = "extraDeploy: [{kind: Secret, metadata: {name: login}}]", "\n  targetNamespace: kube-system"
+	besides := func(values string) tree { return releases(with(names, "auth:", values+", auth:")) }
 	unlisted := releases(names)
 	unlisted["other/login.yaml"] = login
 	checkWithoutRemotes(t, []changeCase{
@@ -123,7 +124,9 @@ func TestValuesOfASkippedChartMustNameWhatExists(t *testing.T) {
 		},
 		{name: "source deleted", old: releases(names + external), present: releases(names), says: "deletes its Secret login, although"},
 		{name: "replaced", old: releases(names + login), present: releases(names + external)},
-		{name: "moved into the values", old: releases(names + login), present: releases(with(names, "auth:", inValues+", auth:"))},
+		{name: "moved into the values", old: releases(names + login), present: besides(inValues)},
+		{name: "other kind in the values", old: releases(names + login), present: besides(with(inValues, "Secret", "Role")), says: "still"},
+		{name: "not created", old: releases(names + login), present: besides("secret: {create: false, name: login}"), says: "still"},
 		{name: "left behind", old: releases(names + login), present: releases(names + elsewhere + login), says: "has stayed in the old"},
 		{name: "no longer named", old: releases(names + login), present: empty},
 	})

@@ -109,7 +109,7 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 	}
 	if d.hasOldVersion() {
 		d.result.misled = slices.DeleteFunc(d.result.misled, d.options.change.HasUnknownPort)
-		d.result.established = establishedServices(before, run.Cluster().Store())
+		d.result.established = servicesAmong(before)
 	}
 	if !ready && between != nil && isOnlyIneffective(report) {
 		d.judgeTransition(between)

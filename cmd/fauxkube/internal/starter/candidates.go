@@ -173,6 +173,7 @@ func (x *index) ownApplication(f *folder) []*candidate {
 		return nil
 	}
 	c := plainCandidate(f, own)
+	c.Name = strings.TrimSuffix(own[0].path, path.Ext(own[0].path))
 	c.Files = project.Paths{own[0].path}
 	c.deploysOwnFolder = true
 	return []*candidate{c}

@@ -194,7 +194,7 @@ func (r *Record) ofOther(o api.Object) string {
 	}
 	switch o := o.(type) {
 	case *corev1.ResourceQuota, *corev1.LimitRange:
-		if MayInjectSidecars(r.cluster.Store(), o.GetNamespace()) {
+		if r.mayInjectSidecars(o.GetNamespace()) {
 			return noSidecars
 		}
 		return unless(r.used[refs.To(api.Namespaces, o.GetNamespace())], noUser)

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 const noSidecars = "a service mesh may add sidecars to the pods of its namespace, and these are not simulated"
 
-// MayInjectSidecars reports whether a namespace, one of its pods or one of its custom objects shows that it uses Istio or Linkerd.
-func MayInjectSidecars(store *cluster.Store, namespace string) bool {
+// mayInjectSidecars reports whether a namespace, one of its pods or one of its custom objects shows that it uses Istio or Linkerd.
+func (r *Record) mayInjectSidecars(namespace string) bool {
+	store := r.cluster.Store()
 	if o, exists := store.Get(api.Namespaces, namespace); exists && isMarkedForMesh(o) {
 		return true
 	}

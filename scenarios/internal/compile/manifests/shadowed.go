@@ -46,11 +46,13 @@ func (c *Change) HasUnknownPort(service reports.Ref) bool {
 	return slices.Contains(c.doubts, doubt{service, reasonUnknownPort})
 }
 
-// addUnknownPorts keeps the Services from being judged whose ports come from variables with unknown values.
-func (k *known) addUnknownPorts(present *inputs) {
+// addUnknownPorts keeps the Services from being judged that get their first port from a variable with an unknown value.
+// If the old version has such a port too, both have the same stand-in and can be compared.
+func (k *known) addUnknownPorts(old, present *inputs) {
 	for _, u := range present.units() {
 		for _, o := range u.WithUnknownPorts {
-			if ref := (reports.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}); o.Kind == api.Services.Kind {
+			hadOne := slices.ContainsFunc(old.units(), func(u *gitops.Unit) bool { return slices.Contains(u.WithUnknownPorts, o) })
+			if ref := (reports.Ref{Kind: o.Kind, Namespace: o.Namespace, Name: o.Name}); o.Kind == api.Services.Kind && !hadOne {
 				k.unready = appendNew(k.unready, ref)
 				k.doubts = appendNew(k.doubts, doubt{ref, reasonUnknownPort})
 			}

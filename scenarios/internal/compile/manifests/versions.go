@@ -150,7 +150,7 @@ func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWor
 	}
 	k.addSuspended(before.in, v.present.in)
 	k.addFilled(before.in, v.present.in)
-	k.addUnknownPorts(v.present.in)
+	k.addUnknownPorts(before.in, v.present.in)
 	uncompared := before.in.uncomparedNotes(v.present.in, old.Name)
 	if len(uncompared) > 0 {
 		k.addInherited(before.in, v.present, edited)

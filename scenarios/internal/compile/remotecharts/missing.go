@@ -1,6 +1,7 @@
 package remotecharts
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -52,10 +53,30 @@ func (c *Change) leftBehind(chart Chart, r Reference) (old reports.Ref, found bo
 
 // MayCreate reports whether the values or the name of a release suggest that it creates an object.
 func (c Chart) MayCreate(ref reports.Ref) bool {
-	mentions := func(v value) bool {
-		return kindNamedBy(v) == nil && (v.text == ref.Name || strings.Contains(v.text, "name: "+ref.Name) || slices.Contains(v.path, ref.Name))
+	describes := func(v value) bool { return c.Values.isManifestOf(v, ref) || c.Values.isInSectionFor(v, ref) }
+	return c.Namespace == ref.Namespace && (c.Release == ref.Name || slices.ContainsFunc(c.Values.all, describes))
+}
+
+// isManifestOf reports whether a value is the name in the manifest of an object, or has that manifest as text.
+func (v Values) isManifestOf(one value, ref reports.Ref) bool {
+	if one.key(1) != "metadata" || one.key(0) != "name" || one.text != ref.Name {
+		return strings.Contains(one.text, "kind: "+ref.Kind) && strings.Contains(one.text, "name: "+ref.Name)
 	}
-	return c.Namespace == ref.Namespace && (c.Release == ref.Name || slices.ContainsFunc(c.Values.all, mentions))
+	metadata := value{path: one.path[:len(one.path)-1]}
+	return v.beside(metadata, "kind") == ref.Kind && cmp.Or(v.beside(one, "namespace"), ref.Namespace) == ref.Namespace
+}
+
+// isInSectionFor reports whether a value names an object in a section such as secrets or serviceAccount.
+func (v Values) isInSectionFor(one value, ref reports.Ref) bool {
+	isNamed := one.text == ref.Name || slices.Contains(one.path, ref.Name)
+	return isNamed && one.isInSection(ref.Kind) && kindNamedBy(one) == nil && v.beside(one, "create") != "false"
+}
+
+// isInSection reports whether a key above a value ends with a kind, or with its plural.
+func (v value) isInSection(kind string) bool {
+	return slices.ContainsFunc(v.path[:len(v.path)-1], func(key string) bool {
+		return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(key), "s"), strings.ToLower(kind))
+	})
 }
 
 // fewestExamples is the number of objects from which a habit of a repository is inferred.
@@ -107,11 +128,7 @@ func (c Chart) mayOwn(r Reference) bool {
 	if r.Target.Kind == api.PersistentVolumeClaims.Kind {
 		return strings.Contains(r.Target.Name, c.Release)
 	}
-	kind := strings.ToLower(r.Target.Kind)
-	isOfKind := func(key string) bool { return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(key), "s"), kind) }
-	isInSection := func(one value) bool {
-		return kindNamedBy(one) == nil && slices.ContainsFunc(one.path[:len(one.path)-1], isOfKind)
-	}
+	isInSection := func(one value) bool { return kindNamedBy(one) == nil && one.isInSection(r.Target.Kind) }
 	return strings.HasPrefix(r.Target.Name, c.Release) && slices.ContainsFunc(c.Values.all, isInSection)
 }
 
