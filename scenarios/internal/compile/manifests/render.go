@@ -90,7 +90,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, explainLackedTemplate(request, err)
 	}
 	r.given.chart = &renderedChart{request: request, render: o.Helm, searched: map[string][]int{}}
 	key := api.Key(request.Namespace, rendered.Release)

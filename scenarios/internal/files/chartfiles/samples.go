@@ -1,7 +1,6 @@
 package chartfiles
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -154,29 +153,6 @@ func mappingOf(entries []string) string {
 		return ""
 	}
 	return "{" + strings.Join(entries, ", ") + "}"
-}
-
-// accident matches the errors of helm that no chart means to cause. A call of required or fail has another text.
-var accident = regexp.MustCompile(`nil pointer evaluating|YAML parse error|no template "|wrong type for value|can't evaluate field`)
-
-// IsAccident reports whether an error is one of those. err may be nil.
-func IsAccident(err error) bool {
-	return accident.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
-}
-
-// IsGuard reports whether a chart has refused its values on purpose, with required or fail. err may be nil.
-func IsGuard(err error) bool {
-	return strings.Contains(fmt.Sprint(err), "execution error at (") //wording:allow helm has its errors only as text.
-}
-
-// wrongScope matches the errors of a template that reads a built-in object of Helm from the element of a range or a with.
-var wrongScope = regexp.MustCompile(`at <\.(Values|Release|Chart|Capabilities)\.(\w+)[\w.]*>:\s+` +
-	`(?:can't evaluate field (\w+) in type|nil pointer evaluating interface \{\}\.(\w+))`)
-
-// IsWrongScope reports whether an error of helm is about that. No values and no dependency avoid it. err may be nil.
-func IsWrongScope(err error) bool {
-	match := wrongScope.FindStringSubmatch(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
-	return match != nil && (match[1] == match[3] || match[2] == match[4])
 }
 
 // nodeAt returns nil if the path leads nowhere.

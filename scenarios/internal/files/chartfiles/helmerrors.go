@@ -1,0 +1,40 @@
+package chartfiles
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// accident matches the errors of helm that no chart means to cause. A call of required or fail has another text.
+var accident = regexp.MustCompile(`nil pointer evaluating|YAML parse error|no template "|wrong type for value|can't evaluate field`)
+
+// IsAccident reports whether an error is one of those. err may be nil.
+func IsAccident(err error) bool {
+	return accident.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
+}
+
+var undefinedTemplate = regexp.MustCompile(`no template ("[^"]+") associated`)
+
+// UndefinedTemplate returns the quoted name of the template that an error of helm misses, or "". err may be nil.
+func UndefinedTemplate(err error) string {
+	if match := undefinedTemplate.FindStringSubmatch(fmt.Sprint(err)); match != nil { //wording:allow helm has its errors only as text.
+		return match[1]
+	}
+	return ""
+}
+
+// IsGuard reports whether a chart has refused its values on purpose, with required or fail. err may be nil.
+func IsGuard(err error) bool {
+	return strings.Contains(fmt.Sprint(err), "execution error at (") //wording:allow helm has its errors only as text.
+}
+
+// wrongScope matches the errors of a template that reads a built-in object of Helm from the element of a range or a with.
+var wrongScope = regexp.MustCompile(`at <\.(Values|Release|Chart|Capabilities)\.(\w+)[\w.]*>:\s+` +
+	`(?:can't evaluate field (\w+) in type|nil pointer evaluating interface \{\}\.(\w+))`)
+
+// IsWrongScope reports whether an error of helm is about that. No values and no dependency avoid it. err may be nil.
+func IsWrongScope(err error) bool {
+	match := wrongScope.FindStringSubmatch(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
+	return match != nil && (match[1] == match[3] || match[2] == match[4])
+}
