@@ -341,6 +341,11 @@ func TestAMistakeOfTheOldVersionMayBeRenamed(t *testing.T) {
 	renamed := strings.ReplaceAll(route, "old-front", "front")
 	checkFirstRun(t, "renamed", plain(shop+route), plain(shop+renamed), false)
 	checkFirstRun(t, "another mistake", plain(shop+route), plain(shop+with(renamed, "4318", "4317")), true)
+	const idle = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: old-idle, namespace: default}, spec: {selector: {app: none}, ports: [{port: 80}]}}`
+	checkFirstRun(t, "same selector", plain(shop+idle), plain(shop+with(idle, "old-idle", "idle")), false)
+	checkFirstRun(t, "another selector", plain(shop+idle), plain(shop+with(idle, "old-idle", "idle", "none", "wbe")), true)
 	checkFirstRun(t, "a new mistake", plain(shop+with(route, "4318", "80")), plain(shop+renamed), true)
 }
 
