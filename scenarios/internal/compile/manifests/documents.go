@@ -25,6 +25,8 @@ type givenInputs struct {
 	builtFrom map[reports.Ref]string
 	// chart is nil unless a ChartRenderer has rendered a given chart.
 	chart *renderedChart
+	// lackedLibrary is the skipped dependency for whose templates the chart is left out, or empty.
+	lackedLibrary string
 	// isRead ends the record of files.
 	isRead bool
 }

@@ -45,6 +45,9 @@ func (r *reader) downloadDependencies(request *ChartRequest, o Options) (err err
 	}
 	g := r.newGiven(o.Chart, o)
 	request.Subcharts, request.Without, err = g.Dependencies()
+	for _, path := range request.Subcharts {
+		r.given.files.Add(path)
+	}
 	r.recordGiven(g)
 	return err
 }

@@ -30,7 +30,7 @@ type holds struct {
 	notes   []reports.Note
 }
 
-// withoutUnbuilt leaves out the given inputs that neither version can build.
+// withoutUnbuilt leaves out the given inputs that cannot be built.
 func (h holds) withoutUnbuilt(o Options) Options {
 	isUnbuilt := func(path string) bool { return slices.Contains(h.unbuilt, path) }
 	o.Kustomizations = slices.DeleteFunc(slices.Clone(o.Kustomizations), isUnbuilt)

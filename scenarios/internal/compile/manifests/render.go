@@ -87,6 +87,7 @@ func (r *reader) render(o Options) ([]byte, error) {
 		return rendered.Manifests, err
 	})
 	if r.leavesOutChart(request, o, err) {
+		r.given.lackedLibrary = lackedLibrary(request, r.scenario.Read, err)
 		return nil, nil
 	}
 	if err != nil {

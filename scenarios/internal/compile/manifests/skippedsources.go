@@ -3,7 +3,6 @@ package manifests
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 
@@ -19,7 +18,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -66,17 +64,6 @@ func (r *reader) leavesOutChart(request ChartRequest, o Options, err error) bool
 	message := o.Chart + " is left out, because it fails without its dependencies; --download gets them"
 	r.scenario.AddNote(reports.Note{Kind: reports.Skipped, Code: gitops.CodeSkipped, Subject: o.Chart, Message: message})
 	return true
-}
-
-// explainLackedTemplate replaces an error about an undefined template, if the chart lacks a dependency that may define it.
-func explainLackedTemplate(request ChartRequest, err error) error {
-	name := chartfiles.UndefinedTemplate(err)
-	if name == "" || len(request.Without) == 0 {
-		return err
-	}
-	const text = "the template %s is not defined; it may be in the skipped dependency %s, which --download or helm dependency build gets"
-	what := fmt.Sprintf(text, name, format.Abridge(request.Without))
-	return &format.Error{File: filepath.Join(request.Chart, "Chart.yaml"), Field: "dependencies", What: what, Cause: err}
 }
 
 // unknownParts returns a skipped unit for each namespace of a given chart or kustomization that lacks a part.

@@ -101,7 +101,18 @@ func (from source) versions() (*Versions, error) {
 
 // ChangeScenario is like Scenario, but the result also knows an old version. On a cluster that has workloads, these are the old
 // version, and its files only say what the change deletes. What is wrong in both versions is set aside.
-func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (s *format.Scenario, err error) {
+func ChangeScenario(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (*format.Scenario, error) {
+	s, err := readChange(files, o, run, old, onWorkloads)
+	if err != nil {
+		return nil, err
+	}
+	if library := VersionsOf(s).newLibrary(); library != "" {
+		return readChange(files, o.withoutUserOf(library), run, old, onWorkloads)
+	}
+	return s, nil
+}
+
+func readChange(files []string, o Options, run Runner, old OldVersion, onWorkloads bool) (s *format.Scenario, err error) {
 	o.ofChange = true
 	o.variant.adapts = !onWorkloads
 	present, past := source{files, o, run}, source{run: run}

@@ -1,0 +1,55 @@
+package manifests
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// This file is about a given chart that needs a template of a skipped dependency.
+
+// explainLackedTemplate replaces an error about an undefined template, if the chart lacks a dependency that may define it.
+func explainLackedTemplate(request ChartRequest, err error) error {
+	name := chartfiles.UndefinedTemplate(err)
+	if name == "" || len(request.Without) == 0 {
+		return err
+	}
+	const text = "the template %s is not defined; it may be in the skipped dependency %s, which --download or helm dependency build gets"
+	what := fmt.Sprintf(text, name, format.Abridge(request.Without))
+	return &format.Error{File: filepath.Join(request.Chart, "Chart.yaml"), Field: "dependencies", What: what, Cause: err}
+}
+
+// lackedLibrary returns the skipped dependency after which an undefined template is named, or "".
+func lackedLibrary(request ChartRequest, read folders.Read, err error) string {
+	words := strings.Split(strings.Trim(chartfiles.UndefinedTemplate(err), `"`), ".")
+	i := slices.IndexFunc(request.Without, func(dependency string) bool { return slices.Contains(words[:len(words)-1], dependency) })
+	if i < 0 || chartfiles.Open(read, request.Chart).DefinesPrefix(words[0]+".") {
+		return ""
+	}
+	return request.Without[i]
+}
+
+// newLibrary returns the skipped dependency that only the present version of the chart cannot be rendered without, or "".
+func (v *Versions) newLibrary() string {
+	if !v.HasOld() || v.earlier.in.given.chart == nil {
+		return ""
+	}
+	return v.present.in.given.lackedLibrary
+}
+
+// withoutUserOf returns options that leave the chart out of both versions, so that its old objects do not seem to be deleted.
+func (o Options) withoutUserOf(dependency string) Options {
+	reason := o.Chart + " needs the templates of the skipped dependency " + dependency + ", which --download gets"
+	o.variant.holds = holds{
+		unbuilt: []string{o.Chart},
+		group:   group{files: append(folders.Record{o.Chart}, o.Values...).Resolved(), unapplied: reason},
+		notes:   []reports.Note{{Kind: reports.Skipped, Code: CodeSetAside, Subject: reason, Message: "set aside, because " + reason}},
+	}
+	return o
+}
