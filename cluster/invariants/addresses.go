@@ -54,18 +54,26 @@ func checkPodRanges(c *Checker, broken report) {
 }
 
 // checkServiceAddresses checks that Services do not share addresses or node ports. Exception: users can request a
-// shared load-balancer address (loadBalancerIP).
+// shared load-balancer address (loadBalancerIP). A Service keeps that address when its request is removed.
 func checkServiceAddresses(c *Checker, broken report) {
 	addresses := unique{}
+	requested := map[string]bool{} // the Services whose load balancers have got their addresses on request
 	on(c, api.Services, func(old, new *corev1.Service) {
+		if new == nil {
+			delete(requested, api.KeyOf(old))
+		} else if new.Spec.LoadBalancerIP != "" {
+			requested[api.KeyOf(new)] = true
+		} else if new.Spec.Type != corev1.ServiceTypeLoadBalancer && len(new.Status.LoadBalancer.Ingress) == 0 {
+			delete(requested, api.KeyOf(new))
+		}
 		if old != nil && new != nil && api.Shared(old.Spec.ClusterIPs, new.Spec.ClusterIPs) && api.Shared(old.Spec.Ports, new.Spec.Ports) &&
 			api.Shared(old.Status.LoadBalancer.Ingress, new.Status.LoadBalancer.Ingress) {
 			return
 		}
-		for _, a := range addressesOf(old) {
+		for _, a := range addressesOf(old, false) {
 			addresses.release(a, api.KeyOf(old))
 		}
-		for _, a := range addressesOf(new) {
+		for _, a := range addressesOf(new, new != nil && requested[api.KeyOf(new)]) {
 			if other, taken := addresses.take(a, api.KeyOf(new)); taken {
 				broken(new, "its %s also belongs to service %s", a, other)
 			}
@@ -73,7 +81,7 @@ func checkServiceAddresses(c *Checker, broken report) {
 	})
 }
 
-func addressesOf(s *corev1.Service) (all []string) {
+func addressesOf(s *corev1.Service, hasRequested bool) (all []string) {
 	if s == nil {
 		return nil
 	}
@@ -87,7 +95,7 @@ func addressesOf(s *corev1.Service) (all []string) {
 			all = append(all, fmt.Sprintf("node port %d", port))
 		}
 	}
-	if s.Spec.LoadBalancerIP == "" {
+	if !hasRequested {
 		for _, ingress := range s.Status.LoadBalancer.Ingress {
 			all = append(all, "load balancer's address "+ingress.IP)
 		}

@@ -34,7 +34,7 @@ func (c *cloud) address(s *corev1.Service, all []api.Object) netip.Addr {
 		return ip
 	}
 	ip, err := netip.ParseAddr(s.Spec.LoadBalancerIP)
-	if err != nil {
+	if err != nil || ip.IsUnspecified() { // kube-vip takes 0.0.0.0 for DHCP.
 		ip = c.lowestFree(all)
 	}
 	c.promised[s.UID] = ip
