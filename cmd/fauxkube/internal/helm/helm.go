@@ -149,13 +149,13 @@ func (r Release) isUpgrade() bool { return slices.Contains(r.Installed, r.Name) 
 
 const notDownloaded = "a run reads files only, so that it can be repeated: download it first"
 
-// missingProgramError is no mistake in a chart, so a change never sets it aside.
-type missingProgramError string
+// environmentError is no mistake in a chart, so a change never sets it aside.
+type environmentError string
 
-func (e missingProgramError) Error() string     { return string(e) }
-func (missingProgramError) OfEnvironment() bool { return true }
+func (e environmentError) Error() string     { return string(e) }
+func (environmentError) OfEnvironment() bool { return true }
 
-var errNoHelm = missingProgramError("a chart needs the program helm, which is not on the PATH: install it with your package manager, " +
+var errNoHelm = environmentError("a chart needs the program helm, which is not on the PATH: install it with your package manager, " +
 	"such as `brew install helm` or `snap install helm --classic`, or see https://helm.sh/docs/intro/install/")
 
 func find() (string, os.FileInfo, error) {

@@ -21,7 +21,11 @@ import (
 var (
 	templateFails = regexp.MustCompile(`execution error at \(|executing ".*" at <|YAML parse error on `)
 	crdsInDryRun  = regexp.MustCompile(`(?m)^.*subcharts contains CRDs.*\n?`)
+	// serverUnreachable does not match the failures of a template.
+	serverUnreachable = regexp.MustCompile(`(?i)Error: [\w :]*kubernetes cluster unreachable: Get "http://127\.0\.0\.1:`)
 )
+
+const needsLoopback = "helm needs a server on the loopback interface to render this chart"
 
 // runWithLookup renders a chart whose templates read the cluster. If that fails for a reason that the real cluster may not have, it
 // renders the chart without the objects.
@@ -62,7 +66,7 @@ func (t *template) runAgainst(ctx context.Context, r Release, s *lookupServer) (
 	defer func() { _ = os.RemoveAll(folder) }()
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, fmt.Errorf("%s reads the cluster, for which helm needs a port on the loopback interface: %w", r.Chart, err)
+		return nil, environmentError(needsLoopback + ": " + err.Error())
 	}
 	prefix := "/" + rand.Text()
 	server := &http.Server{Handler: http.StripPrefix(prefix, s.handler()), ReadHeaderTimeout: time.Minute}
@@ -77,6 +81,9 @@ func (t *template) runAgainst(ctx context.Context, r Release, s *lookupServer) (
 	}
 	r.Flags = slices.Concat(r.Flags, t.serverFlags(), []string{"--kubeconfig", kubeconfig})
 	result, err := t.run(ctx, r, []string{"KUBECACHEDIR=" + folder, "HELM_QPS=1000", "HELM_BURST_LIMIT=1000"})
+	if err != nil && serverUnreachable.MatchString(err.Error()) {
+		return nil, environmentError(needsLoopback + ", and cannot connect to it")
+	}
 	if err == nil {
 		result.Warnings = strings.TrimSpace(crdsInDryRun.ReplaceAllString(result.Warnings, ""))
 	}
