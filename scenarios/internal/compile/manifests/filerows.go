@@ -22,7 +22,8 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 	origins := map[*diff.Object][]diff.Edit{}
 	for _, e := range edits {
 		for _, o := range r.addFile(e, written[folders.Resolve(e.Path)]) {
-			if !wasListed(o, e) {
+			isKnown := slices.ContainsFunc(origins[o], func(other diff.Edit) bool { return other.Path == e.Path })
+			if !isKnown && !wasListed(o, e) {
 				origins[o] = append(origins[o], e)
 			}
 		}
@@ -50,16 +51,23 @@ var (
 	isTemplate   = regexp.MustCompile(`(^|[/\\])templates[/\\]`).MatchString
 )
 
-// likelyEdits returns no edits for an object of a chart if several may have changed it. Its template is then the better place.
+// likelyEdits chooses among several edits that may have changed an object of a chart. If it returns none, the template is the place.
 // The chart's own version changes along with everything, so it counts only if it is in a field that cannot change.
 func likelyEdits(o *diff.Object, edits []diff.Edit) []diff.Edit {
 	isOnlyVersion := func(e diff.Edit) bool {
 		return isChartFile(e) && bytes.Equal(appVersionIn(e.Old), appVersionIn(e.Present)) && !diff.HasImmutableVersion(o)
 	}
-	if others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion); len(others) > 1 && isTemplate(o.Place.File) {
+	isOwn := func(e diff.Edit) bool { return folders.Resolve(e.Path) == folders.Resolve(o.Place.File) }
+	switch others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion); {
+	case !isTemplate(o.Place.File), len(others) == 0:
+		return edits
+	case len(others) == 1:
+		return others
+	case slices.ContainsFunc(others, isOwn):
 		return nil
+	default:
+		return diff.Closest(others, o)
 	}
-	return edits
 }
 
 // wasListed reports whether an edit is of the kustomization beside an added object, which has listed the object's file before.
