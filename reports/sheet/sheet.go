@@ -86,7 +86,7 @@ const Cause = "cause"
 type Fact struct {
 	Label, Text string
 	Command     bool
-	// Whole keeps a terminal from shortening a finding's fact or leaving it out. It does not count towards Height.
+	// Whole keeps a terminal from shortening a fact or leaving it out. That of a finding does not count towards Height.
 	Whole bool
 }
 

@@ -103,7 +103,11 @@ func (t *terminal) sheet(s *Sheet) {
 		}
 	}
 	for _, f := range filled(s.Next) {
-		t.fact(f, "", t.first)
+		if f.Whole {
+			t.fact(f, "", unlimited)
+		} else {
+			t.fact(f, "", t.first)
+		}
 	}
 	t.foot(s)
 }

@@ -58,6 +58,8 @@ type Object struct {
 	Restarted bool `json:"restarted,omitempty"`
 	// NotJudged is the reason, or empty if the object is judged.
 	NotJudged string `json:"notJudged,omitempty"`
+	// Untested names the changed values of a judged object whose effect no run shows.
+	Untested []string `json:"untested,omitempty"`
 
 	// isWorkload is set only for an object that is added.
 	isWorkload bool
@@ -129,6 +131,9 @@ func Resolve(d *Diff) {
 				progress = true
 			}
 		}
+	}
+	for _, o := range d.Objects {
+		o.Untested = untestedOf(o)
 	}
 	for _, f := range d.Files {
 		f.resolve()

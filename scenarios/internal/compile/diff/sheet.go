@@ -92,41 +92,12 @@ func (d *Diff) Reservation() string {
 	switch {
 	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
 		return "a part of the change cannot be judged"
-	case len(settings(d, isValue))+len(settings(d, isLimit))+len(untested(d))+len(newWorkloads(d))+len(newSecretSources(d)) > 0:
+	case len(gapFacts(d))+len(newWorkloads(d))+len(newSecretSources(d)) > 0:
 		return "the application's new settings are not tested"
 	case slices.ContainsFunc(d.Objects, hasNewImage):
 		return "the drill passes, and assumes that the new images work"
 	}
 	return ""
-}
-
-func isLimit(f Field) bool { return isPermission(f.Path) }
-func isValue(f Field) bool { return !isLimit(f) }
-
-func settings(d *Diff, counts func(Field) bool) (all []string) {
-	for _, o := range d.Objects {
-		fields := slices.DeleteFunc(slices.Clone(o.Fields), func(f Field) bool { return !counts(f) })
-		if names := settingsOf(fields); len(names) > 0 && (isJudged(o) || o.NotJudged == ForApplication) {
-			all = appendNew(all, fmt.Sprintf("%s (%s)", o.Ref, format.Abridge(names)))
-		}
-	}
-	return all
-}
-
-// untested names the judged objects with changes whose harm no run can show.
-func untested(d *Diff) (all []string) {
-	for _, o := range d.Objects {
-		var names []string
-		for _, f := range o.Fields {
-			if isUntested(f) {
-				names = appendNew(names, nameOfUntested(f))
-			}
-		}
-		if len(names) > 0 && isJudged(o) {
-			all = appendNew(all, fmt.Sprintf("%s (%s)", o.Ref, format.Abridge(names)))
-		}
-	}
-	return all
 }
 
 // newWorkloads names the judged workloads that have no old version. All their settings are new.
@@ -174,9 +145,7 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 	add("images from another registry or owner, assumed to exist", movedImages(d))
 	add("new, and not tested with the real programs", newWorkloads(d))
 	add("new, and not tested with the real store, key or issuer", newSecretSources(d))
-	add("values that only the application reads", settings(d, isValue))
-	add("security settings whose effect on the application is not tested", settings(d, isLimit))
-	add("not tested with your programs and clients", untested(d))
+	facts = append(facts, gapFacts(d)...)
 	add("not judged, and only a version label differs", namesOf(unjudged(d.Objects), hasOnlyVersionLabels))
 	if hasSkipped(d) {
 		add(sheet.Hint, []string{"--download gets remote charts and bases, so that they can be judged"})
@@ -187,7 +156,8 @@ func (d *Diff) Summarize(s *sheet.Sheet) {
 		s.Status = sheet.Done
 	}
 	for i := range s.Notes {
-		if n := &s.Notes[i]; n.Code == string(CodeNotJudged) { // A terminal would shorten the warnings of one code to the first.
+		// A terminal shortens the warnings of one code to the first. That is right only beside a failure, which needs the room.
+		if n := &s.Notes[i]; n.Code == string(CodeNotJudged) && s.Status != sheet.Failed {
 			n.Code += " " + n.Text
 		}
 	}
@@ -221,7 +191,11 @@ func ObjectSection(d *Diff) sheet.Section {
 		if o.Restarted {
 			action += " and restarted"
 		}
-		s.Lines = append(s.Lines, sheet.Line{Text: fmt.Sprintf("%s: %s; %s", o.Ref, action, state(o.NotJudged)), Details: fieldLines(o)})
+		text := fmt.Sprintf("%s: %s; %s", o.Ref, action, state(o.NotJudged))
+		if len(o.Untested) > 0 {
+			text += "; not tested: " + format.Abridge(o.Untested)
+		}
+		s.Lines = append(s.Lines, sheet.Line{Text: text, Details: fieldLines(o)})
 	}
 	return s
 }

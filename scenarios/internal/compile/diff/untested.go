@@ -71,8 +71,11 @@ func isLower(old, present string) bool {
 
 var lastKeys = regexp.MustCompile(`((limits|\w+Probe|hostPath|nfs|tcpSocket|grpc)\.)?[\w-]+$`)
 
-// nameOfUntested returns a short name such as "limits.memory", with the new value.
+// nameOfUntested returns a short name such as "limits.memory", with the new value. It returns "" for other fields.
 func nameOfUntested(f Field) string {
+	if !isUntested(f) {
+		return ""
+	}
 	name := cmp.Or(foreignKeyOf(f), lastKeys.FindString(f.Path))
 	if f.New == "" {
 		return name + " " + f.Old + " is removed"
