@@ -1,6 +1,8 @@
 package manifests
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -29,8 +31,9 @@ func (k *known) addParts(old, present *inputs) (added bool) {
 			continue
 		}
 		added = true
+		mapped := present.keysOfOperators(both)
 		for _, user := range after {
-			if part := firstLacking(partsOf(needOf(m.Object, user)), had); part != "" {
+			if part := firstLacking(partsOf(needOf(m.Object, user)), slices.Concat(had, mapped)); part != "" {
 				reason := fmt.Sprintf("it now needs %s of %s, which is not in the manifests; check that it has that", part, m.Object)
 				k.doubts = append(k.doubts, doubt{refOf(user), reason})
 			}
@@ -38,6 +41,51 @@ func (k *known) addParts(old, present *inputs) (added bool) {
 	}
 	return added
 }
+
+// withOldParts gives the stub of an object that is already assumed all that both versions use, because it replaces the earlier stub.
+func (k *known) withOldParts(m reports.Missing, old, present *inputs) reports.Missing {
+	isAssumed := slices.ContainsFunc(k.existing, func(other reports.Missing) bool { return other.Object == m.Object })
+	if both := needOf(m.Object, objectsIn(slices.Concat(old.all(), present.all()))...); isAssumed && len(partsOf(both)) > 0 {
+		m.Stubs = reports.Stubs(both.Stubs())
+	}
+	return m
+}
+
+// mapsAllKeys reports whether workloads name keys of a Secret, and objects of operators have all of them.
+func (in *inputs) mapsAllKeys(secret reports.Ref) bool {
+	n := needOf(secret, objectsIn(in.all())...)
+	return len(partsOf(n)) > 0 && firstLacking(partsOf(n), in.keysOfOperators(n)) == ""
+}
+
+// keysOfOperators names the needed keys of a Secret that a custom object in its namespace has beside the Secret's name.
+func (in *inputs) keysOfOperators(n *needs.Need) (parts []string) {
+	for _, text := range in.customTextsIn(n.Object.GetNamespace()) {
+		has := func(word string) bool { return bytes.Contains(text, jsonOf(word)) }
+		for _, key := range n.Keys() {
+			if refOf(n.Object).Kind == api.Secrets.Kind && has(n.Object.GetName()) && has(key) {
+				parts = append(parts, keyPrefix+key)
+			}
+		}
+	}
+	return parts
+}
+
+// customTextsIn returns the JSON of the custom objects that may be in a namespace, also of those whose kinds are not served.
+func (in *inputs) customTextsIn(namespace string) (all [][]byte) {
+	for _, o := range objectsIn(in.all()) {
+		if api.ResourceOf(o).Custom && o.GetNamespace() == namespace {
+			all = append(all, jsonOf(o))
+		}
+	}
+	for _, o := range in.skipped {
+		if cmp.Or(fields(o.raw).at("metadata").text("namespace"), namespace) == namespace {
+			all = append(all, jsonOf(o.raw))
+		}
+	}
+	return all
+}
+
+const keyPrefix = "the key "
 
 // needOf returns nil if none of the users needs the object.
 func needOf(ref reports.Ref, users ...api.Object) *needs.Need {
@@ -54,7 +102,7 @@ func partsOf(n *needs.Need) (all []string) {
 		return nil
 	}
 	for _, key := range n.Keys() {
-		all = append(all, "the key "+key)
+		all = append(all, keyPrefix+key)
 	}
 	if service, isService := n.Object.(*corev1.Service); isService {
 		for _, p := range service.Spec.Ports {

@@ -28,7 +28,10 @@ func (v *Versions) excuseMissing(k *known, old *inputs, findings []reports.Findi
 		if excuse == "" {
 			continue
 		}
-		added = anyOf(added, k.addExisting(m))
+		added = anyOf(added, k.addExisting(k.withOldParts(m, old, v.present.in)))
+		if v.present.in.mapsAllKeys(m.Object) {
+			continue
+		}
 		for _, user := range m.NeededBy {
 			k.doubts = appendNew(k.doubts, doubt{user, excuse})
 		}

@@ -3,6 +3,7 @@ package manifests
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 )
 
@@ -28,4 +29,25 @@ func (from source) withResumed(old deployment, present source) (source, bool) {
 	}
 	_, _, err = readOld(from)
 	return from, err == nil
+}
+
+// dropSuspended removes the rows of objects that the present version lacks only because it suspends their unit. They stay if the
+// change also edits a file of that unit.
+func (r *comparer) dropSuspended(files editedFiles) {
+	for _, g := range r.old.groups {
+		if r.suspends(g.unit) && len(files.among(g.unit.Files)) == 0 {
+			isOfUnit := func(o *diff.Object) bool { return o.Action == diff.Dropped && slices.Contains(g.objects, o.Ref) }
+			r.Objects = slices.DeleteFunc(r.Objects, isOfUnit)
+		}
+	}
+}
+
+// suspends reports whether the present version suspends an old unit, or one above it. u may be nil.
+func (r *comparer) suspends(u *gitops.Unit) bool {
+	for ; u != nil; u = u.Parent {
+		if next := u.Among(r.present.units()); next != nil {
+			return next.IsSuspended()
+		}
+	}
+	return false
 }

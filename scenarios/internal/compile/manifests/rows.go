@@ -67,6 +67,9 @@ func (v *Versions) Rows(c *Change) *Rows {
 	r.causes = v.known.causes
 	r.Diff = &diff.Diff{From: v.earlier.name, Objects: r.compareUpgraded()}
 	r.mergeUnknownFields()
+	if v.HasOld() {
+		r.dropSuspended(editsBetween(*v.old, v.source, nil))
+	}
 	r.addUnblocked(v.earlier.edits)
 	r.addArrived()
 	r.addHandedOver()
@@ -140,6 +143,9 @@ func (r *comparer) explain(o *diff.Object) {
 	switch isTool := r.old.tools[o.Ref] || r.present.tools[o.Ref]; {
 	case skipped != nil && unitRef(skipped) == o.Ref && skipped.LacksParameters():
 		o.NotJudged = "its generator needs inputs from outside, such as clusters"
+		return
+	case skipped != nil && unitRef(skipped) == o.Ref && skipped.IsSuspended():
+		o.NotJudged = "it is suspended, so its objects stay as they are"
 		return
 	case skipped != nil && unitRef(skipped) == o.Ref:
 		o.NotJudged = sourceSkipped

@@ -1,0 +1,72 @@
+package drill
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestEachWorkloadWithAnUntestedSettingIsNamed(t *testing.T) {
+	t.Parallel()
+	var documents, names []string
+	for i := range 14 {
+		names = append(names, fmt.Sprintf("application-%c", 'a'+i))
+		documents = append(documents, with(shop, "web", names[i], "replicas: 3", "replicas: 1"))
+	}
+	old := strings.Join(documents, "\n---")
+	r := firstRunOf(t, plain(old), plain(with(old, "env: []", "securityContext: {readOnlyRootFilesystem: true}")), nil)
+	text := strings.Join(strings.Fields(textOf(t, r)), " ")
+	if want := "is not tested: readOnlyRootFilesystem; in " + strings.Join(names, ", "); !strings.Contains(text, want) {
+		t.Errorf("the result lacks %q:\n%s", want, text)
+	}
+}
+
+func TestARowNamesWhatIsNotTested(t *testing.T) {
+	t.Parallel()
+	present := with(shop, "web:1", "web:2", "env: []", "env: [{name: MODE, value: a}]", "replicas: 3", "replicas: 4")
+	r := drillChange(t, changeOfTrees(t, plain(shop), plain(present)), Options{Skip: withoutTrials})
+	if rows := r.Diff.Objects; len(rows) != 1 || !slices.Equal(rows[0].Untested, []string{"image", "MODE"}) {
+		t.Errorf("got %+v", rows[0])
+	}
+}
+
+func TestServicesMayGiveUpASharedAddress(t *testing.T) {
+	const balancer = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: NAME, namespace: default},
+  spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.1, selector: {app: web}, ports: [{port: PORT, targetPort: 8080}]}}`
+	shared := shop + with(balancer, "NAME", "a", "PORT", "80") + with(balancer, "NAME", "b", "PORT", "81")
+	without := plain(with(shared, "loadBalancerIP: 192.0.2.1, ", ""))
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "an address", old: plain(shared), present: without},
+		{name: "DHCP", old: plain(with(shared, "192.0.2.1", "0.0.0.0")), present: without},
+	})
+}
+
+func TestSuspendingAUnitDropsNoObject(t *testing.T) {
+	second := func(fields, text string) tree {
+		return withSecondUnit(withFlux(pruning, shop), "prune: true, targetNamespace: default"+fields, text)
+	}
+	edited := with(settings, "a: b", "a: c")
+	checkChanges(t, []changeCase{
+		{name: "reason", old: second("", settings), present: second(", suspend: true", settings), says: "its objects stay as they are"},
+		{name: "rows", old: second("", settings), present: second(", suspend: true", settings), says: "judged 0 of 1 changed object"},
+		{name: "edited", old: second("", settings), present: second(", suspend: true", edited), says: "configmap/default/settings"},
+	})
+}
+
+func TestAKeyThatAnOperatorMapsIsKnown(t *testing.T) {
+	const operator = `
+---
+{apiVersion: example.com/v1, kind: VaultSecret, metadata: {name: keys, namespace: default}, spec: {map: [{to: first}]}}`
+	const first = "{name: A, valueFrom: {secretKeyRef: {name: keys, key: first}}}"
+	old := with(shop, "env: []", "env: ["+first+"]") + operator
+	needing := with(old, first, first+", "+with(first, "A", "B", "first", "second"))
+	mapped := with(needing, "{to: first}", "{to: first}, {to: second}")
+	checkChanges(t, []changeCase{
+		{name: "mapped", old: plain(old), present: plain(mapped), says: "restarted: deployment/default/web"},
+		{name: "judged", old: plain(old), present: plain(mapped), says: "judged 1 of 2 changed objects"},
+		{name: "not mapped", old: plain(old), present: plain(needing), says: "judged 0 of 1 changed object"},
+	})
+}
