@@ -8,3 +8,16 @@ func SameObjects(files []string, o ManifestOptions, old OldVersion) bool {
 	run, err := runnerFor(o)
 	return err == nil && manifests.SameObjects(files, o, run, old)
 }
+
+// ChartSample has further values for the chart of ManifestOptions.
+type ChartSample = manifests.ChartSample
+
+// SampleOfChange returns values that turn on the parts of a chart that a change edits, and that are off by default.
+// It returns the zero value if there are none with which both versions can be read.
+func SampleOfChange(files []string, o ManifestOptions, old OldVersion) ChartSample {
+	run, err := runnerFor(o)
+	if err != nil {
+		return ChartSample{}
+	}
+	return manifests.SampleOfChange(files, o, run, old)
+}

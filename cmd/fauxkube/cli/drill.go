@@ -178,7 +178,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 		o.Batch.Head = batch.NewHead("drill", "", inputsOf([]job{first})+strings.Join(words[2+len(first.options.GetFlags):], " ")+operators.Fingerprint())
 	}
 	words = append(words, f.judgingWords()...)
-	if f.from.options != nil { // No flags name both versions.
+	if f.from.options != nil || f.sample.Values != "" { // No flags name both versions, or a sample.
 		words = []string{"fauxkube", "drill", "--from", f.from.name, "--seed", uintText(o.Seed)}
 		words = slices.Concat(words, f.download.words(), f.trialWords())
 	}

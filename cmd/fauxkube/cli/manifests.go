@@ -33,7 +33,9 @@ type manifestFlags struct {
 	values         []string
 	release        string
 	prune          string
-	allowEmpty     bool // Only a project's file sets it.
+	// Only a project's file sets these.
+	allowEmpty bool
+	sample     scenarios.ChartSample
 }
 
 func (m *manifestFlags) addOrigins(flags *pflag.FlagSet) {
@@ -258,6 +260,7 @@ const (
 func (m *manifestFlags) setDeployment(a *app, o *scenarios.ManifestOptions) {
 	if o.Prune = m.prune; len(m.charts) > 0 {
 		o.Chart, o.Values, o.Release, o.Helm = m.charts[0], m.values, m.release, chartRenderer(a)
+		o.Sample = m.sample
 	}
 }
 

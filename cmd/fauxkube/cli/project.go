@@ -141,9 +141,10 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 		}
 		outcomes = append(outcomes, o)
 	}
-	removed, failures := d.changes.judgeRemoved()
-	outcomes = append(outcomes, removed...)
-	problems = append(problems, failures...)
+	sampled, ofSamples := d.changes.drillSamples(ctx, outcomes)
+	removed, ofRemoved := d.changes.judgeRemoved()
+	outcomes = slices.Concat(outcomes, sampled, removed)
+	problems = slices.Concat(problems, ofSamples, ofRemoved)
 	var old *project.Project
 	if d.changes != nil {
 		old = d.changes.old
@@ -217,7 +218,7 @@ func targetFlags(p *project.Project, t *project.Target, given *drillFlags) *dril
 	}
 	f.namespace, f.createNamespaces, f.retry = t.Namespace, t.CreateNamespaces, t.Retry
 	f.cluster, f.nodes, f.kubernetes = p.Path(t.Cluster), count(t.Nodes), cmp.Or(given.kubernetes, versionFlag(t.Kubernetes))
-	f.allowEmpty = p.MayBeEmpty(t)
+	f.allowEmpty, f.sample = p.MayBeEmpty(t), t.Sample
 	f.externalControlPlane, f.csiDrivers = t.ExternalControlPlane, t.CSIDrivers
 	f.operators, f.strict = p.Path(t.Operators), given.strict || t.Strict
 	for _, entry := range t.Accept {

@@ -14,6 +14,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -75,6 +76,8 @@ type Target struct {
 
 	// Search is what the search for targets knows about this one.
 	Search Search `json:"-"`
+	// Sample is set only in a copy that turns on optional parts of the chart.
+	Sample scenarios.ChartSample `json:"-"`
 }
 
 // Acceptance allows one thing that would be a finding. It has one of Workload, Inactive, Unready, Deleted and Recreated.

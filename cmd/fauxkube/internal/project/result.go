@@ -42,8 +42,12 @@ type Outcome struct {
 	Drill  *drill.Result `json:"drill,omitempty"`
 	// Problem is the error that has ended or prevented the drill, or nil.
 	Problem *reports.Finding `json:"problem,omitempty"`
+	// Sample is YAML with the further values that turn on the edited parts of a chart, or empty.
+	Sample string `json:"sample,omitempty"`
 
 	levels Levels
+	// target is nil unless there is a sample.
+	target *Target
 }
 
 // NewResult joins the outcomes of the targets, which are in the order of the file, and applies the levels. old may be nil.
@@ -55,8 +59,10 @@ func NewResult(p, old *Project, from string, outcomes []*Outcome, edits Edits) *
 	}
 	for i, o := range outcomes {
 		o.levels = p.Levels
-		if i < len(p.Targets) { // Removed targets follow.
+		if i < len(p.Targets) { // Samples and removed targets follow.
 			o.levels = p.LevelsOf(&p.Targets[i])
+		} else if o.target != nil {
+			o.levels = p.LevelsOf(o.target)
 		}
 		if o.Drill != nil {
 			r.leveling.drill(o.levels, o)

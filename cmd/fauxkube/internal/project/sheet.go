@@ -90,6 +90,9 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 			s.Notes = append(s.Notes, sheet.Note{Code: string(f.Code), Text: f.String(), Warning: true, Place: f.Place.String()})
 		}
 	}
+	if o.Sample != "" && len(s.Findings) > 0 {
+		s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, sheet.Fact{Label: "sample values", Text: o.Sample, Command: true})
+	}
 	for _, kind := range o.Drill.Inactive {
 		if len(s.Findings) > 0 {
 			entry := fmt.Sprintf("- {inactive: %s, reason: %s}", kind, reasonPlaceholder)

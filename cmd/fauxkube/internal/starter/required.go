@@ -19,22 +19,21 @@ import (
 // A chart for others' use often requires values that its repository does not have. This file writes placeholders for them.
 
 const (
-	valuesFolder = ".fauxkube"
 	valuesHead   = "# The chart requires these values. Replace the placeholders with typical ones.\n"
 	mostRequired = 20
 )
 
 // fillRequired gives a chart that cannot be rendered a file of values. It keeps that only if the chart can then be read whole.
 func (d *discovery) fillRequired(c *candidate) {
-	file := path.Join(valuesFolder, strings.ReplaceAll(c.Name, "/", "-")+".yaml")
+	file := path.Join(project.ValuesFolder, strings.ReplaceAll(c.Name, "/", "-")+".yaml")
 	if c.Chart == "" || len(c.Values) > 0 || c.requiredKey(c.err) == nil || c.folder.tree.has(file) {
 		return
 	}
 	const forAll = 0o777
-	if os.Mkdir(valuesFolder, forAll) == nil {
-		defer func() { _ = os.Remove(valuesFolder) }() // It stays unless it is empty.
+	if os.Mkdir(project.ValuesFolder, forAll) == nil {
+		defer func() { _ = os.Remove(project.ValuesFolder) }() // It stays unless it is empty.
 	}
-	if info, err := os.Lstat(valuesFolder); err != nil || !info.IsDir() {
+	if info, err := os.Lstat(project.ValuesFolder); err != nil || !info.IsDir() {
 		return
 	}
 	filled, values := *c, &unstructured.Unstructured{}
@@ -104,5 +103,5 @@ func (c *contents) placeholderFiles() (all []string) {
 	for _, t := range c.targets {
 		all = append(all, t.Values...)
 	}
-	return slices.DeleteFunc(all, func(file string) bool { return path.Dir(file) != valuesFolder })
+	return slices.DeleteFunc(all, func(file string) bool { return path.Dir(file) != project.ValuesFolder })
 }

@@ -122,7 +122,7 @@ func (r *reader) chartRequest(o Options) ChartRequest {
 	request := ChartRequest{
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
 		KubeVersion: r.chartVersion(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
-		Objects: r.lookup, Placeholders: r.target != nil || len(r.variant.assumed) > 0,
+		Objects: r.lookup, Placeholders: r.target != nil || len(r.variant.assumed) > 0, Further: o.Sample.Values,
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		known := r.releases[key]

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
@@ -18,6 +19,9 @@ const mostSamples = 20
 // checkSamples returns an error if a change breaks a chart for those who set a usual value, such as tolerations, or turn something on.
 // A target with values of its own is one installation, so only those values count for it.
 func checkSamples(present, past source, edits []diff.Edit) error {
+	if len(present.options.Values) > 0 || present.options.Sample.Values != "" {
+		return nil
+	}
 	for _, sample := range samplesOf(present.options, edits) {
 		err := present.readWith(sample.Values)
 		if err == nil || flaws.IsOfEnvironment(err) || !isMistakeWith(sample.Kind, err) {
@@ -28,6 +32,37 @@ func checkSamples(present, past source, edits []diff.Edit) error {
 		}
 	}
 	return nil
+}
+
+// ChartSample has further values for a chart. Users know the type as scenarios.ChartSample.
+type ChartSample struct {
+	// Values is YAML. Paths name what it sets, such as ingress.enabled.
+	Values string
+	Paths  []string
+}
+
+// SampleOfChange returns values that turn on the edited parts of a chart, as far as both versions can be read with them.
+// It turns on nothing new, because that often needs further values, such as the parent of a route.
+func SampleOfChange(files []string, o Options, run Runner, old OldVersion) (joined ChartSample) {
+	o.ofChange = true
+	present, past := source{files, o, run}, source{run: run}
+	past.files, past.options = old.inputs(files, o)
+	var chosen []chartfiles.Sample
+	for _, sample := range samplesOf(o, old.Edits) {
+		values := chartfiles.Joined(append(slices.Clip(chosen), sample))
+		if sample.MayBeInUse && present.rendersWith(values) && past.rendersWith(values) {
+			chosen = append(chosen, sample)
+			joined = ChartSample{Values: values, Paths: append(joined.Paths, sample.Path)}
+		}
+	}
+	return joined
+}
+
+// rendersWith is false if the chart is left out.
+func (from source) rendersWith(values string) bool {
+	from.options.Sample = ChartSample{Values: values}
+	d, err := from.build()
+	return err == nil && d.in.given.chart != nil
 }
 
 // isMistakeWith is false for an error that may only mean that a sample is wrong or incomplete.
@@ -46,19 +81,25 @@ func isMistakeWith(kind chartfiles.SampleKind, err error) bool {
 }
 
 func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {
-	if o.Chart == "" || o.Helm == nil || len(o.Values) > 0 {
+	if o.Chart == "" || o.Helm == nil {
 		return nil
 	}
-	defaults := defaultsOf(o, edits)
+	if o.Read == nil {
+		o.Read = folders.Disk
+	}
+	defaults, chart := defaultsOf(o, edits), chartfiles.Open(o.Read, o.Chart)
 	for _, e := range edits {
 		if templateName(o.Chart, e.Path) != "" {
-			for _, sample := range defaults.SamplesOfTemplate(string(e.Old), string(e.Present)) {
+			for _, sample := range defaults.SamplesOfTemplate(chart, string(e.Old), string(e.Present)) {
 				all = appendNew(all, sample)
 			}
 		}
 	}
 	for _, sample := range defaults.SamplesOfSections() {
 		all = appendNew(all, sample)
+	}
+	if o.skipsRemote() && !o.downloads() { // The chart may read the default values of a dependency that it turns on.
+		all = slices.DeleteFunc(all, chart.IsForRemoteDependency)
 	}
 	return all[:min(len(all), mostSamples)]
 }
@@ -70,11 +111,7 @@ func defaultsOf(o Options, edits []diff.Edit) chartfiles.Defaults {
 			return chartfiles.ReadDefaults(e.Old, e.Present)
 		}
 	}
-	read := o.Read
-	if read == nil {
-		read = folders.Disk
-	}
-	text, _ := read(path) // It may be absent.
+	text, _ := o.Read(path) // It may be absent.
 	return chartfiles.ReadDefaults(text, text)
 }
 

@@ -19,55 +19,30 @@ type Branch struct {
 	start int
 }
 
-// EditedBranches returns the branches of a template that directly have a line which its old text lacks.
+// EditedBranches returns the branches of a template that directly have a new line, or that have lost one.
 // It returns none if the template cannot be parsed.
-func EditedBranches(old, present string) []Branch { return search(old, present).found }
+func EditedBranches(old, present string) []Branch {
+	return search(present, touchedLines(old, present)).found
+}
 
-func search(old, present string) branchSearch {
+func search(text string, edited map[int]bool) branchSearch {
 	const whole = "\x00"
 	tree := parse.New(whole)
 	tree.Mode = parse.SkipFuncCheck
 	trees := map[string]*parse.Tree{}
-	if _, err := tree.Parse(present, "", "", trees); err != nil {
+	if _, err := tree.Parse(text, "", "", trees); err != nil {
 		return branchSearch{}
 	}
-	s := branchSearch{text: present, edited: EditedLines(old, present)}
+	s := branchSearch{text: text, edited: edited}
 	for _, name := range slices.Sorted(maps.Keys(trees)) {
+		found := len(s.found) + len(s.conditions)
 		s.visit(trees[name].Root, name != whole)
+		if name != whole && len(s.found)+len(s.conditions) > found {
+			s.definitions = append(s.definitions, name)
+		}
 	}
 	slices.SortFunc(s.found, func(a, b Branch) int { return a.start - b.start })
 	return s
-}
-
-// EditedLines returns the numbers of the new lines, without comments and empty ones. A line is new if the old text lacks it, or has it
-// less often and never between the same neighbours.
-func EditedLines(old, present string) map[int]bool {
-	before, after := trimmedLines(old), trimmedLines(present)
-	surplus, existed, surroundings := map[string]int{}, map[string]bool{}, map[[3]string]bool{}
-	for i := 1; i < len(before)-1; i++ {
-		surplus[before[i]]--
-		existed[before[i]] = true
-		surroundings[[3]string(before[i-1:])] = true
-	}
-	for _, line := range after {
-		surplus[line]++
-	}
-	edited := map[int]bool{}
-	for i := 1; i < len(after)-1; i++ {
-		line := after[i]
-		isNew := !existed[line] || surplus[line] > 0 && !surroundings[[3]string(after[i-1:])]
-		edited[i] = isNew && line != "" && !strings.HasPrefix(line, "#")
-	}
-	return edited
-}
-
-// trimmedLines has each line at its number, and an empty one at each end.
-func trimmedLines(text string) []string {
-	lines := strings.Split("\n"+text+"\n", "\n")
-	for i, line := range lines {
-		lines[i] = strings.TrimSpace(line)
-	}
-	return lines
 }
 
 type branchSearch struct {
@@ -76,6 +51,8 @@ type branchSearch struct {
 	found  []Branch
 	// conditions are those that are edited, or that decide about an edited branch.
 	conditions []string
+	// definitions are the names of the edited ones.
+	definitions []string
 }
 
 // chainedElse matches an action such as "else if". The parser makes it a branch, but the text has no place for its start.

@@ -63,20 +63,6 @@ func (c *Chart) Place(template, kind, name string) reports.Place {
 	return reports.Place{}
 }
 
-// DefinesPrefix reports whether the chart's own files define a template whose name has a prefix.
-func (c *Chart) DefinesPrefix(prefix string) bool {
-	definition := regexp.MustCompile(`\bdefine\s+"` + regexp.QuoteMeta(prefix))
-	return c.hasBelow(filepath.Join(c.path, "templates"), definition)
-}
-
-func (c *Chart) hasBelow(path string, text *regexp.Regexp) bool {
-	names, isFolder := folders.List(c.read, path)
-	if !isFolder {
-		return c.file(path) != nil && text.Match(c.file(path).text)
-	}
-	return slices.ContainsFunc(names, func(name string) bool { return c.hasBelow(filepath.Join(path, name), text) })
-}
-
 func (c *Chart) file(path string) *file {
 	f, known := c.files[path]
 	if known {

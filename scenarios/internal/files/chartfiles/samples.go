@@ -1,6 +1,8 @@
 package chartfiles
 
 import (
+	"cmp"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,6 +55,10 @@ type Sample struct {
 	// Values is one line of YAML. It also turns on the sections that contain the value. Switches does only that, and may be empty.
 	Values, Switches string
 	Kind             SampleKind
+	// Path names the value, as in ingress.enabled.
+	Path string
+	// MayBeInUse says that the value is valid, and that the old version has all the switches that it turns on.
+	MayBeInUse bool
 }
 
 // Defaults are a chart's own values in two versions.
@@ -74,9 +80,11 @@ func rootOf(text []byte) *yaml.Node {
 	return document.Content[0]
 }
 
-// SamplesOfTemplate returns the values that turn on the edited parts of a template.
-func (d Defaults) SamplesOfTemplate(old, present string) (all []Sample) {
-	for _, match := range valuePath.FindAllStringSubmatch(strings.Join(search(old, present).conditions, "\n"), -1) {
+// SamplesOfTemplate returns the values that turn on the edited parts of a template of a chart.
+func (d Defaults) SamplesOfTemplate(c *Chart, old, present string) (all []Sample) {
+	s := search(present, touchedLines(old, present))
+	conditions := slices.Concat(s.conditions, c.conditionsOfCalls(s.definitions))
+	for _, match := range valuePath.FindAllStringSubmatch(strings.Join(conditions, "\n"), -1) {
 		if sample, found := d.sampleAt(strings.Split(match[1], ".")); found && !slices.Contains(all, sample) {
 			all = append(all, sample)
 		}
@@ -133,10 +141,13 @@ func (d Defaults) sampleAt(path []string) (s Sample, found bool) {
 	if known := samples[path[len(path)-1]]; known != "" && known[0] == s.Values[0] {
 		s = Sample{Values: known, Kind: Usual}
 	}
+	s.Path = strings.Join(path, ".")
+	s.MayBeInUse = s.Kind == Usual || s.Kind == OldSwitch
 	for i, key := range slices.Backward(path) {
 		var switches []string
-		if key != sectionSwitch && isFalse(nodeAt(d.present, append(slices.Clone(path[:i]), sectionSwitch))) {
+		if beside := append(slices.Clone(path[:i]), sectionSwitch); key != sectionSwitch && isFalse(nodeAt(d.present, beside)) {
 			switches = append(switches, sectionSwitch+": true")
+			s.MayBeInUse = s.MayBeInUse && nodeAt(d.old, beside) != nil
 		}
 		s.Values = mappingOf(append(slices.Clone(switches), key+": "+s.Values))
 		if s.Switches != "" {
@@ -166,4 +177,42 @@ func nodeAt(node *yaml.Node, path []string) *yaml.Node {
 		}
 	}
 	return nil
+}
+
+// IsForRemoteDependency reports whether a sample sets a value of a dependency that comes from a repository of charts.
+func (c *Chart) IsForRemoteDependency(s Sample) bool {
+	var head struct {
+		Dependencies []struct{ Name, Alias, Repository string }
+	}
+	if f := c.file(filepath.Join(c.path, "Chart.yaml")); f != nil {
+		_ = yaml.Unmarshal(f.text, &head) // helm reports a broken file.
+	}
+	key, _, _ := strings.Cut(s.Path, ".")
+	for _, d := range head.Dependencies {
+		if cmp.Or(d.Alias, d.Name) == key {
+			return d.Repository != "" && !strings.HasPrefix(d.Repository, "file://")
+		}
+	}
+	return false
+}
+
+// Joined returns one line of YAML with the values of several samples.
+func Joined(samples []Sample) string {
+	root := &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle}
+	for _, s := range samples {
+		addEntries(root, rootOf([]byte(s.Values)))
+	}
+	text, _ := yaml.Marshal(root) // Its nodes come from YAML.
+	return strings.Join(strings.Fields(string(text)), " ")
+}
+
+func addEntries(mapping, further *yaml.Node) {
+	for i := 0; i+1 < len(further.Content); i += 2 {
+		switch known := nodeAt(mapping, []string{further.Content[i].Value}); {
+		case known == nil:
+			mapping.Content = append(mapping.Content, further.Content[i:i+2]...)
+		case known.Kind == yaml.MappingNode:
+			addEntries(known, further.Content[i+1])
+		}
+	}
 }
