@@ -25,6 +25,8 @@ type demand struct {
 	what, scope string
 	// purpose is not empty if objects with the same purpose can share it.
 	purpose string
+	// exception may continue the text of the mistake.
+	exception string
 }
 
 // rivals returns the objects that newly ask for what another one has.
@@ -56,7 +58,7 @@ func (d Search) rivals() (all []Mistake) {
 			if !second.isNew {
 				first, second = second, first
 			}
-			text := "asks for " + key.what + ", as " + refs.Title(first.ref) + " does; only one of them can have it"
+			text := "asks for " + key.what + ", as " + refs.Title(first.ref) + " does; only one of them can have it" + wanted.exception
 			all = append(all, Mistake{Object: second.ref, Others: []reports.Ref{second.ref, first.ref}, Text: text})
 			break
 		}
@@ -92,8 +94,18 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 			what := fmt.Sprintf("the port %d/%s of the address %s", p.Port, p.Protocol, address)
 			all = append(all, demand{what: what, scope: api.Deref(s.Spec.LoadBalancerClass, "")})
 		}
+		all = append(all, sharedAddress(s, address))
 	}
 	return all
+}
+
+// sharedAddress follows sharingOK in MetalLB's allocator. Services of which none has a key may belong to another load balancer.
+func sharedAddress(s *corev1.Service, address netip.Addr) demand {
+	return demand{
+		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""),
+		purpose:   "key " + cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"]),
+		exception: ", unless both have the same annotation metallb.io/allow-shared-ip",
+	}
 }
 
 // demandedPaths takes the annotations for a scope, because they may divide the requests, as those of a canary do.
