@@ -47,9 +47,9 @@ func addMissing(places reports.Places, objects []reports.Ref, place reports.Plac
 func locatorOf(p *plan, hasBegun func(id string) bool) *refs.Locator {
 	s := p.scenario
 	if !manifests.IsFile(s.File) {
-		return &refs.Locator{Objects: s.Places, Changed: s.Changed}
+		return &refs.Locator{Objects: s.Places, Changed: s.Changed, Fields: s.ChangedFields}
 	}
-	l := &refs.Locator{Objects: reports.Places{}, Parts: placesOfParts(p), Changed: s.Changed}
+	l := &refs.Locator{Objects: reports.Places{}, Parts: placesOfParts(p), Changed: s.Changed, Fields: s.ChangedFields}
 	l.Setting = func(field string) reports.Place { return variation.PlaceOfSetting(s, field) }
 	maps.Copy(l.Objects, s.Places)
 	files := manifestFiles{scenario: s, origins: map[string]*kustomize.Origins{}}

@@ -12,12 +12,11 @@ func SameObjects(files []string, o ManifestOptions, old OldVersion) bool {
 // ChartSample has further values for the chart of ManifestOptions.
 type ChartSample = manifests.ChartSample
 
-// SampleOfChange returns values that turn on the parts of a chart that a change edits, and that are off by default.
-// It returns the zero value if there are none with which both versions can be read.
-func SampleOfChange(files []string, o ManifestOptions, old OldVersion) ChartSample {
+// SamplesOfChange returns a few sets of values. Each turns on a part of a chart that a change edits, and that is off by default.
+func SamplesOfChange(files []string, o ManifestOptions, old OldVersion) []ChartSample {
 	run, err := runnerFor(o)
 	if err != nil {
-		return ChartSample{}
+		return nil
 	}
-	return manifests.SampleOfChange(files, o, run, old)
+	return manifests.SamplesOfChange(files, o, run, old)
 }

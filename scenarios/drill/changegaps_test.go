@@ -31,15 +31,20 @@ func TestARowNamesWhatIsNotTested(t *testing.T) {
 	}
 }
 
-func TestServicesMayGiveUpASharedAddress(t *testing.T) {
+func TestServicesThatShareAnAddress(t *testing.T) {
 	const balancer = `
 ---
 {apiVersion: v1, kind: Service, metadata: {name: NAME, namespace: default},
   spec: {type: LoadBalancer, loadBalancerIP: 192.0.2.1, selector: {app: web}, ports: [{port: PORT, targetPort: 8080}]}}`
 	shared := shop + with(balancer, "NAME", "a", "PORT", "80") + with(balancer, "NAME", "b", "PORT", "81")
 	without := plain(with(shared, "loadBalancerIP: 192.0.2.1, ", ""))
+	const key = "namespace: default, annotations: {metallb.io/allow-shared-ip: web}},\n"
+	keyed, second := shop+with(balancer, "NAME", "a", "PORT", "80", "namespace: default},\n", key), with(balancer, "NAME", "b", "PORT", "81")
 	checkFirstRuns(t, nil, []changeCase{
-		{name: "an address", old: plain(shared), present: without},
+		{name: "the same key", old: plain(keyed), present: plain(keyed + with(second, "namespace: default},\n", key))},
+		{name: "one key", old: plain(keyed), present: plain(keyed + second), says: "unless both have the same annotation"},
+		{name: "no key", old: plain(shop), present: plain(shared)},
+		{name: "given up", old: plain(shared), present: without},
 		{name: "DHCP", old: plain(with(shared, "192.0.2.1", "0.0.0.0")), present: without},
 	})
 }
@@ -52,7 +57,7 @@ func TestSuspendingAUnitDropsNoObject(t *testing.T) {
 	checkChanges(t, []changeCase{
 		{name: "reason", old: second("", settings), present: second(", suspend: true", settings), says: "its objects stay as they are"},
 		{name: "rows", old: second("", settings), present: second(", suspend: true", settings), says: "judged 0 of 1 changed object"},
-		{name: "edited", old: second("", settings), present: second(", suspend: true", edited), says: "configmap/default/settings"},
+		{name: "edited", old: second("", settings), present: second(", suspend: true", edited), says: "its unit is suspended"},
 	})
 }
 
@@ -67,6 +72,7 @@ func TestAKeyThatAnOperatorMapsIsKnown(t *testing.T) {
 	checkChanges(t, []changeCase{
 		{name: "mapped", old: plain(old), present: plain(mapped), says: "restarted: deployment/default/web"},
 		{name: "judged", old: plain(old), present: plain(mapped), says: "judged 1 of 2 changed objects"},
+		{name: "named before", old: plain(old), present: plain(with(needing, "key: second", "key: to")), says: "judged 0 of 1 changed"},
 		{name: "not mapped", old: plain(old), present: plain(needing), says: "judged 0 of 1 changed object"},
 	})
 }

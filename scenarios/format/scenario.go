@@ -3,6 +3,7 @@ package format
 import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // APIVersion and Kind are what a scenario file says it is.
@@ -54,6 +55,8 @@ type Scenario struct {
 	Places reports.Places `json:"-"`
 	// Changed are the objects that differ from an old version. Findings point at them before others.
 	Changed []reports.Ref `json:"-"`
+	// ChangedFields has more exact places for those of charts.
+	ChangedFields refs.FieldPlaces `json:"-"`
 }
 
 // Metadata names a scenario.

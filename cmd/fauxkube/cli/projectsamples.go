@@ -12,31 +12,26 @@ import (
 
 // drillSamples drills charts again, with values that turn on their edited parts. plain are the outcomes of the targets. c may be nil.
 func (c *targetChanges) drillSamples(ctx context.Context, plain []*project.Outcome) (all []*project.Outcome, problems []error) {
-	for i, without := range plain {
-		if c == nil || ctx.Err() != nil {
-			break
+	for i := 0; c != nil && i < len(plain) && ctx.Err() == nil; i++ {
+		for _, t := range c.withSamples(&c.project.Targets[i], plain[i]) {
+			o, err := c.drillTarget(batch.InStage(ctx, t.Name+" with sample values"), t)
+			if o.Unchanged {
+				continue
+			}
+			o.SetSampled(t, plain[i])
+			all = append(all, o)
+			if err != nil {
+				o.Problem = new(findingOf(err))
+				problems = append(problems, fmt.Errorf("target %s: %w", o.Name, err))
+			}
 		}
-		t := c.withSample(&c.project.Targets[i], without)
-		if t == nil {
-			continue
-		}
-		o, err := c.drillTarget(batch.InStage(ctx, t.Name+" with sample values"), t)
-		if o.Unchanged {
-			continue
-		}
-		o.SetSampled(t, without)
-		if err != nil {
-			o.Problem = new(findingOf(err))
-			problems = append(problems, fmt.Errorf("target %s: %w", o.Name, err))
-		}
-		all = append(all, o)
 	}
 	return all, problems
 }
 
-// withSample returns nil if the target needs no sample, or if there is none.
-func (c *targetChanges) withSample(t *project.Target, plain *project.Outcome) *project.Target {
-	if !c.project.NeedsSample(t, plain) {
+// withSamples returns a copy of a target for each of its samples.
+func (c *targetChanges) withSamples(t *project.Target, plain *project.Outcome) (all []*project.Target) {
+	if !c.project.TakesSamples(t, plain) {
 		return nil
 	}
 	f := targetFlags(c.project, t, c.flags)
@@ -45,11 +40,10 @@ func (c *targetChanges) withSample(t *project.Target, plain *project.Outcome) *p
 	if err != nil {
 		return nil
 	}
-	sample := scenarios.SampleOfChange(f.manifests, o, f.from.old())
-	if sample.Values == "" {
-		return nil
+	for _, sample := range scenarios.SamplesOfChange(f.manifests, o, f.from.old()) {
+		sampled := t.WithSample(sample)
+		c.linked[sampled] = c.linked[t]
+		all = append(all, sampled)
 	}
-	sampled := t.WithSample(sample)
-	c.linked[sampled] = c.linked[t]
-	return sampled
+	return all
 }

@@ -1,6 +1,7 @@
 package refs
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,6 +19,8 @@ type Locator struct {
 	Setting func(field string) reports.Place
 	// Changed are the objects of a change. They are blamed before those that have stayed the same.
 	Changed []reports.Ref
+	// Fields has more exact places for some of them.
+	Fields FieldPlaces
 	// Store shows who owns an object. It may be nil.
 	Store *cluster.Store
 }
@@ -52,7 +55,7 @@ func (l *Locator) Blame(f *reports.Finding, first ...reports.Ref) {
 		written = append(written, l.written(ref, mostOwners))
 	}
 	for _, ref := range append(l.changedAmong(written), written...) {
-		add(l.Objects[ref], Title(ref))
+		add(cmp.Or(l.Fields.namedBy(f, ref), l.Objects[ref]), Title(ref))
 	}
 	add(l.Parts[Part{Source: f.Source, ID: f.Subject}], "the "+string(f.Source))
 	if f.Cause != nil {

@@ -15,17 +15,13 @@ import (
 // ValuesFolder has the placeholders that init writes for the required values of charts.
 const ValuesFolder = ".fauxkube"
 
-// NeedsSample reports whether a target is a chart without values of its own, whose outcome may leave an edit unjudged.
-func (p *Project) NeedsSample(t *Target, o *Outcome) bool {
+// TakesSamples reports whether a target is a chart without values of its own, and has not failed already.
+func (p *Project) TakesSamples(t *Target, o *Outcome) bool {
 	hasOwnValues := slices.ContainsFunc(t.Values, func(file string) bool { return path.Dir(file) != ValuesFolder })
 	if p.Discover == nil || t.Chart == "" || t.Cluster != "" || hasOwnValues || slices.Contains(p.Discover.Except, t.Chart) {
 		return false
 	}
-	if o.Drill == nil {
-		return o.Unchanged
-	}
-	isUnjudged := func(f *drill.ChangedFile) bool { return f.NotJudged != "" }
-	return !o.Drill.Failed() && o.Drill.Diff != nil && slices.ContainsFunc(o.Drill.Diff.Files, isUnjudged)
+	return o.Unchanged || o.Drill != nil && !o.Drill.Failed()
 }
 
 // WithSample returns a copy of a target that has further values.

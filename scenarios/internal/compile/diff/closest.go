@@ -4,57 +4,92 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
+
+// helm does not say which line has caused a field. This file looks for the edited line that has the field's key or values.
 
 var (
-	wordIn  = regexp.MustCompile(`[\w.-]+`)
-	lastKey = regexp.MustCompile(`([\w.-]+)\]$|(\w+)$`)
+	wordIn   = regexp.MustCompile(`\w+([.-]\w+)*`)
+	elements = regexp.MustCompile(`\[.*?\]`)
+	lastKey  = regexp.MustCompile(`([\w.-]+)\]$|(\w+)$`)
 )
 
-// Closest returns the edit whose changed lines have the most keys and values of an object's changed fields.
-// It returns none unless exactly one has the most.
-func Closest(edits []Edit, o *Object) (closest []Edit) {
-	words, best := wordsOfFields(o), 0
+// PlacesOfFields returns the changed fields of an object for which one edit has more of their words in a line than all others.
+func PlacesOfFields(o *Object, edits []Edit) (all []refs.FieldPlace) {
+	var lines []changedLine
 	for _, e := range edits {
-		changed := changedWords(e)
-		score := len(slices.DeleteFunc(slices.Clone(words), func(word string) bool { return !changed[word] }))
-		if score > best {
-			closest, best = []Edit{e}, score
-		} else if score == best {
-			closest = nil
-		}
+		lines = append(lines, changedLines(e)...)
 	}
-	return closest
-}
-
-func wordsOfFields(o *Object) (words []string) {
 	for _, f := range o.Fields {
-		if isVersionLabel(f.Path) {
-			continue
+		key := wordIn.FindAllString(lastKey.FindString(f.Path), -1)
+		values := wordIn.FindAllString(f.New, -1)
+		place := closest(lines, slices.Concat(key, values, wordIn.FindAllString(f.Old, -1)))
+		if place.File != "" && !isVersionLabel(f.Path) {
+			all = append(all, refs.FieldPlace{Words: append(values, unusualKeys(f.Path)...), Place: place})
 		}
-		words = append(words, wordIn.FindAllString(lastKey.FindString(f.Path)+" "+f.Old+" "+f.New, -1)...)
 	}
-	slices.Sort(words)
-	return slices.Compact(words)
+	return all
 }
 
-// changedWords returns those of the lines that one text has more often than the other.
-func changedWords(e Edit) map[string]bool {
+// unusualKeys leaves out the keys that most paths have.
+func unusualKeys(path string) []string {
+	isUsual := func(key string) bool {
+		return slices.Contains([]string{"spec", "template", "metadata", "containers"}, key)
+	}
+	return slices.DeleteFunc(strings.Split(elements.ReplaceAllString(path, ""), "."), isUsual)
+}
+
+// closest returns the first line with most of the words. It returns the zero value if another file has as good a line.
+func closest(lines []changedLine, words []string) (place reports.Place) {
+	best, isShared := 0, false
+	for _, line := range lines {
+		score := len(slices.DeleteFunc(slices.Clone(line.words), func(word string) bool { return !slices.Contains(words, word) }))
+		if score > best {
+			place, best, isShared = line.place, score, false
+		} else if score == best && line.place.File != place.File {
+			isShared = true
+		}
+	}
+	if isShared {
+		return reports.Place{}
+	}
+	return place
+}
+
+// changedLine is a line that one text of an edit has more often than the other.
+type changedLine struct {
+	place reports.Place
+	words []string
+}
+
+// changedLines returns the new lines before the removed ones, which are placed at the first difference.
+func changedLines(e Edit) (all []changedLine) {
+	old, present := strings.Split(string(e.Old), "\n"), strings.Split(string(e.Present), "\n")
 	surplus := map[string]int{}
-	for line := range strings.Lines(string(e.Old)) {
-		surplus[strings.TrimSpace(line)]--
+	for _, line := range old {
+		surplus[line]--
 	}
-	for line := range strings.Lines(string(e.Present)) {
-		surplus[strings.TrimSpace(line)]++
+	for _, line := range present {
+		surplus[line]++
 	}
-	words := map[string]bool{}
-	for line, count := range surplus {
-		if count == 0 || strings.HasPrefix(line, "#") {
-			continue
-		}
-		for _, word := range wordIn.FindAllString(line, -1) {
-			words[word] = true
+	add := func(text string, line int) {
+		if e.Present != nil && !strings.HasPrefix(strings.TrimSpace(text), "#") {
+			all = append(all, changedLine{place: reports.Place{File: e.Path, Line: line}, words: wordIn.FindAllString(text, -1)})
 		}
 	}
-	return words
+	first := Line(e)
+	for i, line := range present {
+		if surplus[line] > 0 && i+1 >= first {
+			add(line, i+1)
+		}
+	}
+	for _, line := range old {
+		if surplus[line] < 0 {
+			add(line, first)
+		}
+	}
+	return all
 }

@@ -75,7 +75,7 @@ type File struct {
 
 	// through are the rows that the file may have changed.
 	through []*Object
-	// isTemplate says that it belongs to a given chart. unrendered are then the edited lines that no target is known to render.
+	// isTemplate says that it is a template or has values of a given chart. unrendered are then the edited lines that no target is known to render.
 	isTemplate bool
 	unrendered []int
 }
@@ -162,7 +162,7 @@ func describeLines(lines []int) string {
 	return "lines " + format.Abridge(numbers)
 }
 
-// SetUnrendered gives the row of a chart's template the edited lines that are not known to be rendered.
+// SetUnrendered gives the row of a chart's template or values the edited lines that are not known to be rendered.
 func SetUnrendered(f *File, lines []int) {
 	f.isTemplate = true
 	f.unrendered = lines

@@ -105,11 +105,11 @@ func TestChangesWhoseHarmNoRunShows(t *testing.T) {
 		{"Ingress", "spec: {ingressClassName: a}", "spec: {ingressClassName: b}", "ingressClassName: b"},
 	} {
 		d := &Diff{Objects: Compare([]Document{document(t, c.kind, c.old)}, []Document{document(t, c.kind, c.present)})}
-		var want []string
+		want := ""
 		if c.want != "" {
-			want = []string{d.Objects[0].Ref.String() + " (" + c.want + ")"}
+			want = d.Objects[0].Ref.String() + " (" + c.want + ")"
 		}
-		if got := untested(d); !slices.Equal(got, want) {
+		if got := (gap{nameOf: nameOfUntested}).describe(d); got != want {
 			t.Errorf("%s to %s: got %q, want %q", c.old, c.present, got, want)
 		}
 	}

@@ -2,7 +2,6 @@ package manifests
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -31,7 +30,7 @@ func (k *known) addParts(old, present *inputs) (added bool) {
 			continue
 		}
 		added = true
-		mapped := present.keysOfOperators(both)
+		mapped := present.newKeysOfOperator(both, old)
 		for _, user := range after {
 			if part := firstLacking(partsOf(needOf(m.Object, user)), slices.Concat(had, mapped)); part != "" {
 				reason := fmt.Sprintf("it now needs %s of %s, which is not in the manifests; check that it has that", part, m.Object)
@@ -51,38 +50,27 @@ func (k *known) withOldParts(m reports.Missing, old, present *inputs) reports.Mi
 	return m
 }
 
-// mapsAllKeys reports whether workloads name keys of a Secret, and objects of operators have all of them.
-func (in *inputs) mapsAllKeys(secret reports.Ref) bool {
-	n := needOf(secret, objectsIn(in.all())...)
-	return len(partsOf(n)) > 0 && firstLacking(partsOf(n), in.keysOfOperators(n)) == ""
+// mapsNewKeys reports whether workloads need further keys of a Secret, and the change adds all of them to its operator's object.
+func (in *inputs) mapsNewKeys(secret reports.Ref, old *inputs) bool {
+	had, wanted := partsOf(needOf(secret, objectsIn(old.all())...)), needOf(secret, objectsIn(in.all())...)
+	mapped := in.newKeysOfOperator(wanted, old)
+	return len(mapped) > 0 && firstLacking(partsOf(wanted), slices.Concat(had, mapped)) == ""
 }
 
-// keysOfOperators names the needed keys of a Secret that a custom object in its namespace has beside the Secret's name.
-func (in *inputs) keysOfOperators(n *needs.Need) (parts []string) {
-	for _, text := range in.customTextsIn(n.Object.GetNamespace()) {
-		has := func(word string) bool { return bytes.Contains(text, jsonOf(word)) }
-		for _, key := range n.Keys() {
-			if refOf(n.Object).Kind == api.Secrets.Kind && has(n.Object.GetName()) && has(key) {
-				parts = append(parts, keyPrefix+key)
-			}
+// newKeysOfOperator names the needed keys of a Secret that only this version has in the object of an unknown operator. n may be nil.
+func (in *inputs) newKeysOfOperator(n *needs.Need, old *inputs) (parts []string) {
+	if n == nil {
+		return nil
+	}
+	for _, key := range n.Keys() {
+		names := func(s skippedObject) bool {
+			return s.mayFill(refOf(n.Object)) && bytes.Contains(jsonOf(s.raw), jsonOf(key))
+		}
+		if slices.ContainsFunc(in.skipped, names) && !slices.ContainsFunc(old.skipped, names) {
+			parts = append(parts, keyPrefix+key)
 		}
 	}
 	return parts
-}
-
-// customTextsIn returns the JSON of the custom objects that may be in a namespace, also of those whose kinds are not served.
-func (in *inputs) customTextsIn(namespace string) (all [][]byte) {
-	for _, o := range objectsIn(in.all()) {
-		if api.ResourceOf(o).Custom && o.GetNamespace() == namespace {
-			all = append(all, jsonOf(o))
-		}
-	}
-	for _, o := range in.skipped {
-		if cmp.Or(fields(o.raw).at("metadata").text("namespace"), namespace) == namespace {
-			all = append(all, jsonOf(o.raw))
-		}
-	}
-	return all
 }
 
 const keyPrefix = "the key "

@@ -76,7 +76,9 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	c.Unready, c.deployed = v.known.unready, forward.last.in
 	c.Endangered = old.in.endangeredBy(forward.last.in)
 	c.doubts = slices.Concat(v.known.doubts, forward.last.in.doubts, old.in.doubts, v.doubtsAboutReplaced(c.Removed), v.doubtsAboutMakers())
-	c.Scenario.Places = placesOfChange(c.Scenario.Places, v.Rows(c))
+	rows := v.Rows(c)
+	c.Scenario.Places = placesOfChange(c.Scenario.Places, rows)
+	c.Scenario.ChangedFields = rows.fields
 	c.Scenario.Changed = slices.Concat(c.Changed, c.Removed)
 	c.Scenario.AddNote(old.in.repairedNotes(forward.last.in)...)
 	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)

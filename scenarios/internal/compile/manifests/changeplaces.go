@@ -87,17 +87,23 @@ func lineOfEntry(data []byte, path string) int {
 
 var templateLine = regexp.MustCompile(`(/templates/[^\s:"]+):(\d+)`)
 
-// lastEditedLine returns the innermost of the lines in an error of helm that is edited, or the zero value.
-func lastEditedLine(e *format.Error, edits []diff.Edit) (place reports.Place) {
+// lastEditedLine returns the innermost of the lines in an error of helm that is edited, or else the innermost in an edited file.
+// It returns the zero value if there is none.
+func lastEditedLine(e *format.Error, edits []diff.Edit) reports.Place {
+	var edited, inEditedFile reports.Place
 	for _, match := range templateLine.FindAllStringSubmatch(e.What, -1) { //wording:allow It only finds a place to show.
 		file := folders.Resolve(filepath.Join(e.File, match[1]))
 		line, _ := strconv.Atoi(match[2]) // It has only digits.
 		i := slices.IndexFunc(edits, func(edit diff.Edit) bool { return folders.Resolve(edit.Path) == file })
-		if i >= 0 && chartfiles.EditedLines(string(edits[i].Old), string(edits[i].Present))[line] {
-			place = reports.Place{File: edits[i].Path, Line: line}
+		if i < 0 {
+			continue
+		}
+		inEditedFile = reports.Place{File: edits[i].Path, Line: line}
+		if chartfiles.EditedLines(string(edits[i].Old), string(edits[i].Present))[line] {
+			edited = inEditedFile
 		}
 	}
-	return place
+	return cmp.Or(edited, inEditedFile)
 }
 
 // causingEdit returns the only edit, or the only one in the folders that kustomize names. It returns the zero value if a mistake is

@@ -57,6 +57,8 @@ type chart struct {
 	removed []api.Object
 	// notRun names the hooks for other events.
 	notRun []string
+	// otherHooks are their kinds and names.
+	otherHooks []reports.Ref
 	// files is nil until the first template is read.
 	files *chartfiles.Chart
 }
@@ -219,6 +221,7 @@ func (r *reader) decodeDocument(path string, d chartDocument) (objects []kubectl
 	events, isHook := h.list(helmHook)
 	if isHook && (c.withoutHooks || !slices.Contains(events, c.preEvent()) && !slices.Contains(events, c.postEvent())) {
 		c.notRun = append(c.notRun, fmt.Sprintf("%s %s (%s)", strings.ToLower(h.Kind), h.Metadata.Name, strings.Join(events, ", ")))
+		c.otherHooks = append(c.otherHooks, reports.Ref{Kind: h.Kind, Name: h.Metadata.Name})
 		return nil, true
 	}
 	r.defineFromDump(&h)

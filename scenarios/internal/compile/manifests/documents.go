@@ -25,8 +25,9 @@ type givenInputs struct {
 	builtFrom map[reports.Ref]string
 	// chart is nil unless a ChartRenderer has rendered a given chart.
 	chart *renderedChart
-	// lackedLibrary is the skipped dependency for whose templates the chart is left out, or empty.
-	lackedLibrary string
+	// isChartLeftOut says that the chart fails without its dependencies. lackedLibrary is one whose template it misses, or empty.
+	isChartLeftOut bool
+	lackedLibrary  string
 	// isRead ends the record of files.
 	isRead bool
 }

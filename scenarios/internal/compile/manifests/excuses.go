@@ -29,7 +29,7 @@ func (v *Versions) excuseMissing(k *known, old *inputs, findings []reports.Findi
 			continue
 		}
 		added = anyOf(added, k.addExisting(k.withOldParts(m, old, v.present.in)))
-		if v.present.in.mapsAllKeys(m.Object) {
+		if v.present.in.mapsNewKeys(m.Object, old) {
 			continue
 		}
 		for _, user := range m.NeededBy {
@@ -97,10 +97,13 @@ func isClassOfPlatform(ref reports.Ref) bool {
 
 // mayBeFilled reports whether a Secret has the name of an object of an unknown operator for secrets, which then decides its keys.
 func (in *inputs) mayBeFilled(ref reports.Ref) bool {
-	return ref.Kind == api.Secrets.Kind && slices.ContainsFunc(in.skipped, func(s skippedObject) bool {
-		meta := fields(s.raw).at("metadata")
-		return isForSecrets(s.kind.Kind) && meta.text("name") == ref.Name && cmp.Or(meta.text("namespace"), ref.Namespace) == ref.Namespace
-	})
+	return slices.ContainsFunc(in.skipped, func(s skippedObject) bool { return s.mayFill(ref) })
+}
+
+func (s skippedObject) mayFill(ref reports.Ref) bool {
+	meta := fields(s.raw).at("metadata")
+	isNamesake := meta.text("name") == ref.Name && cmp.Or(meta.text("namespace"), ref.Namespace) == ref.Namespace
+	return ref.Kind == api.Secrets.Kind && isForSecrets(s.kind.Kind) && isNamesake
 }
 
 // mayTakeOver reports whether only this version has an object of an unknown operator for secrets that has or names a Secret.

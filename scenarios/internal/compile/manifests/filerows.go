@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // addFiles adds the rows of the changed files that a version has read. patches has the places where kustomizations may edit an object.
@@ -20,6 +21,7 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 		written[file] = append(written[file], d.Ref)
 	}
 	origins := map[*diff.Object][]diff.Edit{}
+	r.fields = references.FieldPlaces{}
 	for _, e := range edits {
 		for _, o := range r.addFile(e, written[folders.Resolve(e.Path)]) {
 			isKnown := slices.ContainsFunc(origins[o], func(other diff.Edit) bool { return other.Path == e.Path })
@@ -29,8 +31,13 @@ func (r *comparer) addFiles(edits []diff.Edit, patches map[reports.Ref][]reports
 		}
 	}
 	for _, o := range r.Objects {
-		if o.NotJudged != reasonGenerated {
-			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), likelyEdits(o, origins[o]))
+		if o.NotJudged == reasonGenerated {
+			continue
+		}
+		if isTemplate(o.Place.File) || filepath.Base(o.Place.File) == "Chart.yaml" {
+			r.placeInChart(o, origins[o])
+		} else {
+			o.Place = changedPlace(append([]reports.Place{o.Place}, patches[o.Ref]...), origins[o])
 		}
 	}
 	for _, o := range r.Objects {
@@ -51,22 +58,24 @@ var (
 	isTemplate   = regexp.MustCompile(`(^|[/\\])templates[/\\]`).MatchString
 )
 
-// likelyEdits chooses among several edits that may have changed an object of a chart. If it returns none, the template is the place.
+// placeInChart chooses among the edits that may have changed an object of a chart. If none stands out, its template stays the place.
 // The chart's own version changes along with everything, so it counts only if it is in a field that cannot change.
-func likelyEdits(o *diff.Object, edits []diff.Edit) []diff.Edit {
+func (r *comparer) placeInChart(o *diff.Object, edits []diff.Edit) {
 	isOnlyVersion := func(e diff.Edit) bool {
 		return isChartFile(e) && bytes.Equal(appVersionIn(e.Old), appVersionIn(e.Present)) && !diff.HasImmutableVersion(o)
 	}
 	isOwn := func(e diff.Edit) bool { return folders.Resolve(e.Path) == folders.Resolve(o.Place.File) }
-	switch others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion); {
-	case !isTemplate(o.Place.File), len(others) == 0:
-		return edits
-	case len(others) == 1:
-		return others
+	others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion)
+	fields := diff.PlacesOfFields(o, others)
+	r.fields[o.Ref] = fields
+	switch {
+	case len(others) == 0:
+		o.Place = changedPlace([]reports.Place{o.Place}, edits)
 	case slices.ContainsFunc(others, isOwn):
-		return nil
-	default:
-		return diff.Closest(others, o)
+	case len(fields) > 0 && !slices.ContainsFunc(fields, func(f references.FieldPlace) bool { return f.Place.File != fields[0].Place.File }):
+		o.Place = fields[0].Place
+	case len(others) == 1:
+		o.Place = changedPlace([]reports.Place{o.Place}, others)
 	}
 }
 
@@ -111,6 +120,9 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		return rows
 	}
 	if reason := whySkipped(readers); mayConfigure && reason != "" && chart.templateName(path) == "" {
+		if r.present.given.isChartLeftOut {
+			reason = "its chart cannot be rendered, because a dependency " + diff.IsSkipped
+		}
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: reason})
 		return rows
 	}
@@ -124,7 +136,9 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		alone.NotJudged = "it drops a missing or unreadable file, which was already left out of the old version here"
 	}
 	if name := chart.templateName(path); name != "" {
-		diff.SetUnrendered(alone, chart.unrendered(name, e))
+		diff.SetUnrendered(alone, chart.unrendered(name, e, r.old.given.chart))
+	} else if chart.hasValuesIn(path) && e.Old != nil {
+		diff.SetUnrendered(alone, chart.unread(e))
 	}
 	r.Files = append(r.Files, alone)
 	return rows

@@ -87,13 +87,16 @@ func (r *reader) render(o Options) ([]byte, error) {
 		return rendered.Manifests, err
 	})
 	if r.leavesOutChart(request, o, err) {
+		r.given.isChartLeftOut = true
 		r.given.lackedLibrary = lackedLibrary(request, r.scenario.Read, err)
 		return nil, nil
 	}
 	if err != nil {
 		return nil, explainLackedTemplate(request, err)
 	}
-	r.given.chart = &renderedChart{request: request, render: o.Helm, searched: map[string][]int{}}
+	r.given.chart = &renderedChart{
+		request: request, render: o.Helm, manifests: rendered.Manifests, read: r.scenario.Read, searched: map[string][]int{},
+	}
 	key := api.Key(request.Namespace, rendered.Release)
 	if r.releases[key] != nil {
 		r.chart.operation = upgrading

@@ -31,13 +31,22 @@ func (from source) withResumed(old deployment, present source) (source, bool) {
 	return from, err == nil
 }
 
-// dropSuspended removes the rows of objects that the present version lacks only because it suspends their unit. They stay if the
-// change also edits a file of that unit.
+// dropSuspended removes the rows of objects that the present version lacks only because it suspends their unit. If the change also
+// edits files of that unit, they stay as changed ones.
 func (r *comparer) dropSuspended(files editedFiles) {
 	for _, g := range r.old.groups {
-		if r.suspends(g.unit) && len(files.among(g.unit.Files)) == 0 {
-			isOfUnit := func(o *diff.Object) bool { return o.Action == diff.Dropped && slices.Contains(g.objects, o.Ref) }
+		if !r.suspends(g.unit) {
+			continue
+		}
+		isOfUnit := func(o *diff.Object) bool { return o.Action == diff.Dropped && slices.Contains(g.objects, o.Ref) }
+		if len(files.among(g.unit.Files)) == 0 {
 			r.Objects = slices.DeleteFunc(r.Objects, isOfUnit)
+		}
+		for _, o := range r.Objects {
+			if isOfUnit(o) {
+				o.Action = diff.Changed
+				r.present.doubts = append(r.present.doubts, doubt{o.Ref, "its unit is suspended, so edits of its files are not applied"})
+			}
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
+	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 const sourceSkipped = "its source " + diff.IsSkipped
@@ -38,6 +39,8 @@ type Rows struct {
 	Simulated []*diff.Object
 	// Secrets has the Secret that an object of an add-on stands for.
 	Secrets map[reports.Ref]reports.Ref
+
+	fields references.FieldPlaces
 }
 
 // comparer makes the rows.

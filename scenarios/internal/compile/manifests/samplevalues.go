@@ -41,21 +41,54 @@ type ChartSample struct {
 	Paths  []string
 }
 
-// SampleOfChange returns values that turn on the edited parts of a chart, as far as both versions can be read with them.
-// It turns on nothing new, because that often needs further values, such as the parent of a route.
-func SampleOfChange(files []string, o Options, run Runner, old OldVersion) (joined ChartSample) {
+// mostDrilled limits the samples of a chart that are drilled.
+const mostDrilled = 4
+
+// SamplesOfChange returns values that each turn on an edited part of a chart, and with which both versions can be read.
+// They turn on nothing new, because that often needs further values, such as the parent of a route.
+func SamplesOfChange(files []string, o Options, run Runner, old OldVersion) (all []ChartSample) {
 	o.ofChange = true
 	present, past := source{files, o, run}, source{run: run}
 	past.files, past.options = old.inputs(files, o)
-	var chosen []chartfiles.Sample
-	for _, sample := range samplesOf(o, old.Edits) {
-		values := chartfiles.Joined(append(slices.Clip(chosen), sample))
-		if sample.MayBeInUse && present.rendersWith(values) && past.rendersWith(values) {
-			chosen = append(chosen, sample)
-			joined = ChartSample{Values: values, Paths: append(joined.Paths, sample.Path)}
+	candidates := widestSetups(setupsOf(o, old.Edits))
+	for _, needed := range candidates[:min(len(candidates), mostSamples)] {
+		sample := ChartSample{Values: chartfiles.Joined(needed)}
+		for _, one := range needed {
+			sample.Paths = append(sample.Paths, one.Path)
+		}
+		if len(all) < mostDrilled && present.rendersWith(sample.Values) && past.rendersWith(sample.Values) {
+			all = append(all, sample)
 		}
 	}
-	return joined
+	return all
+}
+
+// widestSetups returns the samples of each setup that may be in use, unless another one has them too. Usual values without a switch are
+// independent of each other, and so become one setup.
+func widestSetups(setups []chartfiles.Setup) (all [][]chartfiles.Sample) {
+	var usual []chartfiles.Sample
+	for _, s := range setups {
+		var needed []chartfiles.Sample
+		for _, one := range s.Needed {
+			if one.MayBeInUse && one.Kind == chartfiles.Usual && one.Switches == "" && len(s.Needed) == 1 {
+				usual = appendNew(usual, one)
+			} else if one.MayBeInUse {
+				needed = appendNew(needed, one)
+			}
+		}
+		all = addWidest(all, needed)
+	}
+	return addWidest(all, usual)
+}
+
+func addWidest(all [][]chartfiles.Sample, next []chartfiles.Sample) [][]chartfiles.Sample {
+	covers := func(wide, narrow []chartfiles.Sample) bool {
+		return !slices.ContainsFunc(narrow, func(s chartfiles.Sample) bool { return !slices.Contains(wide, s) })
+	}
+	if len(next) == 0 || slices.ContainsFunc(all, func(known []chartfiles.Sample) bool { return covers(known, next) }) {
+		return all
+	}
+	return append(slices.DeleteFunc(all, func(known []chartfiles.Sample) bool { return covers(next, known) }), next)
 }
 
 // rendersWith is false if the chart is left out.
@@ -81,6 +114,15 @@ func isMistakeWith(kind chartfiles.SampleKind, err error) bool {
 }
 
 func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {
+	for _, s := range setupsOf(o, edits) {
+		for _, sample := range slices.Concat(s.Needed, s.Others) {
+			all = appendNew(all, sample)
+		}
+	}
+	return all[:min(len(all), mostSamples)]
+}
+
+func setupsOf(o Options, edits []diff.Edit) (all []chartfiles.Setup) {
 	if o.Chart == "" || o.Helm == nil {
 		return nil
 	}
@@ -90,18 +132,17 @@ func samplesOf(o Options, edits []diff.Edit) (all []chartfiles.Sample) {
 	defaults, chart := defaultsOf(o, edits), chartfiles.Open(o.Read, o.Chart)
 	for _, e := range edits {
 		if templateName(o.Chart, e.Path) != "" {
-			for _, sample := range defaults.SamplesOfTemplate(chart, string(e.Old), string(e.Present)) {
-				all = appendNew(all, sample)
-			}
+			all = append(all, defaults.SetupsOfTemplate(chart, string(e.Old), string(e.Present))...)
 		}
 	}
-	for _, sample := range defaults.SamplesOfSections() {
-		all = appendNew(all, sample)
+	all = append(all, defaults.SetupsOfValues(chart)...)
+	for i := range all {
+		if s := &all[i]; o.skipsRemote() && !o.downloads() { // The chart may read the default values of a dependency that it turns on.
+			s.Needed = slices.DeleteFunc(s.Needed, chart.IsForRemoteDependency)
+			s.Others = slices.DeleteFunc(s.Others, chart.IsForRemoteDependency)
+		}
 	}
-	if o.skipsRemote() && !o.downloads() { // The chart may read the default values of a dependency that it turns on.
-		all = slices.DeleteFunc(all, chart.IsForRemoteDependency)
-	}
-	return all[:min(len(all), mostSamples)]
+	return all
 }
 
 func defaultsOf(o Options, edits []diff.Edit) chartfiles.Defaults {

@@ -36,7 +36,7 @@ func (p *previous) ownObjects(next *inputs) map[reports.Ref]bool {
 // manifest for the object that is not deployed there, or if it adds a Service whose name begins that of the missing one.
 func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 	p := v.previous
-	if in.isNamedLikeNewWorkload(missing, v) {
+	if in.isNamedLikeNewWorkload(missing, v) || in.isOfOwnTemplates(missing, p) {
 		return true
 	}
 	wasNeeded := func(n *needs.Need) bool { return refOf(n.Object) == missing }
@@ -54,6 +54,21 @@ func (in *inputs) isMeantAsOwn(missing reports.Ref, v variant) bool {
 	}
 	isMisnamed := !slices.ContainsFunc(in.sync.skippedUnits(), isSource) && slices.ContainsFunc(objectsIn(in.all()), isNewService)
 	return isMisnamed || slices.ContainsFunc(v.edits, addsManifestOf(missing))
+}
+
+// isOfOwnTemplates reports whether the given chart had a missing object, or has it as a hook that does not run. Its skipped
+// dependencies must be the same as before, and the object must not be named after one of them. p may be nil.
+func (in *inputs) isOfOwnTemplates(missing reports.Ref, p *previous) bool {
+	if p == nil || in.given.chart == nil || p.last.given.chart == nil || len(in.given.leftOut)+len(in.units()) > 0 {
+		return false
+	}
+	skipped := in.given.chart.request.Without
+	isNamedAfter := func(dependency string) bool { return strings.Contains(missing.Name, dependency) }
+	if !slices.Equal(skipped, p.last.given.chart.request.Without) || slices.ContainsFunc(skipped, isNamedAfter) {
+		return false
+	}
+	isHook := slices.Contains(in.chart.otherHooks, reports.Ref{Kind: missing.Kind, Name: missing.Name})
+	return isHook || refSet(p.last.chart.objects)[missing]
 }
 
 // isNamedLikeNewWorkload reports whether a missing Service or account has the name of a workload that the change adds, and no skipped

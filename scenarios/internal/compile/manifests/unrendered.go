@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"bytes"
 	"path/filepath"
 	"slices"
 
@@ -18,7 +19,10 @@ const mostBranches = 60
 type renderedChart struct {
 	request ChartRequest
 	render  ChartRenderer
-	// searched has the results of unrendered, and branches counts those that it has searched.
+	// manifests is the result, and read reads the files of its version.
+	manifests []byte
+	read      folders.Read
+	// searched has the results of unrendered and unread, and branches counts those that it has searched.
 	searched map[string][]int
 	branches int
 }
@@ -40,8 +44,8 @@ func templateName(chart, path string) string {
 	return filepath.Join("templates", name)
 }
 
-// unrendered returns the first edited line of each branch of a template that is not known to be rendered.
-func (c *renderedChart) unrendered(name string, e diff.Edit) []int {
+// unrendered returns a line for each edited or removed branch of a template that is not known to be rendered. old may be nil.
+func (c *renderedChart) unrendered(name string, e diff.Edit, old *renderedChart) []int {
 	if lines, isKnown := c.searched[name]; isKnown {
 		return slices.Clone(lines)
 	}
@@ -49,8 +53,47 @@ func (c *renderedChart) unrendered(name string, e diff.Edit) []int {
 	for _, b := range c.unreached(name, e) {
 		lines = append(lines, b.Line)
 	}
+	if old != nil && len(lines) == 0 {
+		for _, b := range old.unreached(name, diff.Edit{Old: e.Present, Present: e.Old}) {
+			lines = appendNew(lines, chartfiles.LineAfterEdit(string(e.Old), string(e.Present), b.Line))
+		}
+	}
 	c.searched[name] = lines
 	return slices.Clone(lines)
+}
+
+// hasValuesIn reports whether a path is that of the chart's own values, or of further ones. c may be nil.
+func (c *renderedChart) hasValuesIn(path string) bool {
+	isIt := func(file string) bool { return folders.Resolve(file) == path }
+	return c != nil && (isIt(c.defaultsFile()) || slices.ContainsFunc(c.request.Values, isIt))
+}
+
+func (c *renderedChart) defaultsFile() string { return filepath.Join(c.request.Chart, "values.yaml") }
+
+// unread returns the line of each edited value that is not known to matter. One does if the chart differs with its old value.
+func (c *renderedChart) unread(e diff.Edit) []int {
+	if lines, isKnown := c.searched[e.Path]; isKnown {
+		return slices.Clone(lines)
+	}
+	var lines []int
+	var defaults []byte
+	if folders.Resolve(e.Path) != folders.Resolve(c.defaultsFile()) {
+		defaults, _ = c.read(c.defaultsFile()) // A chart need not have any.
+	}
+	for i, key := range chartfiles.EditedKeys(e.Old, e.Present) {
+		if i >= chartfiles.MostKeys || !c.differsWith(key.Undone(defaults)) {
+			lines = appendNew(lines, key.Line)
+		}
+	}
+	c.searched[e.Path] = lines
+	return slices.Clone(lines)
+}
+
+func (c *renderedChart) differsWith(values string) bool {
+	request := c.request
+	request.Further = chartfiles.Joined([]chartfiles.Sample{{Values: values}, {Values: request.Further}})
+	other, err := c.render(request)
+	return err != nil || !bytes.Equal(other.Manifests, c.manifests)
 }
 
 func (c *renderedChart) unreached(name string, e diff.Edit) []chartfiles.Branch {

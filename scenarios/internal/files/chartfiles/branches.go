@@ -1,6 +1,8 @@
 package chartfiles
 
 import (
+	"cmp"
+	"iter"
 	"maps"
 	"regexp"
 	"slices"
@@ -19,69 +21,64 @@ type Branch struct {
 	start int
 }
 
-// EditedBranches returns the branches of a template that directly have a new line, or that have lost one.
+// EditedBranches returns the branches of a template that directly have a line which its old text lacks, or such a condition.
 // It returns none if the template cannot be parsed.
 func EditedBranches(old, present string) []Branch {
-	return search(present, touchedLines(old, present)).found
-}
-
-func search(text string, edited map[int]bool) branchSearch {
-	const whole = "\x00"
-	tree := parse.New(whole)
-	tree.Mode = parse.SkipFuncCheck
-	trees := map[string]*parse.Tree{}
-	if _, err := tree.Parse(text, "", "", trees); err != nil {
-		return branchSearch{}
-	}
-	s := branchSearch{text: text, edited: edited}
-	for _, name := range slices.Sorted(maps.Keys(trees)) {
-		found := len(s.found) + len(s.conditions)
-		s.visit(trees[name].Root, name != whole)
-		if name != whole && len(s.found)+len(s.conditions) > found {
-			s.definitions = append(s.definitions, name)
-		}
+	s := branchSearch{editedText: editedText{text: present, edited: EditedLines(old, present)}}
+	for name, root := range definitionsIn(present) {
+		s.visit(root, name != "", 0)
 	}
 	slices.SortFunc(s.found, func(a, b Branch) int { return a.start - b.start })
-	return s
+	return s.found
+}
+
+// definitionsIn yields the templates that a text defines, by name. That of the text itself is empty. It yields none for a syntax error.
+func definitionsIn(text string) iter.Seq2[string, *parse.ListNode] {
+	return func(yield func(string, *parse.ListNode) bool) {
+		tree := parse.New("")
+		tree.Mode = parse.SkipFuncCheck
+		trees := map[string]*parse.Tree{}
+		if _, err := tree.Parse(text, "", "", trees); err != nil {
+			return
+		}
+		for _, name := range slices.Sorted(maps.Keys(trees)) {
+			if !yield(name, trees[name].Root) {
+				return
+			}
+		}
+	}
+}
+
+// editedText is a template with the numbers of its edited lines.
+type editedText struct {
+	text   string
+	edited map[int]bool
 }
 
 type branchSearch struct {
-	text   string
-	edited map[int]bool
-	found  []Branch
-	// conditions are those that are edited, or that decide about an edited branch.
-	conditions []string
-	// definitions are the names of the edited ones.
-	definitions []string
+	editedText
+	found []Branch
 }
 
 // chainedElse matches an action such as "else if". The parser makes it a branch, but the text has no place for its start.
 var chainedElse = regexp.MustCompile(`^\{\{-?\s*else\b`)
 
-func (s *branchSearch) visit(list *parse.ListNode, isBranch bool) {
+// visit takes the line of the branch's condition if that is edited, or 0.
+func (s *branchSearch) visit(list *parse.ListNode, isBranch bool, condition int) {
 	if list == nil || len(list.Nodes) == 0 {
 		return
 	}
 	first := 0
 	for _, node := range list.Nodes {
-		if first == 0 {
-			first = s.editedLineOf(node)
-		}
+		first = cmp.Or(first, s.editedLineOf(node))
 		if branches := branchesOf(node); branches != nil {
-			s.visitBoth(branches)
+			s.visit(branches.List, true, s.editedLineOf(node))
+			s.visit(branches.ElseList, true, 0)
 		}
 	}
+	first = cmp.Or(first, condition)
 	if start := s.startOf(list.Nodes[0]); isBranch && first > 0 && !chainedElse.MatchString(s.text[start:]) {
 		s.found = append(s.found, Branch{Line: first, start: start})
-	}
-}
-
-func (s *branchSearch) visitBoth(branches *parse.BranchNode) {
-	found := len(s.found) + len(s.conditions)
-	s.visit(branches.List, true)
-	s.visit(branches.ElseList, true)
-	if len(s.found)+len(s.conditions) > found || s.editedLineOf(branches) > 0 {
-		s.conditions = append(s.conditions, branches.Pipe.String())
 	}
 }
 
@@ -105,7 +102,7 @@ func (s *branchSearch) startOf(node parse.Node) int {
 }
 
 // editedLineOf returns the first edited line of a text, or the line of an action if that is edited, or 0.
-func (s *branchSearch) editedLineOf(node parse.Node) int {
+func (s editedText) editedLineOf(node parse.Node) int {
 	first := 1 + strings.Count(s.text[:node.Position()], "\n")
 	content := "action"
 	if text, isText := node.(*parse.TextNode); isText {

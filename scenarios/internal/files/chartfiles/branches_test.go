@@ -17,7 +17,6 @@ b: 1
 c: 1
 {{- else }}
 d: 1
-h: 1
 {{- end }}
 {{- with .Off }}
 {{- print "e: 1" }}
@@ -41,16 +40,14 @@ f: 1
 		from, to string
 		want     []int
 	}{
-		{": 1", ": 2", []int{5, 7, 11, 17}},
+		{": 1", ": 2", []int{5, 7, 10, 16}},
 		{"a: 1", "a: 2", nil},
 		{"b: 1", "b: 2", nil},
 		{"c: 1", "c: 1\n# comment", nil},
-		{"if .Off", "if not .On", nil},
+		{"if .Off", "if not .On", []int{4}},
 		{"c: 1", "c: 1\nb: 1", []int{6}},
 		{"f: 1", "f: 2", nil},
-		{"d: 1\nh: 1", "d: 1", []int{7}},
-		{"h: 1", "# h: 1", []int{7}},
-		{"a: 1\n", "", nil},
+		{"with .Off", "with .Of", []int{9}},
 	} {
 		present := strings.ReplaceAll(old, c.from, c.to)
 		branches, err := Unreached(present, EditedBranches(old, present), render)

@@ -39,36 +39,13 @@ func trimmedLines(text string) []string {
 
 func hasContent(trimmed string) bool { return trimmed != "" && !strings.HasPrefix(trimmed, "#") }
 
-// touchedLines is EditedLines, with the neighbours of lines that are removed without a replacement.
-func touchedLines(old, present string) map[int]bool {
-	touched, removed := EditedLines(old, present), EditedLines(present, old)
-	lines := trimmedLines(present)
-	var neighbours []int
-	for _, op := range difflib.NewMatcherWithJunk(trimmedLines(old), lines, false, nil).GetOpCodes() {
-		if op.Tag != 'e' && hasAny(removed, op.I1, op.I2) && !hasAny(touched, op.J1, op.J2) {
-			neighbours = append(neighbours, nearestContent(lines, op.J1-1, -1), nearestContent(lines, op.J2, 1))
+// LineAfterEdit returns the line of the present text that is in the place of an old one.
+func LineAfterEdit(old, present string, line int) int {
+	after := trimmedLines(present)
+	for _, op := range difflib.NewMatcherWithJunk(trimmedLines(old), after, false, nil).GetOpCodes() {
+		if line < op.I2 {
+			return max(1, min(op.J1+line-op.I1, max(op.J1, op.J2-1), len(after)-2))
 		}
 	}
-	for _, line := range neighbours {
-		touched[line] = true
-	}
-	return touched
-}
-
-// hasAny looks at the lines from first to end, without end.
-func hasAny(lines map[int]bool, first, end int) bool {
-	for line := first; line < end; line++ {
-		if lines[line] {
-			return true
-		}
-	}
-	return false
-}
-
-// nearestContent returns a number outside of the lines if there is none in that direction.
-func nearestContent(lines []string, from, step int) int {
-	for from >= 0 && from < len(lines) && !hasContent(lines[from]) {
-		from += step
-	}
-	return from
+	return 1
 }

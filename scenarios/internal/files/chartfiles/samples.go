@@ -80,20 +80,57 @@ func rootOf(text []byte) *yaml.Node {
 	return document.Content[0]
 }
 
-// SamplesOfTemplate returns the values that turn on the edited parts of a template of a chart.
-func (d Defaults) SamplesOfTemplate(c *Chart, old, present string) (all []Sample) {
-	s := search(present, touchedLines(old, present))
-	conditions := slices.Concat(s.conditions, c.conditionsOfCalls(s.definitions))
-	for _, match := range valuePath.FindAllStringSubmatch(strings.Join(conditions, "\n"), -1) {
-		if sample, found := d.sampleAt(strings.Split(match[1], ".")); found && !slices.Contains(all, sample) {
+// Setup has the samples that are needed together to reach one edit. Others are those of the remaining conditions on the way.
+type Setup struct{ Needed, Others []Sample }
+
+// SetupsOfTemplate returns one for each edited part of a template of a chart, also for those that are removed.
+func (d Defaults) SetupsOfTemplate(c *Chart, old, present string) []Setup {
+	added := editedText{text: present, edited: EditedLines(old, present)}
+	removed := editedText{text: old, edited: EditedLines(present, old)}
+	return d.setupsOf(c.fromFiles(slices.Concat(added.ways(), removed.ways())))
+}
+
+// SetupsOfValues returns one for each part of a chart that reads an edited default.
+func (d Defaults) SetupsOfValues(c *Chart) (all []Setup) {
+	for _, sample := range d.samplesOfSections() {
+		all = append(all, Setup{Needed: []Sample{sample}})
+	}
+	keys := editedKeys(Key{old: d.old, present: d.present})
+	for _, k := range keys[:min(len(keys), MostKeys)] {
+		all = append(all, d.setupsOf(c.fromFiles(c.waysTo(k.reading())))...)
+	}
+	return all
+}
+
+// MostKeys limits the edited keys of a file that are followed.
+const MostKeys = 20
+
+func (d Defaults) setupsOf(ways []way) (all []Setup) {
+	for _, w := range ways {
+		var s Setup
+		for _, c := range w.conditions {
+			if c.needsValue {
+				s.Needed = append(s.Needed, d.samplesIn(c.text)...)
+			} else {
+				s.Others = append(s.Others, d.samplesIn(c.text)...)
+			}
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+func (d Defaults) samplesIn(pipeline string) (all []Sample) {
+	for _, match := range valuePath.FindAllStringSubmatch(pipeline, -1) {
+		if sample, found := d.sampleAt(strings.Split(match[1], ".")); found {
 			all = append(all, sample)
 		}
 	}
 	return all
 }
 
-// SamplesOfSections returns the values that turn on the sections whose defaults are edited.
-func (d Defaults) SamplesOfSections() (all []Sample) {
+// samplesOfSections returns the values that turn on the sections whose defaults are edited.
+func (d Defaults) samplesOfSections() (all []Sample) {
 	var visit func(path []string, node *yaml.Node) (isEdited bool)
 	visit = func(path []string, node *yaml.Node) bool {
 		isEdited := d.edited[node.Line]
@@ -124,7 +161,7 @@ func isFalse(node *yaml.Node) bool {
 
 // sampleAt finds none unless the default is empty or false.
 func (d Defaults) sampleAt(path []string) (s Sample, found bool) {
-	switch byDefault := nodeAt(d.present, path); {
+	switch byDefault := cmp.Or(nodeAt(d.present, path), nodeAt(d.old, path)); {
 	case byDefault == nil || len(byDefault.Content) > 0:
 		return s, false
 	case byDefault.Kind == yaml.MappingNode:

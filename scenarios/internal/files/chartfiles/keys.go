@@ -1,0 +1,96 @@
+package chartfiles
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// Key is an edited value in a file of values. A list is one value.
+type Key struct {
+	path []string
+	// Line is in the present text. For a removed key, it is that of the nearest key around it.
+	Line int
+	// old and present are nil where the key is absent.
+	old, present *yaml.Node
+}
+
+// EditedKeys returns the keys whose values differ, except for new ones that are empty or false.
+func EditedKeys(old, present []byte) []Key {
+	return editedKeys(Key{Line: 1, old: rootOf(old), present: rootOf(present)})
+}
+
+func editedKeys(k Key) (all []Key) {
+	if !isMapping(k.old) && !isMapping(k.present) || isScalar(k.old) || isScalar(k.present) {
+		if textOf(k.old) == textOf(k.present) || k.old == nil && isOff(k.present) || len(k.path) == 0 {
+			return nil
+		}
+		return []Key{k}
+	}
+	var seen []string
+	for _, mapping := range []*yaml.Node{k.present, k.old} {
+		for i := 0; isMapping(mapping) && i+1 < len(mapping.Content); i += 2 {
+			if name := mapping.Content[i]; !slices.Contains(seen, name.Value) {
+				seen = append(seen, name.Value)
+				all = append(all, editedKeys(k.child(name, mapping == k.present))...)
+			}
+		}
+	}
+	return all
+}
+
+func (k Key) child(name *yaml.Node, isPresent bool) Key {
+	below := func(mapping *yaml.Node) *yaml.Node {
+		return nodeAt(cmp.Or(mapping, &yaml.Node{}), []string{name.Value})
+	}
+	child := Key{path: append(slices.Clip(k.path), name.Value), Line: k.Line, old: below(k.old), present: below(k.present)}
+	if isPresent {
+		child.Line = name.Line
+	}
+	return child
+}
+
+func isMapping(node *yaml.Node) bool { return node != nil && node.Kind == yaml.MappingNode }
+func isScalar(node *yaml.Node) bool  { return node != nil && node.Kind == yaml.ScalarNode }
+
+func isOff(node *yaml.Node) bool {
+	return len(node.Content) == 0 && (node.Value == "" || node.Tag == "!!null") || isFalse(node)
+}
+
+// textOf returns a value as JSON. It is null for nil, and for what helm would refuse.
+func textOf(node *yaml.Node) string {
+	var value unstructured.Unstructured
+	wrapper := yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{{Kind: yaml.ScalarNode, Value: "value"}, node}}
+	if node == nil || wrapper.Decode(&value.Object) != nil {
+		return "null"
+	}
+	data, err := json.Marshal(value.Object["value"])
+	if err != nil {
+		return "null"
+	}
+	return string(data)
+}
+
+// Undone returns YAML that gives the key its old value. If it had none, that is the one of defaults, which is a values.yaml or nil.
+func (k Key) Undone(defaults []byte) string {
+	text := textOf(cmp.Or(k.old, nodeAt(rootOf(defaults), k.path)))
+	for _, name := range slices.Backward(k.path) {
+		text = "{" + strconv.Quote(name) + ": " + text + "}"
+	}
+	return text
+}
+
+// reading matches the lines of templates that read the key, or a whole section with it.
+func (k Key) reading() *regexp.Regexp {
+	var paths []string
+	for i := range k.path {
+		paths = append(paths, regexp.QuoteMeta(strings.Join(k.path[:i+1], ".")))
+	}
+	return regexp.MustCompile(`\.Values\.(` + strings.Join(paths, "|") + `)($|[^\w.])`)
+}
