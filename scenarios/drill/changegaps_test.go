@@ -39,7 +39,8 @@ func TestServicesThatShareAnAddress(t *testing.T) {
 	shared := shop + with(balancer, "NAME", "a", "PORT", "80") + with(balancer, "NAME", "b", "PORT", "81")
 	without := plain(with(shared, "loadBalancerIP: 192.0.2.1, ", ""))
 	const key = "namespace: default, annotations: {metallb.io/allow-shared-ip: web}},\n"
-	keyed, second := shop+with(balancer, "NAME", "a", "PORT", "80", "namespace: default},\n", key), with(balancer, "NAME", "b", "PORT", "81")
+	keyed := shop + with(balancer, "NAME", "a", "PORT", "80", "namespace: default},\n", key)
+	second := with(balancer, "NAME", "b", "PORT", "81")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "the same key", old: plain(keyed), present: plain(keyed + with(second, "namespace: default},\n", key))},
 		{name: "one key", old: plain(keyed), present: plain(keyed + second), says: "unless both have the same annotation"},

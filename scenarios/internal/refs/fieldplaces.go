@@ -26,7 +26,8 @@ func (p FieldPlaces) namedBy(f *reports.Finding, object reports.Ref) (place repo
 	best := 0
 	for _, field := range p[object] {
 		isAbsent := func(word string) bool {
-			return len(word) < shortestWord || word == object.Name || !regexp.MustCompile(`\b`+regexp.QuoteMeta(word)+`\b`).MatchString(f.Message)
+			whole := regexp.MustCompile(`\b` + regexp.QuoteMeta(word) + `\b`)
+			return len(word) < shortestWord || word == object.Name || !whole.MatchString(f.Message)
 		}
 		if score := len(slices.DeleteFunc(slices.Clone(field.Words), isAbsent)); score > best {
 			place, best = field.Place, score

@@ -41,7 +41,8 @@ func (o *Outcome) SetSampled(t *Target, plain *Outcome) {
 	}
 	isUnused := func(n reports.Note) bool { return n.Code == drill.CodeAcceptUnused }
 	isUsedHere := func(n reports.Note) bool {
-		return isUnused(n) && !slices.ContainsFunc(o.Drill.Notes, func(own reports.Note) bool { return isUnused(own) && own.Subject == n.Subject })
+		isSame := func(own reports.Note) bool { return isUnused(own) && own.Subject == n.Subject }
+		return isUnused(n) && !slices.ContainsFunc(o.Drill.Notes, isSame)
 	}
 	if plain.Drill != nil {
 		plain.Drill.Notes = slices.DeleteFunc(plain.Drill.Notes, isUsedHere)

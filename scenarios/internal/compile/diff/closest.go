@@ -12,7 +12,8 @@ import (
 // helm does not say which line has caused a field. This file looks for the edited line that has the field's key or values.
 
 var (
-	wordIn   = regexp.MustCompile(`\w+([.-]\w+)*`)
+	// wordIn leaves out single digits and letters, which lines have by chance.
+	wordIn   = regexp.MustCompile(`\w[\w.-]*\w`)
 	elements = regexp.MustCompile(`\[.*?\]`)
 	lastKey  = regexp.MustCompile(`([\w.-]+)\]$|(\w+)$`)
 )

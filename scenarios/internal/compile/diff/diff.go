@@ -75,7 +75,8 @@ type File struct {
 
 	// through are the rows that the file may have changed.
 	through []*Object
-	// isTemplate says that it is a template or has values of a given chart. unrendered are then the edited lines that no target is known to render.
+	// isTemplate says that it is a template or has values of a given chart.
+	// unrendered are then the edited lines that no target is known to render.
 	isTemplate bool
 	unrendered []int
 }

@@ -68,11 +68,12 @@ func (r *comparer) placeInChart(o *diff.Object, edits []diff.Edit) {
 	others := slices.DeleteFunc(slices.Clone(edits), isOnlyVersion)
 	fields := diff.PlacesOfFields(o, others)
 	r.fields[o.Ref] = fields
+	isElsewhere := func(f references.FieldPlace) bool { return f.Place.File != fields[0].Place.File }
 	switch {
 	case len(others) == 0:
 		o.Place = changedPlace([]reports.Place{o.Place}, edits)
 	case slices.ContainsFunc(others, isOwn):
-	case len(fields) > 0 && !slices.ContainsFunc(fields, func(f references.FieldPlace) bool { return f.Place.File != fields[0].Place.File }):
+	case len(fields) > 0 && !slices.ContainsFunc(fields, isElsewhere):
 		o.Place = fields[0].Place
 	case len(others) == 1:
 		o.Place = changedPlace([]reports.Place{o.Place}, others)
