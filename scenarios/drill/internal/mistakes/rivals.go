@@ -25,7 +25,7 @@ type demand struct {
 	what, scope string
 	// purpose is not empty if objects with the same purpose can share it.
 	purpose string
-	// exception may continue the text of the mistake.
+	// exception is not empty if users choose the purpose in order to share it. It continues the text of the mistake.
 	exception string
 }
 
@@ -45,7 +45,9 @@ func (d Search) rivals() (all []Mistake) {
 		}
 		for _, wanted := range demandsOf(o) {
 			key := demand{what: wanted.what, scope: wanted.scope}
-			isSame := func(old demand) bool { return old.what == key.what && old.scope == key.scope }
+			isSame := func(old demand) bool {
+				return old.what == key.what && old.scope == key.scope && (wanted.exception == "" || old.purpose == wanted.purpose)
+			}
 			second := holder{ref, wanted.purpose, !slices.ContainsFunc(demandsOf(before[ref]), isSame)}
 			first, isTaken := holders[key]
 			if !isTaken {
@@ -99,11 +101,14 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 	return all
 }
 
-// sharedAddress follows sharingOK in MetalLB's allocator. Services of which none has a key may belong to another load balancer.
+// sharedAddress follows sharingOK in MetalLB's allocator. Services without its annotations may belong to another load balancer.
 func sharedAddress(s *corev1.Service, address netip.Addr) demand {
+	key := cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"])
+	if !slices.ContainsFunc(api.SortedKeys(s.Annotations), func(name string) bool { return strings.HasPrefix(name, "metallb.") }) {
+		key = "another load balancer"
+	}
 	return demand{
-		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""),
-		purpose:   "key " + cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"]),
+		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""), purpose: key,
 		exception: ", unless both have the same annotation metallb.io/allow-shared-ip",
 	}
 }
