@@ -20,14 +20,13 @@ type FieldPlace struct {
 const shortestWord = 4
 
 // namedBy returns the place of the field with the most words in the message of a finding, or the zero value.
-//
-//wording:allow It only finds a place to show.
 func (p FieldPlaces) namedBy(f *reports.Finding, object reports.Ref) (place reports.Place) {
 	best := 0
 	for _, field := range p[object] {
 		isAbsent := func(word string) bool {
 			whole := regexp.MustCompile(`\b` + regexp.QuoteMeta(word) + `\b`)
-			return len(word) < shortestWord || word == object.Name || !whole.MatchString(f.Message)
+			isInText := whole.MatchString(f.Message) //wording:allow It only finds a place to show.
+			return len(word) < shortestWord || word == object.Name || !isInText
 		}
 		if score := len(slices.DeleteFunc(slices.Clone(field.Words), isAbsent)); score > best {
 			place, best = field.Place, score

@@ -106,6 +106,13 @@ func HasOnlySettings(o *Object) bool {
 	return len(settingsOf(o.Fields)) > 0 && !slices.ContainsFunc(o.Fields, isRead)
 }
 
+var isOfVersion = regexp.MustCompile(`metadata\.labels(\.chart|\[helm\.sh/chart\]|\[app\.kubernetes\.io/version\])$`).MatchString
+
+// HasOnlyNewVersion reports whether only the labels with a chart's version differ, in an object or in its pods.
+func HasOnlyNewVersion(o *Object) bool {
+	return len(o.Fields) > 0 && !slices.ContainsFunc(o.Fields, func(f Field) bool { return !isOfVersion(f.Path) || f.Old == "" })
+}
+
 // hasOnlyVersionLabels reports whether an object has changed only because its chart has a new version.
 func hasOnlyVersionLabels(o *Object) bool {
 	return len(o.Fields) > 0 && !slices.ContainsFunc(o.Fields, func(f Field) bool { return !isVersionLabel(f.Path) })

@@ -115,6 +115,9 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		}
 	}
 	chart := r.present.given.chart
+	if mayConfigure && chart != nil && chart.templateName(path) == "" && chart.indexOfValues(path) < 0 && !isChartFile(e) {
+		rows = slices.DeleteFunc(rows, diff.HasOnlyNewVersion) // Templates and values have checks of their own.
+	}
 	held := slices.IndexFunc(r.present.groups, func(g group) bool { return g.unapplied != "" && g.files.Has(path) })
 	if held >= 0 && (mayConfigure || alone.NotJudged != "" && len(rows) == 0) {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: r.present.groups[held].unapplied})
@@ -138,7 +141,7 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 	}
 	if name := chart.templateName(path); name != "" {
 		diff.SetUnrendered(alone, chart.unrendered(name, e, r.old.given.chart))
-	} else if chart.hasValuesIn(path) && e.Old != nil {
+	} else if chart.indexOfValues(path) >= 0 && e.Old != nil {
 		diff.SetUnrendered(alone, chart.unread(e))
 	}
 	r.Files = append(r.Files, alone)

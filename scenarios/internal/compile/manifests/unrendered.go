@@ -1,7 +1,6 @@
 package manifests
 
 import (
-	"bytes"
 	"path/filepath"
 	"slices"
 
@@ -22,6 +21,8 @@ type renderedChart struct {
 	// manifests is the result, and read reads the files of its version.
 	manifests []byte
 	read      folders.Read
+	// random has the indices of its lines that differ each time. It is nil until they are needed.
+	random map[int]bool
 	// searched has the results of unrendered and unread, and branches counts those that it has searched.
 	searched map[string][]int
 	branches int
@@ -60,40 +61,6 @@ func (c *renderedChart) unrendered(name string, e diff.Edit, old *renderedChart)
 	}
 	c.searched[name] = lines
 	return slices.Clone(lines)
-}
-
-// hasValuesIn reports whether a path is that of the chart's own values, or of further ones. c may be nil.
-func (c *renderedChart) hasValuesIn(path string) bool {
-	isIt := func(file string) bool { return folders.Resolve(file) == path }
-	return c != nil && (isIt(c.defaultsFile()) || slices.ContainsFunc(c.request.Values, isIt))
-}
-
-func (c *renderedChart) defaultsFile() string { return filepath.Join(c.request.Chart, "values.yaml") }
-
-// unread returns the line of each edited value that is not known to matter. One does if the chart differs with its old value.
-func (c *renderedChart) unread(e diff.Edit) []int {
-	if lines, isKnown := c.searched[e.Path]; isKnown {
-		return slices.Clone(lines)
-	}
-	var lines []int
-	var defaults []byte
-	if folders.Resolve(e.Path) != folders.Resolve(c.defaultsFile()) {
-		defaults, _ = c.read(c.defaultsFile()) // A chart need not have any.
-	}
-	for i, key := range chartfiles.EditedKeys(e.Old, e.Present) {
-		if i >= chartfiles.MostKeys || !c.differsWith(key.Undone(defaults)) {
-			lines = appendNew(lines, key.Line)
-		}
-	}
-	c.searched[e.Path] = lines
-	return slices.Clone(lines)
-}
-
-func (c *renderedChart) differsWith(values string) bool {
-	request := c.request
-	request.Further = chartfiles.Joined([]chartfiles.Sample{{Values: values}, {Values: request.Further}})
-	other, err := c.render(request)
-	return err != nil || !bytes.Equal(other.Manifests, c.manifests)
 }
 
 func (c *renderedChart) unreached(name string, e diff.Edit) []chartfiles.Branch {

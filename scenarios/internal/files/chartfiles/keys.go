@@ -77,14 +77,21 @@ func textOf(node *yaml.Node) string {
 	return string(data)
 }
 
-// Undone returns YAML that gives the key its old value. If it had none, that is the one of defaults, which is a values.yaml or nil.
-func (k Key) Undone(defaults []byte) string {
-	text := textOf(cmp.Or(k.old, nodeAt(rootOf(defaults), k.path)))
+// Undone returns YAML that gives the key its old value. If it had none, that is the last one in some earlier files of values.
+func (k Key) Undone(earlier [][]byte) string {
+	value := k.old
+	for _, text := range slices.Backward(earlier) {
+		value = cmp.Or(value, nodeAt(rootOf(text), k.path))
+	}
+	text := textOf(value)
 	for _, name := range slices.Backward(k.path) {
 		text = "{" + strconv.Quote(name) + ": " + text + "}"
 	}
 	return text
 }
+
+// IsSetIn reports whether another file of values has the key.
+func (k Key) IsSetIn(values []byte) bool { return nodeAt(rootOf(values), k.path) != nil }
 
 // reading matches the lines of templates that read the key, or a whole section with it.
 func (k Key) reading() *regexp.Regexp {

@@ -24,7 +24,7 @@ func TestEditedKeysCanBeUndone(t *testing.T) {
 	} {
 		var got []string
 		for _, k := range EditedKeys([]byte(c.old), []byte(c.present)) {
-			got = append(got, fmt.Sprint(k.Line, " ", k.Undone([]byte(defaults))))
+			got = append(got, fmt.Sprint(k.Line, " ", k.Undone([][]byte{[]byte(defaults)})))
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%q to %q: got %q, want %q", c.old, c.present, got, c.want)

@@ -1,0 +1,77 @@
+package manifests
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+)
+
+// helm does not say which values a chart reads. An edited value matters if the chart differs with the old one.
+
+// filesOfValues returns the chart's own values, and then those that take precedence.
+func (c *renderedChart) filesOfValues() []string {
+	return append([]string{filepath.Join(c.request.Chart, "values.yaml")}, c.request.Values...)
+}
+
+// indexOfValues returns -1 unless a path is one of filesOfValues. c may be nil.
+func (c *renderedChart) indexOfValues(path string) int {
+	if c == nil {
+		return -1
+	}
+	return slices.IndexFunc(c.filesOfValues(), func(file string) bool { return folders.Resolve(file) == folders.Resolve(path) })
+}
+
+// unread returns the line of each edited value that is not known to matter.
+func (c *renderedChart) unread(e diff.Edit) []int {
+	if lines, isKnown := c.searched[e.Path]; isKnown {
+		return slices.Clone(lines)
+	}
+	var texts [][]byte
+	for _, file := range c.filesOfValues() {
+		text, _ := c.read(file) // A chart need not have values.
+		texts = append(texts, text)
+	}
+	var lines []int
+	at := c.indexOfValues(e.Path)
+	for i, key := range chartfiles.EditedKeys(e.Old, e.Present) {
+		if i >= chartfiles.MostKeys || slices.ContainsFunc(texts[at+1:], key.IsSetIn) || !c.differsWith(key.Undone(texts[:at])) {
+			lines = appendNew(lines, key.Line)
+		}
+	}
+	c.searched[e.Path] = lines
+	return slices.Clone(lines)
+}
+
+// differsWith reports whether further values change anything but the lines that are random.
+func (c *renderedChart) differsWith(values string) bool {
+	lines, isComparable := c.differingLines(values)
+	if isComparable && len(lines) > 0 && c.random == nil {
+		c.random = map[int]bool{}
+		always, _ := c.differingLines("{global: {}}") // This changes no value, but helm runs again.
+		for _, line := range always {
+			c.random[line] = true
+		}
+	}
+	return !isComparable || slices.ContainsFunc(lines, func(line int) bool { return !c.random[line] })
+}
+
+// differingLines renders the chart with further values. It reports false if that fails, or if the number of lines differs.
+func (c *renderedChart) differingLines(values string) (indices []int, isComparable bool) {
+	request := c.request
+	request.Further = chartfiles.Joined([]chartfiles.Sample{{Values: values}, {Values: request.Further}})
+	other, err := c.render(request)
+	own, others := bytes.Split(c.manifests, []byte("\n")), bytes.Split(other.Manifests, []byte("\n"))
+	if err != nil || len(own) != len(others) {
+		return nil, false
+	}
+	for i := range own {
+		if !bytes.Equal(own[i], others[i]) {
+			indices = append(indices, i)
+		}
+	}
+	return indices, true
+}
