@@ -42,10 +42,11 @@ func TestServicesThatShareAnAddress(t *testing.T) {
 	keyed := shop + with(balancer, "NAME", "a", "PORT", "80", "namespace: default},\n", key)
 	second := with(balancer, "NAME", "b", "PORT", "81")
 	sharing := with(second, "namespace: default},\n", key)
+	inPool := with(keyed+sharing, "allow-shared-ip", "address-pool")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "the same key", old: plain(keyed), present: plain(keyed + sharing)},
 		{name: "lost key", old: plain(keyed + sharing), present: plain(keyed + second), says: "unless both have the same annotation"},
-		{name: "pool", old: plain(keyed + sharing), present: plain(with(keyed+sharing, "allow-shared-ip", "address-pool")), says: "only one"},
+		{name: "no key with MetalLB", old: plain(keyed + sharing), present: plain(inPool), says: "only one"},
 		{name: "one key", old: plain(keyed), present: plain(keyed + second), says: "unless both have the same annotation"},
 		{name: "no key", old: plain(shop), present: plain(shared)},
 		{name: "given up", old: plain(shared), present: without},
