@@ -52,7 +52,7 @@ func (c *renderedChart) unrendered(name string, e diff.Edit, old *renderedChart)
 	}
 	var lines []int
 	for _, b := range c.unreached(name, e) {
-		lines = append(lines, b.Line)
+		lines = appendNew(lines, b.Line)
 	}
 	if old != nil && len(lines) == 0 {
 		for _, b := range old.unreached(name, diff.Edit{Old: e.Present, Present: e.Old}) {
