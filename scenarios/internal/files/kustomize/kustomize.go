@@ -13,7 +13,9 @@ import (
 	"slices"
 	"sync"
 
+	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/provenance"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 
@@ -110,5 +112,12 @@ func run(files *fileSystem, folder string, restrictions types.LoadRestrictions, 
 		}
 		return nil, withNamer(err, g.kustomizations)
 	}
-	return objects.AsYaml()
+	output, err = objects.AsYaml()
+	return withOwnVersion(output), err
+}
+
+// withOwnVersion corrects the label of the option managedByLabel. The library takes its version from that of the program.
+func withOwnVersion(output []byte) []byte {
+	const label = konfig.ManagedbyLabelKey + ": kustomize-"
+	return bytes.ReplaceAll(output, []byte(label+provenance.GetProvenance().Semver()+"\n"), []byte(label+"v5.8.1\n"))
 }

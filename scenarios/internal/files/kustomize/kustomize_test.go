@@ -56,6 +56,14 @@ func TestBuildsBasesGeneratorsAndTransformers(t *testing.T) {
 	}
 }
 
+func TestTheLabelManagedByHasTheVersionOfKustomize(t *testing.T) {
+	files := map[string]string{"kustomization.yaml": "resources: [a.yaml]\nbuildMetadata: [managedByLabel]\n", "a.yaml": config}
+	output, err := Build(memory(files), ".")
+	if err != nil || !strings.Contains(string(output), "app.kubernetes.io/managed-by: kustomize-v5.8.1\n") {
+		t.Errorf("got %v:\n%s", err, output)
+	}
+}
+
 func TestAPartialBuildFollowsItsFiles(t *testing.T) {
 	const base = "https://example.invalid/x"
 	files := map[string]string{"kustomization.yaml": "resources: [a.yaml, '" + base + "']\n"}
