@@ -145,10 +145,12 @@ func TestAResultSaysWhatOnlyTheRealClusterShows(t *testing.T) {
 	secured := func(fields string) string {
 		return with(shop, "env: []", "env: []\n        securityContext: {"+fields+"}")
 	}
+	const sidecar = "      containers:\n      - {name: proxy, image: proxy, securityContext: {runAsNonRoot: true, runAsUser: 7}}"
 	named := with(shop, "targetPort: 8080", "targetPort: http")
 	for _, c := range []struct{ old, present, says string }{
 		{shop, secured("runAsNonRoot: true"), "not judged: deployment/default/web (it now has runAsNonRoot"},
 		{shop, secured("runAsNonRoot: true, runAsUser: 7"), "new settings are not tested"},
+		{secured("runAsNonRoot: true"), with(secured("runAsNonRoot: true"), "      containers:", sidecar), "judged 1 of 1"},
 		{with(shop, "web:1", "shop/web:1"), with(shop, "web:1", "sha-1234"), "assumed to exist: sha-1234"},
 		{named, with(named, "8080", "9090"), "new settings are not tested"},
 		{shop, with(shop, "track: one", "track: one, track: one"), "not judged"},

@@ -137,7 +137,7 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 		return "none of its pods has run"
 	case slices.ContainsFunc(row.Fields, suspends):
 		return "it is now suspended, and no longer runs on its schedule"
-	case slices.ContainsFunc(row.Fields, tightensUser) && dependsOnImageUser(api.PodSpecOf(r.object(row.Ref))):
+	case newlyDependsOnImageUser(api.PodSpecOf(r.object(row.Ref)), row.Fields):
 		return "it now has runAsNonRoot without runAsUser, so it starts only if its image names a user by number"
 	case slices.ContainsFunc(row.Fields, inTemplate):
 		return unless(r.started[row.Ref], noNewPod)
@@ -163,15 +163,20 @@ func tightensUser(f diff.Field) bool {
 	return strings.HasSuffix(f.Path, ".runAsNonRoot") && f.New != "false" || strings.HasSuffix(f.Path, ".runAsUser") && f.New == ""
 }
 
-// dependsOnImageUser reports whether the kubelet must find the user of a container in its image. spec may be nil.
-func dependsOnImageUser(spec *corev1.PodSpec) bool {
+// newlyDependsOnImageUser reports whether some changed fields make the kubelet look for the user of a container in its image.
+// spec may be nil.
+func newlyDependsOnImageUser(spec *corev1.PodSpec, fields []diff.Field) bool {
 	if spec == nil {
 		return false
 	}
 	pod := api.Deref(spec.SecurityContext, corev1.PodSecurityContext{})
 	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool {
 		own := api.Deref(c.SecurityContext, corev1.SecurityContext{})
-		return api.Deref(cmp.Or(own.RunAsNonRoot, pod.RunAsNonRoot), false) && cmp.Or(own.RunAsUser, pod.RunAsUser) == nil
+		needsUser := api.Deref(cmp.Or(own.RunAsNonRoot, pod.RunAsNonRoot), false) && cmp.Or(own.RunAsUser, pod.RunAsUser) == nil
+		return needsUser && slices.ContainsFunc(fields, func(f diff.Field) bool {
+			isOfOther := strings.Contains(f.Path, "ontainers[") && !strings.Contains(f.Path, "ontainers["+c.Name+"]")
+			return tightensUser(f) && !isOfOther
+		})
 	})
 }
 
