@@ -19,7 +19,12 @@ var (
 )
 
 // PlacesOfFields returns the changed fields of an object for which one edit has more of their words in a line than all others.
+// It returns none for an object with many changed fields, such as a definition, because the search would be slow.
 func PlacesOfFields(o *Object, edits []Edit) (all []refs.FieldPlace) {
+	const mostSearched = 100
+	if len(o.Fields) == 0 || len(o.Fields) > mostSearched || hasOnlyVersionLabels(o) {
+		return nil
+	}
 	var lines []changedLine
 	for _, e := range edits {
 		lines = append(lines, changedLines(e)...)
