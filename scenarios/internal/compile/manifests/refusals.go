@@ -24,7 +24,7 @@ type refusal struct {
 	ref reports.Ref
 	// answer is the signature of the error.
 	answer string
-	// lasts says that the present version of the object is set aside too: it is the same, or has got the same answer.
+	// lasts says that the present version of the object is set aside too: it is the same, or is refused for no other reason.
 	lasts bool
 	// isOfStandIns says that the answer is only about values which stand for unknown ones.
 	isOfStandIns bool
@@ -114,7 +114,7 @@ func (k *known) addRefusals(all ...refusal) (added bool) {
 func (k *known) confirmRefusals(present []refusal) (confirmed bool) {
 	k.refused = slices.Clone(k.refused)
 	for i, old := range k.refused {
-		isSame := func(r refusal) bool { return isMeant(old.ref, r.ref) && r.answer == old.answer }
+		isSame := func(r refusal) bool { return isMeant(old.ref, r.ref) && flaws.HasNoOtherField(r.answer, old.answer) }
 		if !old.lasts && slices.ContainsFunc(present, isSame) {
 			k.refused[i].lasts, confirmed = true, true
 		}

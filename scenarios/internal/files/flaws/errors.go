@@ -5,6 +5,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -53,4 +54,26 @@ func Signature(err error) string {
 		text = problem.Field + ": " + problem.What
 	}
 	return incidental.ReplaceAllString(text, "")
+}
+
+// nextField matches the beginning of an entry in the API server's list of invalid fields.
+var nextField = regexp.MustCompile(`(?:is invalid: \[?|, )([a-z][\w.]*(?:\[[^\]]*\][\w.]*)*: [A-Z])`)
+
+// HasNoOtherField reports whether the signature of a refusal has only complaints that an earlier one has too.
+func HasNoOtherField(signature, earlier string) bool {
+	own, known := complaintsIn(signature), complaintsIn(earlier)
+	isNew := func(complaint string) bool { return !slices.Contains(known, complaint) }
+	return signature == earlier || len(own) > 0 && !slices.ContainsFunc(own, isNew)
+}
+
+func complaintsIn(signature string) (all []string) {
+	starts := nextField.FindAllStringSubmatchIndex(signature, -1)
+	for i, start := range starts {
+		end := len(signature)
+		if i+1 < len(starts) {
+			end = starts[i+1][0]
+		}
+		all = append(all, strings.TrimRight(signature[start[2]:end], "] "))
+	}
+	return all
 }
