@@ -43,7 +43,12 @@ func TestServicesThatShareAnAddress(t *testing.T) {
 	second := with(balancer, "NAME", "b", "PORT", "81")
 	sharing := with(second, "namespace: default},\n", key)
 	inPool := with(keyed+sharing, "allow-shared-ip", "address-pool")
+	local := with(sharing, "type: LoadBalancer", "type: LoadBalancer, externalTrafficPolicy: Local")
+	apart := "\n---" + with(shop, "web", "api") + with(local, "{app: web}", "{app: api}")
 	checkFirstRuns(t, nil, []changeCase{
+		{name: "local traffic to the same pods", old: plain(keyed), present: plain(keyed + local)},
+		{name: "local traffic to other pods", old: plain(keyed), present: plain(keyed + apart), says: "their selectors differ"},
+		{name: "local before", old: plain(keyed + apart), present: plain(with(keyed+apart, "web:1", "web:2"))},
 		{name: "the same key", old: plain(keyed), present: plain(keyed + sharing)},
 		{name: "lost key", old: plain(keyed + sharing), present: plain(keyed + second), says: "unless both have the same annotation"},
 		{name: "no key with MetalLB", old: plain(keyed + sharing), present: plain(inPool), says: "only one"},
@@ -79,5 +84,18 @@ func TestAKeyThatAnOperatorMapsIsKnown(t *testing.T) {
 		{name: "judged", old: plain(old), present: plain(mapped), says: "judged 1 of 2 changed objects"},
 		{name: "named before", old: plain(old), present: plain(with(needing, "key: second", "key: to")), says: "judged 0 of 1 changed"},
 		{name: "not mapped", old: plain(old), present: plain(needing), says: "judged 0 of 1 changed object"},
+	})
+}
+
+func TestARefusalThatRemainsAfterARepairIsSetAside(t *testing.T) {
+	const unnamed = `{name: A, valueFrom: {secretKeyRef: {name: "", key: a}}}`
+	const list = "env: ["
+	once := with(shop, "env: []", list+unnamed+"]")
+	twice := with(once, unnamed, unnamed+", "+with(unnamed, "A", "B"))
+	alsoMounting := with(once, list, "volumeMounts: [{name: lost, mountPath: /lost}]\n        "+list)
+	checkChanges(t, []changeCase{
+		{name: "one of two is repaired", old: plain(alsoMounting), present: plain(once), says: "has the same problem"},
+		{name: "the same in a further variable", old: plain(once), present: plain(twice), says: "has the same problem"},
+		{name: "another mistake", old: plain(once), present: plain(alsoMounting), want: []string{"step-failed"}},
 	})
 }

@@ -27,15 +27,29 @@ type demand struct {
 	purpose string
 	// exception is not empty if users choose the purpose in order to share it. It continues the text of the mistake.
 	exception string
+	// backends is not empty for a Service that MetalLB serves. isLocal says that its traffic must stay on the node.
+	backends string
+	isLocal  bool
+}
+
+// sharesWith reports whether two objects can both have what they ask for. Otherwise it returns the end of the mistake's text.
+func (d demand) sharesWith(other demand) (exception string, ok bool) {
+	if d.purpose == "" || d.purpose != other.purpose {
+		return d.exception, false
+	}
+	if (d.isLocal || other.isLocal) && d.backends != other.backends {
+		return ", because one has externalTrafficPolicy: Local and their selectors differ", false
+	}
+	return "", true
 }
 
 // rivals returns the objects that newly ask for what another one has.
 func (d Search) rivals() (all []Mistake) {
 	before := delta.ByRef(d.Before)
 	type holder struct {
-		ref     reports.Ref
-		purpose string
-		isNew   bool
+		ref    reports.Ref
+		wanted demand
+		isNew  bool
 	}
 	holders := map[demand]holder{}
 	for _, o := range d.After {
@@ -46,21 +60,22 @@ func (d Search) rivals() (all []Mistake) {
 		for _, wanted := range demandsOf(o) {
 			key := demand{what: wanted.what, scope: wanted.scope}
 			isSame := func(old demand) bool {
-				return old.what == key.what && old.scope == key.scope && (wanted.exception == "" || old.purpose == wanted.purpose)
+				return old.what == key.what && old.scope == key.scope && (wanted.exception == "" || old == wanted)
 			}
-			second := holder{ref, wanted.purpose, !slices.ContainsFunc(demandsOf(before[ref]), isSame)}
+			second := holder{ref, wanted, !slices.ContainsFunc(demandsOf(before[ref]), isSame)}
 			first, isTaken := holders[key]
 			if !isTaken {
 				holders[key] = second
 				continue
 			}
-			if first.ref == ref || !first.isNew && !second.isNew || first.purpose != "" && first.purpose == second.purpose {
+			exception, isShared := wanted.sharesWith(first.wanted)
+			if first.ref == ref || !first.isNew && !second.isNew || isShared {
 				continue
 			}
 			if !second.isNew {
 				first, second = second, first
 			}
-			text := "asks for " + key.what + ", as " + refs.Title(first.ref) + " does; only one of them can have it" + wanted.exception
+			text := "asks for " + key.what + ", as " + refs.Title(first.ref) + " does; only one of them can have it" + exception
 			all = append(all, Mistake{Object: second.ref, Others: []reports.Ref{second.ref, first.ref}, Text: text})
 			break
 		}
@@ -103,14 +118,16 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 
 // sharedAddress follows sharingOK in MetalLB's allocator. Services without its annotations may belong to another load balancer.
 func sharedAddress(s *corev1.Service, address netip.Addr) demand {
-	key := cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"])
-	if !slices.ContainsFunc(api.SortedKeys(s.Annotations), func(name string) bool { return strings.HasPrefix(name, "metallb.") }) {
-		key = "another load balancer"
-	}
-	return demand{
-		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""), purpose: key,
+	d := demand{
+		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""), purpose: "another load balancer",
 		exception: ", unless both have the same annotation metallb.io/allow-shared-ip",
 	}
+	if slices.ContainsFunc(api.SortedKeys(s.Annotations), func(name string) bool { return strings.HasPrefix(name, "metallb.") }) {
+		d.purpose = cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"])
+		d.backends = fmt.Sprint(s.Spec.Selector)
+		d.isLocal = s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
+	}
+	return d
 }
 
 // demandedPaths takes the annotations for a scope, because they may divide the requests, as those of a canary do.
