@@ -59,6 +59,8 @@ func (v *Versions) doubtsAboutReplaced(deleted []reports.Ref) (all []doubt) {
 	for _, ref := range deleted {
 		if creator, found := creators.of(ref); found {
 			all = append(all, doubt{ref, "check that " + creator.String() + " creates it again"})
+		} else if dependency := v.newDependencyFor(ref); dependency != "" {
+			all = append(all, doubt{ref, "the new dependency " + dependency + " may create it again, but " + diff.IsSkipped})
 		}
 	}
 	return all

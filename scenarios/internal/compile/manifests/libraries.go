@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
 
-// This file is about a given chart that needs a template of a skipped dependency.
+// This file is about a given chart that needs a template or an object of a skipped dependency.
 
 // explainLackedTemplate replaces an error about an undefined template, if the chart lacks a dependency that may define it.
 func explainLackedTemplate(request ChartRequest, err error) error {
@@ -52,4 +52,18 @@ func (o Options) withoutUserOf(dependency string) Options {
 		notes:   []reports.Note{{Kind: reports.Skipped, Code: CodeSetAside, Subject: reason, Message: "set aside, because " + reason}},
 	}
 	return o
+}
+
+// newDependencyFor returns the skipped dependency that the change adds to a chart, and after which an object is named, or "".
+func (v *Versions) newDependencyFor(ref reports.Ref) string {
+	old, present := v.earlier.inputs().given.chart, v.present.in.given.chart
+	if old == nil || present == nil {
+		return ""
+	}
+	for _, dependency := range present.request.Without {
+		if strings.Contains(ref.Name, dependency) && !slices.Contains(old.request.Without, dependency) {
+			return dependency
+		}
+	}
+	return ""
 }

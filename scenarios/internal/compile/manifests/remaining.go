@@ -68,7 +68,8 @@ func (v *Versions) Remaining(deleted reports.Ref, changed []reports.Ref) (r Rema
 		isOwner := func(o reports.Ref) bool { // Operators name their objects after the custom one.
 			return strings.HasPrefix(ref.Name, o.Name) && slices.Contains((&holdings{deployment: v.present}).foreignKinds(), o.Kind)
 		}
-		return slices.ContainsFunc(v.present.in.sync.skippedUnits(), isSource) || slices.ContainsFunc(changed, isOwner)
+		isOfSkipped := slices.ContainsFunc(v.present.in.sync.skippedUnits(), isSource) || v.newDependencyFor(ref) != ""
+		return isOfSkipped || slices.ContainsFunc(changed, isOwner)
 	}
 	return r
 }
