@@ -48,10 +48,15 @@ func (c *renderedChart) unread(e diff.Edit) []int {
 
 // differsWith reports whether further values change anything but the lines that are random.
 func (c *renderedChart) differsWith(values string) bool {
-	lines, isComparable := c.differingLines(values)
+	other, err := c.renderFurther(values)
+	if err != nil { // A schema also refuses values that no template reads.
+		return chartfiles.IsAccident(err) || chartfiles.IsGuard(err)
+	}
+	lines, isComparable := differingLines(c.manifests, other)
 	if isComparable && len(lines) > 0 && c.random == nil {
 		c.random = map[int]bool{}
-		always, _ := c.differingLines("{global: {}}") // This changes no value, but helm runs again.
+		again, _ := c.renderFurther("{global: {}}") // This changes no value, but helm runs again.
+		always, _ := differingLines(c.manifests, again)
 		for _, line := range always {
 			c.random[line] = true
 		}
@@ -59,13 +64,17 @@ func (c *renderedChart) differsWith(values string) bool {
 	return !isComparable || slices.ContainsFunc(lines, func(line int) bool { return !c.random[line] })
 }
 
-// differingLines renders the chart with further values. It reports false if that fails, or if the number of lines differs.
-func (c *renderedChart) differingLines(values string) (indices []int, isComparable bool) {
+func (c *renderedChart) renderFurther(values string) ([]byte, error) {
 	request := c.request
 	request.Further = chartfiles.Joined([]chartfiles.Sample{{Values: values}, {Values: request.Further}})
 	other, err := c.render(request)
-	own, others := bytes.Split(c.manifests, []byte("\n")), bytes.Split(other.Manifests, []byte("\n"))
-	if err != nil || len(own) != len(others) {
+	return other.Manifests, err
+}
+
+// differingLines reports false if the number of lines differs.
+func differingLines(a, b []byte) (indices []int, isComparable bool) {
+	own, others := bytes.Split(a, []byte("\n")), bytes.Split(b, []byte("\n"))
+	if len(own) != len(others) {
 		return nil, false
 	}
 	for i := range own {

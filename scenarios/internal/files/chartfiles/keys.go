@@ -21,9 +21,61 @@ type Key struct {
 	old, present *yaml.Node
 }
 
-// EditedKeys returns the keys whose values differ, except for new ones that are empty or false.
+// EditedKeys returns the keys whose values differ, except for new ones that are empty or false. A list may come several times.
 func EditedKeys(old, present []byte) []Key {
-	return editedKeys(Key{Line: 1, old: rootOf(old), present: rootOf(present)})
+	var all []Key
+	for _, k := range editedKeys(Key{Line: 1, old: rootOf(old), present: rootOf(present)}) {
+		all = append(append(all, k), k.newFieldsOfElements()...)
+	}
+	return all
+}
+
+// newFieldsOfElements returns a key for each field that the elements of a list have, and that none of the old elements had.
+// Its old value is the present list without that field.
+func (k Key) newFieldsOfElements() (all []Key) {
+	if k.present == nil || k.present.Kind != yaml.SequenceNode {
+		return nil
+	}
+	var seen []string
+	for _, name := range fieldsOfElements(k.old) {
+		seen = append(seen, name.Value)
+	}
+	for _, name := range fieldsOfElements(k.present) {
+		if !slices.Contains(seen, name.Value) {
+			seen = append(seen, name.Value)
+			all = append(all, Key{path: k.path, Line: name.Line, old: withoutField(k.present, name.Value), present: k.present})
+		}
+	}
+	return all
+}
+
+// fieldsOfElements returns the keys that are neither empty nor false. list may be nil.
+func fieldsOfElements(list *yaml.Node) (names []*yaml.Node) {
+	for _, element := range cmp.Or(list, &yaml.Node{}).Content {
+		for i := 0; isMapping(element) && i+1 < len(element.Content); i += 2 {
+			if !isOff(element.Content[i+1]) {
+				names = append(names, element.Content[i])
+			}
+		}
+	}
+	return names
+}
+
+func withoutField(list *yaml.Node, name string) *yaml.Node {
+	reduced := &yaml.Node{Kind: yaml.SequenceNode}
+	for _, element := range list.Content {
+		copied := *element
+		if isMapping(element) {
+			copied.Content = nil
+		}
+		for i := 0; isMapping(element) && i+1 < len(element.Content); i += 2 {
+			if element.Content[i].Value != name {
+				copied.Content = append(copied.Content, element.Content[i:i+2]...)
+			}
+		}
+		reduced.Content = append(reduced.Content, &copied)
+	}
+	return reduced
 }
 
 func editedKeys(k Key) (all []Key) {

@@ -15,6 +15,7 @@ func TestEditedKeysCanBeUndone(t *testing.T) {
 		{"a: {b: 1}", "# comment\na:\n  b: 1", nil},
 		{"a: {b: 1, c: 1}", "a:\n  b: 1\n  c: 2", []string{`3 {"a": {"c": 1}}`}},
 		{"a: [1, 2]", "a: [1]", []string{`1 {"a": [1,2]}`}},
+		{"a: [{b: 1}]", "a:\n- b: 2\n- b: 3\n  c: 4", []string{`1 {"a": [{"b":1}]}`, `4 {"a": [{"b":2},{"b":3}]}`}},
 		{"x: 1\na: {b: 1, c: 1}", "x: 1\na: {b: 1}", []string{`2 {"a": {"c": 1}}`}},
 		{"a: {}", "a: {new: 1, other: 1}", []string{`1 {"a": {"new": 5}}`, `1 {"a": {"other": null}}`}},
 		{"a: 1", "a: 1\nb: {enabled: false, list: [], text: ''}", nil},
