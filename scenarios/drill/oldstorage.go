@@ -52,7 +52,7 @@ func (d *drill) isUsualStorage(found weakness) bool {
 }
 
 // guessesClass reports whether a storage class is only that of the default cluster. On k3s and kind, the default class keeps a pod on
-// the node of its volume.
+// the node of its volume. In a new target, any class that the manifests lack is a guess.
 func (d *drill) guessesClass(name string) bool {
 	var written []api.Object
 	if d.hasOldVersion() {
@@ -61,7 +61,7 @@ func (d *drill) guessesClass(name string) bool {
 		written = manifests.VersionsOf(d.scenario).Written()
 	}
 	isWritten := func(o api.Object) bool { return refs.Of(o) == refs.To(api.StorageClasses, name) }
-	return name == volume.DefaultClass && !slices.ContainsFunc(written, isWritten)
+	return (name == volume.DefaultClass || !d.hasOldVersion() && d.deploysChange()) && !slices.ContainsFunc(written, isWritten)
 }
 
 // sharingGuessedClass returns the workloads that wait for the volume of another workload, if its class is a guess.

@@ -21,7 +21,7 @@ import (
 // borrow returns options that assume what a target newly needs, as far as the other targets show that the cluster has it.
 func (t *Target) borrow(o Options, arrived []kubectl.Manifest) Options {
 	texts := slices.Concat(t.borrowedObjects(arrived), t.borrowedNodes())
-	for _, n := range t.unknownSecrets() {
+	for _, n := range slices.Concat(t.unknownSecrets(), t.unknownClasses()) {
 		texts = append(texts, n.Stubs())
 		reason := "it needs " + refOf(n.Object).String() + ", which is not in the repository; check that it exists"
 		for _, user := range n.Users {
@@ -42,6 +42,17 @@ func (t *Target) borrow(o Options, arrived []kubectl.Manifest) Options {
 		}
 	}
 	return o
+}
+
+// unknownClasses returns the missing StorageClasses of a new chart without values. Its users have such a class, or name their own.
+func (t *Target) unknownClasses() []*needs.Need {
+	if !t.isNewChartWithoutValues() {
+		return nil
+	}
+	return slices.DeleteFunc(t.present().lacking(), func(n *needs.Need) bool {
+		isKnown := slices.ContainsFunc(t.Others, func(other *Target) bool { return other.vouchesFor(n, t) })
+		return refOf(n.Object).Kind != api.StorageClasses.Kind || isKnown
+	})
 }
 
 // borrowedObjects returns stubs. It leaves out what the old version has or needs, because a run of that version decides about those.
