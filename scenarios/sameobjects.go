@@ -20,3 +20,13 @@ func SamplesOfChange(files []string, o ManifestOptions, old OldVersion) []ChartS
 	}
 	return manifests.SamplesOfChange(files, o, run, old)
 }
+
+// StandInsOfChange returns a sample with which both versions of an edited chart can be rendered without their skipped dependencies.
+// It returns none if the chart needs no such sample, or if the change alters how it uses these dependencies.
+func StandInsOfChange(files []string, o ManifestOptions, old OldVersion) []ChartSample {
+	run, err := runnerFor(o)
+	if err != nil {
+		return nil
+	}
+	return manifests.StandInsOfChange(files, o, run, old)
+}

@@ -76,7 +76,7 @@ type Target struct {
 
 	// Search is what the search for targets knows about this one.
 	Search Search `json:"-"`
-	// Sample is set only in a copy that turns on optional parts of the chart.
+	// Sample has placeholders for a chart that the search has found, or is that of a copy which reaches further parts of the chart.
 	Sample scenarios.ChartSample `json:"-"`
 }
 

@@ -1,10 +1,13 @@
 package project
 
 import (
+	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -15,13 +18,64 @@ import (
 // ValuesFolder has the placeholders that init writes for the required values of charts.
 const ValuesFolder = ".fauxkube"
 
-// TakesSamples reports whether a target is a chart without values of its own, and has not failed already.
+// TakesSamples reports whether a target is a chart that the search covers, and has not failed already.
 func (p *Project) TakesSamples(t *Target, o *Outcome) bool {
-	hasOwnValues := slices.ContainsFunc(t.Values, func(file string) bool { return path.Dir(file) != ValuesFolder })
-	if p.Discover == nil || t.Chart == "" || t.Cluster != "" || hasOwnValues || slices.Contains(p.Discover.Except, t.Chart) {
+	if p.Discover == nil || t.Chart == "" || t.Cluster != "" {
 		return false
 	}
-	return o.Unchanged || o.Drill != nil && !o.Drill.Failed()
+	hasChart := func(folder string) bool {
+		return path.Clean(folder) == "." || strings.HasPrefix(path.Clean(t.Chart)+"/", path.Clean(folder)+"/")
+	}
+	return !slices.ContainsFunc(p.Discover.Except, hasChart) && (o.Unchanged || o.Drill != nil && !o.Drill.Failed())
+}
+
+// HasOwnValues is false if a chart gets only placeholders.
+func (t *Target) HasOwnValues() bool {
+	return slices.ContainsFunc(t.Values, func(file string) bool { return path.Dir(file) != ValuesFolder })
+}
+
+// Counts reports whether the outcome of a target with a sample belongs into the result.
+func (o *Outcome) Counts(t *Target) bool {
+	switch {
+	case o.Unchanged:
+		return false
+	case t.Sample.StandIns != "":
+		return o.firstFailure() != nil
+	case t.Sample.IsNew:
+		return o.Drill != nil && o.Problem == nil && !o.Drill.Failed()
+	}
+	return true
+}
+
+// firstFailure returns nil if there is none. A finding that is not decided is no failure.
+func (o *Outcome) firstFailure() *reports.Finding {
+	if o.Problem != nil || o.Drill == nil {
+		return o.Problem
+	}
+	for _, f := range o.Drill.Findings {
+		if f.Excuse == "" && !f.Undecided {
+			return &f.Finding
+		}
+	}
+	return nil
+}
+
+// Doubts returns a warning if a new part of a chart does not work with its switches alone.
+func (o *Outcome) Doubts(t *Target) []reports.Note {
+	f := o.firstFailure()
+	if !t.Sample.IsNew || f == nil {
+		return nil
+	}
+	const text = "%s is not judged, because it may need further values: %s"
+	message := fmt.Sprintf(text, sampledName(t), layout.OneLine(f.String()))
+	return []reports.Note{{Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: sampledName(t), Message: message, Place: f.Place}}
+}
+
+func sampledName(t *Target) string {
+	if t.Sample.StandIns != "" {
+		return t.Name + " with stand-ins"
+	}
+	return t.Name + " with " + format.Abridge(t.Sample.Paths)
 }
 
 // WithSample returns a copy of a target that has further values.
@@ -33,11 +87,14 @@ func (t *Target) WithSample(s scenarios.ChartSample) *Target {
 
 // SetSampled makes an outcome that of a target with a sample. plain is the outcome without it.
 func (o *Outcome) SetSampled(t *Target, plain *Outcome) {
-	o.Name = t.Name + " with " + format.Abridge(t.Sample.Paths)
+	o.Name = sampledName(t)
 	o.Sample = t.Sample.Values
 	o.target = t
 	if o.Drill == nil {
 		return
+	}
+	if t.Sample.StandIns != "" {
+		o.keepOnlyFailures()
 	}
 	isUnused := func(n reports.Note) bool { return n.Code == drill.CodeAcceptUnused }
 	isUsedHere := func(n reports.Note) bool {
@@ -48,4 +105,18 @@ func (o *Outcome) SetSampled(t *Target, plain *Outcome) {
 		plain.Drill.Notes = slices.DeleteFunc(plain.Drill.Notes, isUsedHere)
 	}
 	o.Drill.Notes = slices.DeleteFunc(o.Drill.Notes, isUnused)
+}
+
+// keepOnlyFailures takes back what a drill with stand-ins has judged without a failure.
+func (o *Outcome) keepOnlyFailures() {
+	r := o.Drill
+	r.Findings = slices.DeleteFunc(r.Findings, func(f *reports.Tallied) bool { return f.Undecided && f.Code == drill.CodeNothingTried })
+	r.Notes = nil
+	if r.Diff == nil {
+		return
+	}
+	r.Diff.DropFiles()
+	r.Diff.Objects = slices.DeleteFunc(r.Diff.Objects, func(row *drill.ChangedObject) bool {
+		return !slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return slices.Contains(f.Objects, row.Ref) })
+	})
 }

@@ -93,6 +93,10 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 	if o.Sample != "" && len(s.Findings) > 0 {
 		s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, sheet.Fact{Label: "sample values", Text: o.Sample, Command: true})
 	}
+	if o.target != nil && o.target.Sample.StandIns != "" && len(s.Findings) > 0 {
+		const text = "the templates of skipped dependencies are replaced by their names, in both versions"
+		s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, sheet.Fact{Label: "stand-ins", Text: text})
+	}
 	for _, kind := range o.Drill.Inactive {
 		if len(s.Findings) > 0 {
 			entry := fmt.Sprintf("- {inactive: %s, reason: %s}", kind, reasonPlaceholder)

@@ -24,6 +24,7 @@ import (
 
 const (
 	codeLeftOut    reports.Code = "target-left-out"
+	codeUnlisted   reports.Code = "target-unlisted"
 	codeUnreadable reports.Code = "target-unreadable"
 
 	projectHead = "# yaml-language-server: $schema=" + project.SchemaName + `

@@ -36,24 +36,44 @@ func (d *discovery) fillRequired(c *candidate) {
 	if info, err := os.Lstat(project.ValuesFolder); err != nil || !info.IsDir() {
 		return
 	}
+	isFilled := d.fill(c, func(t *project.Target, values []byte) error {
+		t.Values = project.Paths{file}
+		_ = os.Remove(file) // It has the last attempt.
+		return outfile.WriteNew(filepath.FromSlash(file), append([]byte(valuesHead), values...))
+	})
+	if !isFilled {
+		_ = os.Remove(file) // It need not exist.
+	}
+}
+
+// fillInMemory is fillRequired for a search, which writes no file. It reports whether the chart can then be read.
+func (d *discovery) fillInMemory(c *candidate) bool {
+	return c.Chart != "" && len(c.Values) == 0 && d.fill(c, func(t *project.Target, values []byte) error {
+		line, err := yaml.YAMLToJSON(values)
+		t.Sample.Values = string(line)
+		return err
+	})
+}
+
+// fill adds placeholders until a chart can be read, and changes the candidate only then. set gives a target some values.
+func (d *discovery) fill(c *candidate, set func(t *project.Target, values []byte) error) bool {
 	filled, values := *c, &unstructured.Unstructured{}
-	filled.Values = project.Paths{file}
 	for range mostRequired {
 		key := c.requiredKey(filled.err)
 		if key == nil || !addPlaceholder(values, key) {
-			return
+			return false
 		}
 		text, _ := yaml.Marshal(values.Object) // It has only maps, texts and numbers.
-		if outfile.WriteNew(filepath.FromSlash(file), append([]byte(valuesHead), text...)) != nil {
-			return
+		if set(&filled.Target, text) != nil {
+			return false
 		}
 		d.complete(&filled)
 		if filled.err == nil {
 			*c = filled
-			return
+			return true
 		}
-		_ = os.Remove(file) // Otherwise the next WriteNew fails.
 	}
+	return false
 }
 
 var (

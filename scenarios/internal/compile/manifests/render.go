@@ -42,7 +42,7 @@ type ChartRequest struct {
 	NextVersion bool
 	// Subcharts are the paths of dependencies that replace any in the chart's folder. Without names those that are left out.
 	Subcharts, Without []string
-	// Replaced has other texts for some templates, by their paths in the chart. They show which parts of a template are rendered.
+	// Replaced has other texts for some templates, by their paths in the chart. They may also add templates.
 	Replaced map[string]string
 	// Further, if not empty, is YAML with values that follow those of the files.
 	Further string
@@ -126,6 +126,7 @@ func (r *reader) chartRequest(o Options) ChartRequest {
 		Chart: o.Chart, Values: o.Values, Release: o.Release, Namespace: cmp.Or(o.Namespace, "default"),
 		KubeVersion: r.chartVersion(), Previous: map[string][][]byte{}, LastRevision: map[string]int{},
 		Objects: r.lookup, Placeholders: r.target != nil || len(r.variant.assumed) > 0, Further: o.Sample.Values,
+		Replaced: o.Sample.replacedFiles(),
 	}
 	for _, key := range api.SortedKeys(r.releases) {
 		known := r.releases[key]

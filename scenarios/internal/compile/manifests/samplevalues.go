@@ -19,7 +19,7 @@ const mostSamples = 20
 // checkSamples returns an error if a change breaks a chart for those who set a usual value, such as tolerations, or turn something on.
 // A target with values of its own is one installation, so only those values count for it.
 func checkSamples(present, past source, edits []diff.Edit) error {
-	if len(present.options.Values) > 0 || present.options.Sample.Values != "" {
+	if len(present.options.Values) > 0 || !present.options.Sample.IsEmpty() {
 		return nil
 	}
 	for _, sample := range samplesOf(present.options, edits) {
@@ -65,7 +65,7 @@ func setupsOf(o Options, edits []diff.Edit) (all []chartfiles.Setup) {
 	if o.Read == nil {
 		o.Read = folders.Disk
 	}
-	defaults, chart := defaultsOf(o, edits), chartfiles.Open(o.Read, o.Chart)
+	defaults, chart := defaultsOf(o, edits), o.chartFiles()
 	for _, e := range edits {
 		if templateName(o.Chart, e.Path) != "" {
 			all = append(all, defaults.SetupsOfTemplate(chart, string(e.Old), string(e.Present))...)

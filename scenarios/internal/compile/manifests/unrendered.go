@@ -1,6 +1,7 @@
 package manifests
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -72,6 +73,7 @@ func (c *renderedChart) unreached(name string, e diff.Edit) []chartfiles.Branch 
 	unreached, err := chartfiles.Unreached(string(e.Present), branches, func(text string) error {
 		request := c.request
 		request.Replaced = map[string]string{name: text}
+		maps.Copy(request.Replaced, c.request.Replaced)
 		_, err := c.render(request)
 		return err
 	})

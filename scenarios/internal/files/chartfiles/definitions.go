@@ -26,3 +26,6 @@ func (c *Chart) textsBelow(path string) (all []string) {
 	}
 	return all
 }
+
+// textsOfSubcharts returns those of the files in the folder charts. Archives stay packed.
+func (c *Chart) textsOfSubcharts() []string { return c.textsBelow(filepath.Join(c.path, "charts")) }

@@ -38,3 +38,14 @@ func IsWrongScope(err error) bool {
 	match := wrongScope.FindStringSubmatch(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
 	return match != nil && (match[1] == match[3] || match[2] == match[4])
 }
+
+var absentSection = regexp.MustCompile(`at <\$?\.Values\.([\w.]+)\.\w+>:\s+nil pointer evaluating`)
+
+// AbsentSection returns the path of the values in which a template has looked for a key, if an error says that they are absent.
+func AbsentSection(err error) []string {
+	match := absentSection.FindStringSubmatch(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
+	if match == nil || IsWrongScope(err) {
+		return nil
+	}
+	return strings.Split(match[1], ".")
+}
