@@ -27,6 +27,13 @@ func TestWrap(t *testing.T) {
 	}
 }
 
+func TestWrapKeepsAWordAfterALongLabelWhole(t *testing.T) {
+	want := []string{"a long label:", "  deployment/web"}
+	if got := Wrap("deployment/web", "a long label: ", "  ", 20); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // Nothing is lost by wrapping, and nothing is too wide.
 func TestWrapKeepsEverything(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

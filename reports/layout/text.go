@@ -58,6 +58,10 @@ func Wrap(text, first, others string, width int) []string {
 		if !empty && used+1+needed > width {
 			end()
 		}
+		if isAfterLabel := empty && strings.HasSuffix(line, ": "); isAfterLabel && used+needed > width && Width(others)+needed <= width {
+			line = strings.TrimSuffix(line, " ")
+			end()
+		}
 		if !empty {
 			line, used = line+" ", used+1
 		}
