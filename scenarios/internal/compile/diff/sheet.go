@@ -46,17 +46,26 @@ func ObjectNotes(d *Diff) (notes []reports.Note) {
 // FileNotes returns a note for each reason why files are not judged. It leaves out the files for which rows of objects stand.
 func (d *Diff) FileNotes() (notes []reports.Note) {
 	var reasons []string
-	paths := map[string][]string{}
+	paths, places := map[string][]string{}, map[string]reports.Place{}
 	for _, f := range d.Files {
 		if f.NotJudged != "" && (!HasObjects(f) || len(f.unrendered) > 0) {
 			reasons = appendNew(reasons, f.NotJudged)
 			paths[f.NotJudged] = append(paths[f.NotJudged], f.Path)
+			places[f.NotJudged] = cmp.Or(places[f.NotJudged], f.place())
 		}
 	}
 	for _, reason := range reasons {
-		notes = append(notes, note(Changed, paths[reason], reason, reports.Place{File: paths[reason][0], Line: 1}))
+		notes = append(notes, note(Changed, paths[reason], reason, places[reason]))
 	}
 	return notes
+}
+
+// place returns the first line that is not rendered, or else the beginning.
+func (f *File) place() reports.Place {
+	if len(f.unrendered) > 0 {
+		return reports.Place{File: f.Path, Line: f.unrendered[0]}
+	}
+	return reports.Place{File: f.Path, Line: 1}
 }
 
 func verbOf(o *Object) Action {
