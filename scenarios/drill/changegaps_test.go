@@ -99,3 +99,14 @@ func TestARefusalThatRemainsAfterARepairIsSetAside(t *testing.T) {
 		{name: "another mistake", old: plain(once), present: plain(alsoMounting), want: []string{"step-failed"}},
 	})
 }
+
+func TestASchedulerOfTheOldVersionIsAssumedToExist(t *testing.T) {
+	scheduled := func(text, name string) string { return with(text, "containers:", "schedulerName: "+name+"\n      containers:") }
+	workload, _, _ := strings.Cut(with(shop, "web", "api"), "\n---")
+	old := scheduled(shop, "own") + "\n---"
+	checkChanges(t, []changeCase{
+		{name: "the same", old: plain(old), present: plain(old + scheduled(workload, "own")), says: "it needs the scheduler own"},
+		{name: "another", old: plain(old), present: plain(old + scheduled(workload, "onw")),
+			want: []string{"not-ready", "expectation-overdue"}},
+	})
+}

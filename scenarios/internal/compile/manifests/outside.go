@@ -96,12 +96,24 @@ func (l *learner) addControllers() bool {
 		if !slices.ContainsFunc(l.findings, fails) || slices.ContainsFunc(l.findings, lacks) {
 			continue
 		}
-		if reason := whyUnsimulated(o, all); reason != "" {
+		if reason := cmp.Or(whyUnsimulated(o, all), l.whyUnscheduled(o)); reason != "" {
 			l.tolerate(ref)
 			l.doubts = appendNew(l.doubts, doubt{ref, reason})
 		}
 	}
 	return len(l.unready) > before
+}
+
+// whyUnscheduled returns a reason if a workload waits for a scheduler that the old version names too, or "".
+func (l *learner) whyUnscheduled(o api.Object) string {
+	schedulerOf := func(o api.Object) string { return api.Deref(api.PodSpecOf(o), corev1.PodSpec{}).SchedulerName }
+	name := schedulerOf(o)
+	isAwaited := func(f reports.Finding) bool { return f.Cause != nil && f.Cause.Field == "schedulerName" && f.Cause.Subject == name }
+	namesIt := func(old api.Object) bool { return schedulerOf(old) == name }
+	if !slices.ContainsFunc(l.findings, isAwaited) || !slices.ContainsFunc(objectsIn(l.old.all()), namesIt) {
+		return ""
+	}
+	return "it needs the scheduler " + name + ", which the old version uses too, and which is not simulated"
 }
 
 // whyUnsimulated returns why an object cannot become ready here, or "".
