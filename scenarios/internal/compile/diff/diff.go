@@ -154,7 +154,7 @@ func (f *File) resolve() {
 
 func describeLines(lines []int) string {
 	var numbers []string
-	for _, line := range lines {
+	for _, line := range slices.Sorted(slices.Values(lines)) {
 		numbers = append(numbers, strconv.Itoa(line))
 	}
 	if len(lines) == 1 {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -55,7 +56,7 @@ func (d *Diff) FileNotes() (notes []reports.Note) {
 		}
 	}
 	for _, reason := range reasons {
-		notes = append(notes, note(Changed, paths[reason], reason, places[reason]))
+		notes = append(notes, note(Changed, leavingRoom(paths[reason]), reason, places[reason]))
 	}
 	return notes
 }
@@ -78,6 +79,19 @@ func verbOf(o *Object) Action {
 func note(verb Action, names []string, reason string, place reports.Place) reports.Note {
 	message := fmt.Sprintf("%s, but not judged: %s (%s)", verb, format.Abridge(names), reason)
 	return reports.Note{Kind: reports.Skipped, Code: CodeNotJudged, Subject: names[0], Place: place, Message: message}
+}
+
+// leavingRoom lists fewer paths if they are long, so that a terminal does not cut the reason after them.
+func leavingRoom(paths []string) []string {
+	const mostPaths, mostColumns = 9, 200
+	shown := min(len(paths), mostPaths)
+	for shown > 1 && len(strings.Join(paths[:shown], ", ")) > mostColumns {
+		shown--
+	}
+	if shown == len(paths) {
+		return paths
+	}
+	return append(slices.Clone(paths[:shown]), "and "+strconv.Itoa(len(paths)-shown)+" more")
 }
 
 func appendNew(all []string, text string) []string {
