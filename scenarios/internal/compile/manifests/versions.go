@@ -182,6 +182,9 @@ func (from source) without(old OldVersion, why error, onWorkloads bool) (*format
 		return nil, err
 	}
 	n := OldVersionUnused(old.Name, why.Error())
+	if errors.Is(why, errNoManifests) {
+		n.Message = "the drill covers the whole application, because " + old.Name + " does not have these manifests"
+	}
 	if onWorkloads {
 		const text = "the change deletes nothing here, because the version of %s cannot be read: %s"
 		n.Message = fmt.Sprintf(text, old.Name, layout.OneLine(why.Error()))
@@ -196,10 +199,12 @@ func OldVersionUnused(name, why string) reports.Note {
 	return reports.Note{Kind: reports.Skipped, Code: CodeOldVersionUnused, Message: fmt.Sprintf(text, name, layout.OneLine(why))}
 }
 
+var errNoManifests = errors.New("it does not have these manifests")
+
 // readOld reads an old version. The definitions of its custom kinds are assumed to exist, and its flaws are set aside.
 func readOld(from source) (d deployment, k known, err error) {
 	if len(from.files)+len(from.options.Kustomizations) == 0 && from.options.Chart == "" {
-		return d, k, errors.New("it does not have these manifests")
+		return d, k, errNoManifests
 	}
 	k.flaws = flaws.Any()
 	for {
