@@ -68,7 +68,9 @@ func (o *Outcome) Doubts(t *Target) []reports.Note {
 	}
 	const text = "%s is not judged, because it may need further values: %s"
 	message := fmt.Sprintf(text, sampledName(t), layout.OneLine(f.String()))
-	return []reports.Note{{Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: sampledName(t), Message: message, Place: f.Place}}
+	return []reports.Note{{
+		Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: sampledName(t), Message: message, Place: f.Place,
+	}}
 }
 
 func sampledName(t *Target) string {

@@ -1,9 +1,11 @@
 package manifests
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -31,7 +33,21 @@ func checkSamples(present, past source, edits []diff.Edit) error {
 			return fmt.Errorf("with the sample values %s: %w", sample.Values, err)
 		}
 	}
-	return nil
+	return checkTemplates(present.options, past.options, edits)
+}
+
+// checkTemplates returns an error for a new mistake that helm finds only with values for which there is no sample.
+func checkTemplates(present, past Options, edits []diff.Edit) error {
+	isOfChart := func(e diff.Edit) bool { return templateName(present.Chart, e.Path) != "" }
+	if present.Chart == "" || past.Chart == "" || !slices.ContainsFunc(edits, isOfChart) {
+		return nil
+	}
+	isSetElsewhere := func(key string) bool {
+		setsIt := regexp.MustCompile(`(?m)^\s*` + regexp.QuoteMeta(key) + `:`).Match
+		return slices.ContainsFunc(edits, func(e diff.Edit) bool { return !present.isTemplateOrValues(e.Path) && setsIt(e.Present) })
+	}
+	chart, old := present.chartFiles(), past.chartFiles()
+	return cmp.Or(chart.LostTemplate(old), chart.LostSection(old, isSetElsewhere))
 }
 
 // isMistakeWith is false for an error that may only mean that a sample is wrong or incomplete.

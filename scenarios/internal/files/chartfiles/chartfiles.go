@@ -45,13 +45,17 @@ func Open(read folders.Read, path string) *Chart {
 }
 
 // Place returns where an object is written. template is its path in the chart, such as templates/web.yaml. If that is no file, the
-// place is the dependency in the nearest Chart.yaml, or else the chart's archive. It is the zero value if there is no such chart.
+// place is in the folder of a local dependency, or the dependency in the nearest Chart.yaml, or else the chart's archive.
+// It is the zero value if there is no such chart.
 func (c *Chart) Place(template, kind, name string) reports.Place {
 	template = filepath.Join(".", filepath.FromSlash(template))
 	if path := filepath.Join(c.path, template); c.file(path) != nil {
 		return reports.Place{File: path, Line: c.file(path).lineOf(kind, name)}
 	}
 	parts := strings.Split(template, string(filepath.Separator))
+	if inner := c.localDependency(parts); inner != nil && inner.file(filepath.Join(inner.path, "Chart.yaml")) != nil {
+		return inner.Place(filepath.Join(parts[2:]...), kind, name)
+	}
 	for n := len(parts) - 1; n >= 0; n-- {
 		if path := filepath.Join(c.path, filepath.Join(parts[:n]...), "Chart.yaml"); c.file(path) != nil {
 			return reports.Place{File: path, Line: c.file(path).lineOfDependency(parts[n:])}

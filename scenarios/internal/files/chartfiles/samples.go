@@ -2,7 +2,6 @@ package chartfiles
 
 import (
 	"cmp"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -214,23 +213,6 @@ func nodeAt(node *yaml.Node, path []string) *yaml.Node {
 		}
 	}
 	return nil
-}
-
-// IsForRemoteDependency reports whether a sample sets a value of a dependency that comes from a repository of charts.
-func (c *Chart) IsForRemoteDependency(s Sample) bool {
-	var head struct {
-		Dependencies []struct{ Name, Alias, Repository string }
-	}
-	if f := c.file(filepath.Join(c.path, "Chart.yaml")); f != nil {
-		_ = yaml.Unmarshal(f.text, &head) // helm reports a broken file.
-	}
-	key, _, _ := strings.Cut(s.Path, ".")
-	for _, d := range head.Dependencies {
-		if cmp.Or(d.Alias, d.Name) == key {
-			return d.Repository != "" && !strings.HasPrefix(d.Repository, "file://")
-		}
-	}
-	return false
 }
 
 // Joined returns one line of YAML with the values of several samples.

@@ -19,6 +19,7 @@ const StandInsFile = "templates/_fauxkube-stand-ins.tpl"
 type StandIns map[string]bool
 
 var (
+	definition    = regexp.MustCompile(`(?:define|block)\s+"([^"]+)"`)
 	templateCall  = regexp.MustCompile(`\b(?:include|template)\s+"([\w./-]+)"([^\n]*)`)
 	callOnOwnLine = regexp.MustCompile(`(?m)^\s*\{\{-?\s*(?:include|template)\s+"([\w./-]+)"[^{\n]*$`)
 	indentation   = regexp.MustCompile(`^[^{]*\|\s*n?indent\b`)
@@ -29,10 +30,13 @@ var (
 // Add adds those that a chart needs.
 func (s StandIns) Add(c *Chart) {
 	text := strings.Join(c.templates(), "\n")
-	definitions := strings.Join(append(c.textsOfSubcharts(), text), "\n")
+	isDefined := map[string]bool{}
+	for _, match := range definition.FindAllStringSubmatch(strings.Join(append(c.textsOfSubcharts(), text), "\n"), -1) {
+		isDefined[match[1]] = true
+	}
 	lines := c.givingLines()
 	for _, call := range callsIn(text) {
-		if !regexp.MustCompile(`\bdefine\s+"` + regexp.QuoteMeta(call.name) + `"`).MatchString(definitions) {
+		if !isDefined[call.name] {
 			s[call.name] = s[call.name] || slices.Contains(lines, call.name) || plural.MatchString(call.name)
 		}
 	}
@@ -60,6 +64,11 @@ func (c *Chart) givingLines() (names []string) {
 		}
 	}
 	return names
+}
+
+func (s StandIns) has(name string) bool {
+	_, isKnown := s[name]
+	return isKnown
 }
 
 // call has the name of a template, and the rest of its line.
@@ -145,10 +154,7 @@ func (s StandIns) Uses(rendered []byte) (all []string) {
 // AreCalledByEdit reports whether a line that the present text adds or edits calls one of the stand-ins.
 func (s StandIns) AreCalledByEdit(old, present string) bool {
 	edited := EditedLines(old, present)
-	isStandIn := func(c call) bool {
-		_, isKnown := s[c.name]
-		return isKnown
-	}
+	isStandIn := func(c call) bool { return s.has(c.name) }
 	for i, line := range strings.Split(present, "\n") {
 		if edited[i+1] && slices.ContainsFunc(callsIn(line), isStandIn) {
 			return true

@@ -1,0 +1,146 @@
+package chartfiles
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"text/template/parse"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
+)
+
+// Helm finds a missing template or section of values only when it reaches the line. These searches also cover the other lines.
+
+// templateAction is an action of a template, or the condition of a branch.
+type templateAction struct {
+	file, text string
+	line       int
+}
+
+// actions returns those of the chart's own templates.
+func (c *Chart) actions() (all []templateAction) {
+	for _, path := range c.pathsBelow(filepath.Join(c.path, "templates")) {
+		text := string(c.file(path).text)
+		var visit func(list *parse.ListNode)
+		visit = func(list *parse.ListNode) {
+			for i := 0; list != nil && i < len(list.Nodes); i++ {
+				node := list.Nodes[i]
+				line := 1 + strings.Count(text[:node.Position()], "\n")
+				if branches := branchesOf(node); branches != nil {
+					all = append(all, templateAction{file: path, text: branches.Pipe.String(), line: line})
+					visit(branches.List)
+					visit(branches.ElseList)
+				} else if node.Type() != parse.NodeText {
+					all = append(all, templateAction{file: path, text: node.String(), line: line})
+				}
+			}
+		}
+		for _, root := range definitionsIn(text) {
+			visit(root)
+		}
+	}
+	return all
+}
+
+func (c *Chart) waysToAction(a templateAction) []way {
+	return editedText{text: string(c.file(a.file).text), edited: map[int]bool{a.line: true}}.ways()
+}
+
+func beginsInFile(w way) bool { return w.definition == "" }
+
+// LostTemplate returns an error if the chart newly calls a template that it lacks, and that is named like its own ones.
+func (c *Chart) LostTemplate(old *Chart) error {
+	lacked, lackedBefore := StandIns{}, StandIns{}
+	lacked.Add(c)
+	lackedBefore.Add(old)
+	for _, a := range c.actions() {
+		for _, call := range callsIn(a.text) {
+			prefix, _, hasPrefix := strings.Cut(call.name, ".")
+			if !lacked.has(call.name) || lackedBefore.has(call.name) || !hasPrefix || c.mayGetFromOthers(prefix) {
+				continue
+			}
+			if c.DefinesPrefix(prefix+".") && slices.ContainsFunc(c.fromFiles(c.waysToAction(a)), beginsInFile) {
+				return &format.Error{File: a.file, Line: a.line, What: `the template "` + call.name + `" is not defined`}
+			}
+		}
+	}
+	return nil
+}
+
+// mayGetFromOthers reports whether dependencies may define templates with a prefix. A remote one does not use the chart's own name.
+func (c *Chart) mayGetFromOthers(prefix string) bool {
+	name := nodeAt(rootOf([]byte(c.textOf("Chart.yaml"))), []string{"name"})
+	mayDefine := func(d dependency) bool { return name == nil || name.Value != prefix || d.Name == prefix || !d.isRemote() }
+	return slices.ContainsFunc(c.dependencies(), mayDefine) || c.hasSubcharts()
+}
+
+// writesValues matches the ways in which a chart gets values that its file lacks.
+var writesValues = regexp.MustCompile(`\b(set|merge|mergeOverwrite|mustMerge|mustMergeOverwrite)\s+\(?\$?(\.Values|\.|\$)[\s.]|import-values`)
+
+// LostSection returns an error if the chart newly reads a key of a section that its values lack, where users of the old version come.
+// isSetElsewhere reports whether the change gives that section to the chart in another way.
+func (c *Chart) LostSection(old *Chart, isSetElsewhere func(key string) bool) error {
+	if slices.ContainsFunc(append(c.templates(), c.textOf("Chart.yaml")), writesValues.MatchString) {
+		return nil
+	}
+	defaults, before := rootOf([]byte(c.textOf("values.yaml"))), strings.Join(old.templates(), "\n")
+	for _, a := range c.actions() {
+		for _, match := range valuePath.FindAllStringSubmatch(a.text, -1) {
+			path := absentSectionOf(defaults, strings.Split(match[1], "."))
+			if path == nil || c.leavesToUsers(path) || isSetElsewhere(path[len(path)-1]) {
+				continue
+			}
+			section := ".Values." + strings.Join(path, ".")
+			isOpen := func(w way) bool { return beginsInFile(w) && w.isOpenWithout(section, before) }
+			isNew := !regexp.MustCompile(regexp.QuoteMeta(section) + `\b`).MatchString(before)
+			if isNew && !looksFor(a.text, section) && slices.ContainsFunc(c.waysToAction(a), isOpen) {
+				what := "the values have no section " + strings.Join(path, ".") + ", so helm fails for all who reach this line"
+				return &format.Error{File: a.file, Line: a.line, Field: match[0], What: what}
+			}
+		}
+	}
+	return nil
+}
+
+// absentSectionOf returns the first section on the way to a key that some values lack, or nil.
+func absentSectionOf(values *yaml.Node, key []string) []string {
+	for n := 1; n < len(key); n++ {
+		parent, section := nodeAt(values, key[:n-1]), nodeAt(values, key[:n])
+		if !isMapping(parent) || nodeAt(parent, []string{"<<"}) != nil {
+			return nil
+		}
+		if section == nil {
+			return key[:n]
+		}
+	}
+	return nil
+}
+
+// leavesToUsers reports whether a section belongs to another chart, or is named in a comment or in the schema of the values.
+func (c *Chart) leavesToUsers(section []string) bool {
+	last := regexp.QuoteMeta(section[len(section)-1])
+	hasIt := func(d dependency) bool { return d.key() == section[0] }
+	isOfOther := section[0] == globalSection || slices.ContainsFunc(c.dependencies(), hasIt) || c.hasSubcharts()
+	isInComment := regexp.MustCompile(`#.*\b` + last + `\b`).MatchString(c.textOf("values.yaml"))
+	return isOfOther || isInComment || strings.Contains(c.textOf("values.schema.json"), `"`+last+`"`)
+}
+
+// looksFor reports whether a pipeline may test that a section exists.
+func looksFor(pipeline, section string) bool {
+	last := section[strings.LastIndex(section, ".")+1:]
+	return regexp.MustCompile(regexp.QuoteMeta(section) + `($|[^\w.])|"` + last + `"`).MatchString(pipeline)
+}
+
+// isOpenWithout reports whether the conditions of a way read only values that some old templates read, and do not look for a section.
+func (w way) isOpenWithout(section, oldTemplates string) bool {
+	return !slices.ContainsFunc(w.conditions, func(c condition) bool {
+		read := valuePath.FindAllString(c.text, -1)
+		isNew := func(value string) bool {
+			return !strings.HasPrefix(value, section+".") && !regexp.MustCompile(regexp.QuoteMeta(value)+`\b`).MatchString(oldTemplates)
+		}
+		return len(read) == 0 || slices.ContainsFunc(read, isNew) || looksFor(c.text, section)
+	})
+}
