@@ -123,7 +123,7 @@ func (r *comparer) addFile(e diff.Edit, written []reports.Ref) []*diff.Object {
 		r.Files = append(r.Files, &diff.File{Path: e.Path, NotJudged: r.present.groups[held].unapplied})
 		return rows
 	}
-	if reason := whySkipped(readers); mayConfigure && reason != "" && chart.templateName(path) == "" {
+	if reason := whySkipped(r.mayConfigure(readers, e)); mayConfigure && reason != "" && chart.templateName(path) == "" {
 		if r.present.given.isChartLeftOut {
 			reason = "its chart cannot be rendered, because a dependency " + diff.IsSkipped
 		}
@@ -187,6 +187,16 @@ func (r *comparer) addUnblocked(edits []diff.Edit) {
 }
 
 const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
+
+// mayConfigure returns the groups without those whose skipped parts an edit cannot reach.
+func (r *comparer) mayConfigure(readers []group, e diff.Edit) []group {
+	return slices.DeleteFunc(slices.Clone(readers), func(g group) bool {
+		if g.unit != nil {
+			return diff.IsKustomization(e.Path) && g.unit.HasWholeKustomizations() && !g.unit.LacksParameters()
+		}
+		return len(r.present.given.leftOut)+len(r.old.given.leftOut) == 0 && r.present.given.chart.keepsFromDependencies(e)
+	})
+}
 
 // whySkipped returns the reason for a file that a skipped group reads, or "".
 func whySkipped(readers []group) (reason string) {

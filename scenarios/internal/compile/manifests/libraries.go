@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
@@ -66,4 +67,15 @@ func (v *Versions) newDependencyFor(ref reports.Ref) string {
 		}
 	}
 	return ""
+}
+
+// keepsFromDependencies reports whether an edit of Chart.yaml or of values changes nothing that a dependency gets. c may be nil.
+func (c *renderedChart) keepsFromDependencies(e diff.Edit) bool {
+	switch {
+	case c == nil || e.Old == nil || e.Present == nil:
+		return false
+	case folders.Resolve(e.Path) == folders.Resolve(filepath.Join(c.request.Chart, "Chart.yaml")):
+		return chartfiles.KeepsDependencies(e.Old, e.Present)
+	}
+	return c.indexOfValues(e.Path) >= 0 && chartfiles.Open(c.read, c.request.Chart).KeepsValuesOfDependencies(e.Old, e.Present)
 }

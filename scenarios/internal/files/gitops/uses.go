@@ -50,3 +50,8 @@ func (u *Unit) Uses(ref Reference) bool { return slices.Contains(u.uses, ref) }
 
 // IsPartial reports whether a unit has objects although a part of its source is left out.
 func (u *Unit) IsPartial() bool { return u.partial }
+
+// HasWholeKustomizations reports whether an Application lacks only other sources than its kustomizations.
+func (u *Unit) HasWholeKustomizations() bool {
+	return u.GetKind() == Application && u.partial && !u.buildsInPart
+}
