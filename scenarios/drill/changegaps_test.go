@@ -101,7 +101,9 @@ func TestARefusalThatRemainsAfterARepairIsSetAside(t *testing.T) {
 }
 
 func TestASchedulerOfTheOldVersionIsAssumedToExist(t *testing.T) {
-	scheduled := func(text, name string) string { return with(text, "containers:", "schedulerName: "+name+"\n      containers:") }
+	scheduled := func(text, name string) string {
+		return with(text, "containers:", "schedulerName: "+name+"\n      containers:")
+	}
 	workload, _, _ := strings.Cut(with(shop, "web", "api"), "\n---")
 	old := scheduled(shop, "own") + "\n---"
 	checkChanges(t, []changeCase{

@@ -108,7 +108,9 @@ func (l *learner) addControllers() bool {
 func (l *learner) whyUnscheduled(o api.Object) string {
 	schedulerOf := func(o api.Object) string { return api.Deref(api.PodSpecOf(o), corev1.PodSpec{}).SchedulerName }
 	name := schedulerOf(o)
-	isAwaited := func(f reports.Finding) bool { return f.Cause != nil && f.Cause.Field == "schedulerName" && f.Cause.Subject == name }
+	isAwaited := func(f reports.Finding) bool {
+		return f.Cause != nil && f.Cause.Field == "schedulerName" && f.Cause.Subject == name
+	}
 	namesIt := func(old api.Object) bool { return schedulerOf(old) == name }
 	if !slices.ContainsFunc(l.findings, isAwaited) || !slices.ContainsFunc(objectsIn(l.old.all()), namesIt) {
 		return ""

@@ -73,12 +73,14 @@ func (c *Chart) LostTemplate(old *Chart) error {
 // mayGetFromOthers reports whether dependencies may define templates with a prefix. A remote one does not use the chart's own name.
 func (c *Chart) mayGetFromOthers(prefix string) bool {
 	name := nodeAt(rootOf([]byte(c.textOf("Chart.yaml"))), []string{"name"})
-	mayDefine := func(d dependency) bool { return name == nil || name.Value != prefix || d.Name == prefix || !d.isRemote() }
+	mayDefine := func(d dependency) bool {
+		return name == nil || name.Value != prefix || d.Name == prefix || !d.isRemote()
+	}
 	return slices.ContainsFunc(c.dependencies(), mayDefine) || c.hasSubcharts()
 }
 
 // writesValues matches the ways in which a chart gets values that its file lacks.
-var writesValues = regexp.MustCompile(`\b(set|merge|mergeOverwrite|mustMerge|mustMergeOverwrite)\s+\(?\$?(\.Values|\.|\$)[\s.]|import-values`)
+var writesValues = regexp.MustCompile(`\b(set|(merge|mustMerge)(Overwrite)?)\s+\(?\$?(\.Values|\.|\$)[\s.]|import-values`)
 
 // LostSection returns an error if the chart newly reads a key of a section that its values lack, where users of the old version come.
 // isSetElsewhere reports whether the change gives that section to the chart in another way.
