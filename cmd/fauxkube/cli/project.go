@@ -139,6 +139,9 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 			problem.Object = cmp.Or(problem.Object, t.Name)
 			o.Problem, problems = &problem, append(problems, fmt.Errorf("target %s: %w", t.Name, err))
 		}
+		if d.changes != nil {
+			d.changes.setAside = append(d.changes.setAside, o.BlamePlaceholders(t)...)
+		}
 		outcomes = append(outcomes, o)
 	}
 	sampled, ofSamples := d.changes.drillSamples(ctx, outcomes)

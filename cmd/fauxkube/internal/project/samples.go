@@ -66,7 +66,7 @@ func (o *Outcome) Doubts(t *Target) []reports.Note {
 	if !t.Sample.IsNew || f == nil {
 		return nil
 	}
-	const text = "%s is not judged, because it may need further values: %s"
+	const text = "%s does not work, and is not judged; check whether it only needs further values: %s"
 	message := fmt.Sprintf(text, sampledName(t), layout.OneLine(f.String()))
 	return []reports.Note{{
 		Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: sampledName(t), Message: message, Place: f.Place,
@@ -121,4 +121,27 @@ func (o *Outcome) keepOnlyFailures() {
 	r.Diff.Objects = slices.DeleteFunc(r.Diff.Objects, func(row *drill.ChangedObject) bool {
 		return !slices.ContainsFunc(r.Findings, func(f *reports.Tallied) bool { return slices.Contains(f.Objects, row.Ref) })
 	})
+}
+
+// Placeholder is the text that a chart gets for a required value.
+const Placeholder = "placeholder"
+
+// BlamePlaceholders empties the outcome of a found chart that fails for a placeholder, and returns a warning in its place.
+//
+//wording:allow It looks for a value that Fauxkube has set, not for the words of a message.
+func (o *Outcome) BlamePlaceholders(t *Target) []reports.Note {
+	if t.Sample.Values == "" || o.Drill == nil {
+		return nil
+	}
+	for _, f := range o.Drill.Findings {
+		isMissing := func(m reports.Missing) bool { return strings.Contains(m.Object.Name, Placeholder) }
+		if f.Excuse != "" || !strings.Contains(f.Message, Placeholder) && !slices.ContainsFunc(f.Missing, isMissing) {
+			continue
+		}
+		*o = Outcome{Name: o.Name, Repeat: o.Repeat, Unchanged: true}
+		const text = "%s is not judged, because it does not work with placeholders; list it with a file of values: %s"
+		message := fmt.Sprintf(text, t.Name, layout.OneLine(f.Message))
+		return []reports.Note{{Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: t.Name, Message: message, Place: f.Place}}
+	}
+	return nil
 }

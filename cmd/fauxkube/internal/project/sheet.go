@@ -94,7 +94,7 @@ func (o *Outcome) addLeveled(s *sheet.Sheet) {
 		s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, sheet.Fact{Label: "sample values", Text: o.Sample, Command: true})
 	}
 	if o.target != nil && o.target.Sample.StandIns != "" && len(s.Findings) > 0 {
-		const text = "the templates of skipped dependencies are replaced by their names, in both versions"
+		const text = "the templates of skipped dependencies are replaced in both versions, by text such as lib-fullname"
 		s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, sheet.Fact{Label: "stand-ins", Text: text})
 	}
 	for _, kind := range o.Drill.Inactive {

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/project"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/revision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -59,7 +60,7 @@ func (c Change) UpdateTargets(ctx context.Context, b *project.Boundary, p, old *
 	}
 	for _, t := range after.unreadable {
 		if c.touches(t) {
-			message := t.Name + " is not judged, because it is no target and cannot be read: " + firstLine(t.err)
+			message := t.Name + " is not judged, because it is no target and cannot be read: " + layout.OneLine(t.err.Error())
 			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeLeftOut, Subject: t.Name, Message: message})
 		}
 	}

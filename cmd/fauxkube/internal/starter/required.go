@@ -36,44 +36,54 @@ func (d *discovery) fillRequired(c *candidate) {
 	if info, err := os.Lstat(project.ValuesFolder); err != nil || !info.IsDir() {
 		return
 	}
-	isFilled := d.fill(c, func(t *project.Target, values []byte) error {
+	filled := d.filled(c, func(t *project.Target, values []byte) error {
 		t.Values = project.Paths{file}
 		_ = os.Remove(file) // It has the last attempt.
 		return outfile.WriteNew(filepath.FromSlash(file), append([]byte(valuesHead), values...))
 	})
-	if !isFilled {
+	if filled.err != nil {
 		_ = os.Remove(file) // It need not exist.
+		return
 	}
+	*c = filled
 }
 
-// fillInMemory is fillRequired for a search, which writes no file. It reports whether the chart can then be read.
+// fillInMemory is fillRequired for a search, which writes no file. It reports whether the chart can then be read, or has an
+// unknown field, which no placeholder causes.
+//
+//wording:allow The error of a chart has only text here.
 func (d *discovery) fillInMemory(c *candidate) bool {
-	return c.Chart != "" && len(c.Values) == 0 && d.fill(c, func(t *project.Target, values []byte) error {
+	if c.Chart == "" || len(c.Values) > 0 || c.requiredKey(c.err) == nil {
+		return false
+	}
+	filled := d.filled(c, func(t *project.Target, values []byte) error {
 		line, err := yaml.YAMLToJSON(values)
 		t.Sample.Values = string(line)
 		return err
 	})
+	if filled.err != nil && (filled.isUnreadable() || !strings.Contains(filled.err.Error(), "unknown field ")) {
+		c.err = filled.err // The first error only asks for a value.
+		return false
+	}
+	*c = filled
+	return true
 }
 
-// fill adds placeholders until a chart can be read, and changes the candidate only then. set gives a target some values.
-func (d *discovery) fill(c *candidate, set func(t *project.Target, values []byte) error) bool {
+// filled returns a copy of a chart with placeholders for as many required values as it finds. set gives a target some values.
+func (d *discovery) filled(c *candidate, set func(t *project.Target, values []byte) error) candidate {
 	filled, values := *c, &unstructured.Unstructured{}
 	for range mostRequired {
 		key := c.requiredKey(filled.err)
 		if key == nil || !addPlaceholder(values, key) {
-			return false
+			break
 		}
 		text, _ := yaml.Marshal(values.Object) // It has only maps, texts and numbers.
 		if set(&filled.Target, text) != nil {
-			return false
+			break
 		}
 		d.complete(&filled)
-		if filled.err == nil {
-			*c = filled
-			return true
-		}
 	}
-	return false
+	return filled
 }
 
 var (
@@ -115,7 +125,7 @@ func addPlaceholder(values *unstructured.Unstructured, key []string) bool {
 	if strings.HasSuffix(strings.ToLower(key[len(key)-1]), "port") {
 		return unstructured.SetNestedField(values.Object, port, key...) == nil
 	}
-	return unstructured.SetNestedField(values.Object, "placeholder", key...) == nil
+	return unstructured.SetNestedField(values.Object, project.Placeholder, key...) == nil
 }
 
 // placeholderFiles returns the files that fillRequired has written.

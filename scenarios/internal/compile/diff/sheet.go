@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -50,9 +51,13 @@ func (d *Diff) FileNotes() (notes []reports.Note) {
 	paths, places := map[string][]string{}, map[string]reports.Place{}
 	for _, f := range d.Files {
 		if f.NotJudged != "" && (!HasObjects(f) || len(f.unrendered) > 0) {
-			reasons = appendNew(reasons, f.NotJudged)
-			paths[f.NotJudged] = append(paths[f.NotJudged], f.Path)
-			places[f.NotJudged] = cmp.Or(places[f.NotJudged], f.place())
+			reason := f.NotJudged
+			if reason == NoObject && strings.Contains("/"+filepath.ToSlash(f.Path), "/templates/") {
+				reason = "it changes no object with the values that were tried"
+			}
+			reasons = appendNew(reasons, reason)
+			paths[reason] = append(paths[reason], f.Path)
+			places[reason] = cmp.Or(places[reason], f.place())
 		}
 	}
 	for _, reason := range reasons {

@@ -89,6 +89,9 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 			// The change has used up something that was assumed for the old version.
 			return nil, nil
 		}
+		if slices.ContainsFunc(v.known.refused, func(r refusal) bool { return !r.lasts }) { // That version has never run.
+			return nil, nil
+		}
 		back, err := forward.then("new version", rest, past)
 		if err != nil {
 			return nil, err

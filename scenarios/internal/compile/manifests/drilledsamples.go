@@ -60,18 +60,20 @@ func (o Options) samplesFor(setups [][]chartfiles.Sample) (all []ChartSample) {
 	return all
 }
 
-// newParts returns up to limit of the candidates. Each adds a workload that neither the old version nor an earlier one has.
+// newParts returns up to limit of the candidates. Each adds a workload that no earlier one has, or cannot be rendered.
 func newParts(present, past source, candidates []ChartSample, limit int) (all []ChartSample) {
 	if len(candidates) == 0 || limit == 0 {
 		return nil
 	}
 	seen := refSet(present.objectsWith(present.options.Sample))
 	for _, sample := range candidates {
-		added := slices.DeleteFunc(present.objectsWith(sample), func(m kubectl.Manifest) bool {
+		objects := present.objectsWith(sample)
+		isBroken := objects == nil && chartfiles.IsAccident(present.readWith(sample.Values))
+		added := slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
 			return seen[refOf(m.Object())] || api.PodSpecOf(m.Object()) == nil
 		})
 		maps.Copy(seen, refSet(added))
-		if len(added) == 0 || past.options.Chart != "" && past.objectsWith(sample) == nil {
+		if len(added) == 0 && !isBroken || past.options.Chart != "" && past.objectsWith(sample) == nil {
 			continue
 		}
 		sample.IsNew = true

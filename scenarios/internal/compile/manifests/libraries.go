@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/remotecharts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 )
@@ -78,4 +79,22 @@ func (c *renderedChart) keepsFromDependencies(e diff.Edit) bool {
 		return chartfiles.KeepsDependencies(e.Old, e.Present)
 	}
 	return c.indexOfValues(e.Path) >= 0 && chartfiles.Open(c.read, c.request.Chart).KeepsValuesOfDependencies(e.Old, e.Present)
+}
+
+// skippedDependencies returns those of a given chart.
+func (in *inputs) skippedDependencies() (all []remotecharts.Chart) {
+	c := in.given.chart
+	if c == nil || in.chart.release == nil {
+		return nil
+	}
+	for _, name := range c.request.Without {
+		for _, section := range chartfiles.Open(c.read, c.request.Chart).SectionsOf(name) {
+			all = append(all, remotecharts.Chart{
+				Unit: reports.Ref{Kind: "Dependency", Name: section}, Name: name,
+				Release: in.chart.release.name, Namespace: in.chart.release.namespace,
+				Values: remotecharts.ReadValues(append(c.textsOfValues(), []byte(c.request.Further)), section),
+			})
+		}
+	}
+	return all
 }

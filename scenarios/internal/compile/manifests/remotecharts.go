@@ -189,7 +189,8 @@ func (c *Change) withdrawnFromCharts() (all []Withdrawal) {
 			sources[refs(api.Secrets, s.Source.GetNamespace(), s.Name)[0]] = source
 		}
 	}
-	old, charts := c.versions.earlier.in.skippedCharts(), c.deployed.skippedCharts()
+	old := slices.Concat(c.versions.earlier.in.skippedCharts(), c.versions.earlier.in.skippedDependencies())
+	charts := slices.Concat(c.deployed.skippedCharts(), c.deployed.skippedDependencies())
 	for _, chart := range charts {
 		for _, r := range chart.References() {
 			source, isGone := sources[r.Target]

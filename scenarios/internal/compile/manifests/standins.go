@@ -32,7 +32,8 @@ func StandInsOfChange(files []string, o Options, run Runner, old OldVersion) []C
 	after, err := present.textWith(sample)
 	callsThem := func(e diff.Edit) bool { return standIns.AreCalledByEdit(string(e.Old), string(e.Present)) }
 	isBroken := chartfiles.IsAccident(err) && present.sectionOfDependency(err) == nil && !slices.ContainsFunc(edits, callsThem)
-	if isBroken || err == nil && slices.Equal(standIns.Uses(before), standIns.Uses(after)) {
+	isComparable := err == nil && slices.Equal(standIns.Uses(before), standIns.Uses(after)) && !chartfiles.HideNames(after)
+	if isBroken || isComparable {
 		return []ChartSample{sample}
 	}
 	return nil

@@ -17,6 +17,14 @@ func (c *renderedChart) filesOfValues() []string {
 	return append([]string{filepath.Join(c.request.Chart, "values.yaml")}, c.request.Values...)
 }
 
+func (c *renderedChart) textsOfValues() (texts [][]byte) {
+	for _, file := range c.filesOfValues() {
+		text, _ := c.read(file) // A chart need not have values.
+		texts = append(texts, text)
+	}
+	return texts
+}
+
 // indexOfValues returns -1 unless a path is one of filesOfValues. c may be nil.
 func (c *renderedChart) indexOfValues(path string) int {
 	if c == nil {
@@ -30,11 +38,7 @@ func (c *renderedChart) unread(e diff.Edit) []int {
 	if lines, isKnown := c.searched[e.Path]; isKnown {
 		return slices.Clone(lines)
 	}
-	var texts [][]byte
-	for _, file := range c.filesOfValues() {
-		text, _ := c.read(file) // A chart need not have values.
-		texts = append(texts, text)
-	}
+	texts := c.textsOfValues()
 	var lines []int
 	at := c.indexOfValues(e.Path)
 	for i, key := range chartfiles.EditedKeys(e.Old, e.Present) {

@@ -100,7 +100,8 @@ func (s StandIns) Text() string {
 
 const (
 	// linesMark begins the comment that stands for whole lines.
-	linesMark = "# stand-in "
+	linesMark  = "# stand-in "
+	labelsText = "stand-in: labels "
 	// argumentsDigest shows whether a template gets other arguments. It leaves out the whole chart, whose version most changes raise.
 	argumentsDigest = `{{ if and (kindIs "map" .) (not (hasKey . "Release")) }}{{ omit . "context" | toJson | sha256sum }}{{ end }}`
 )
@@ -111,7 +112,7 @@ func (s StandIns) body(name string) string {
 	last := words[len(words)-1]
 	switch {
 	case s[name] && strings.Contains(strings.ToLower(name), "label"):
-		return "stand-in: labels " + linesMark + name + argumentsDigest
+		return labelsText + linesMark + name + argumentsDigest
 	case s[name]:
 		return linesMark + name + argumentsDigest
 	case last == "namespace":
@@ -132,16 +133,24 @@ func apiVersionAmong(words []string) string {
 	return ""
 }
 
-// wordFor returns text that is valid in the names of objects and of images.
+// wordFor returns a short text that is valid in the names of objects and of images.
 func wordFor(name string) string {
-	return strings.Trim(notInNames.ReplaceAllString(strings.ToLower(name), "-"), "-")
+	last := strings.ToLower(name[strings.LastIndex(name, ".")+1:])
+	return strings.Trim("lib-"+notInNames.ReplaceAllString(last, "-"), "-")
 }
 
-// Uses returns the sorted text that the stand-ins have left in a rendered chart.
+// usualLabel matches the labels that a library is likely to write. A chart's own line for such a label may have no effect.
+var usualLabel = regexp.MustCompile(`(?:app\.kubernetes\.io/(?:name|instance|managed-by|version)|helm\.sh/chart|\b(?:app|release))"?:`)
+
+// Uses returns the sorted text that the stand-ins have left in a rendered chart, and the labels that they may write too.
 func (s StandIns) Uses(rendered []byte) (all []string) {
+	hasLabels := strings.Contains(string(rendered), labelsText)
 	for line := range strings.Lines(string(rendered)) {
 		if _, lines, found := strings.Cut(line, linesMark); found {
 			all = append(all, lines)
+		}
+		if hasLabels {
+			all = append(all, usualLabel.FindAllString(line, -1)...)
 		}
 		for _, name := range api.SortedKeys(s) {
 			all = append(all, slices.Repeat([]string{name}, strings.Count(line, wordFor(name)))...)
@@ -149,6 +158,30 @@ func (s StandIns) Uses(rendered []byte) (all []string) {
 	}
 	slices.Sort(all)
 	return all
+}
+
+// listOfNames matches the fields with things that other fields refer to.
+var listOfNames = regexp.MustCompile(`^(volumes|volumeClaimTemplates|containers|initContainers|ports|data|stringData):`)
+
+// HideNames reports whether a stand-in in a rendered chart may hide a volume, a port, a key or a whole object.
+func HideNames(rendered []byte) bool {
+	lines := strings.Split(string(rendered), "\n")
+	indentOf := func(line string) int { return len(line) - len(strings.TrimLeft(line, " ")) }
+	for i, line := range lines {
+		if !strings.HasPrefix(strings.TrimSpace(line), linesMark) {
+			continue
+		}
+		for _, above := range slices.Backward(lines[:i]) {
+			field := strings.TrimSpace(above)
+			if field == "---" || listOfNames.MatchString(field) && indentOf(above) <= indentOf(line) {
+				return true
+			}
+			if field != "" && !strings.ContainsAny(field[:1], "-#") && indentOf(above) <= indentOf(line) {
+				break
+			}
+		}
+	}
+	return false
 }
 
 // AreCalledByEdit reports whether a line that the present text adds or edits calls one of the stand-ins.
