@@ -18,6 +18,8 @@ type container struct {
 	volumes  []corev1.Volume
 	// objects are all those of the version.
 	objects map[reports.Ref]api.Object
+	// hasPreparation says that an init container may convert its data.
+	hasPreparation bool
 }
 
 func containersOf(workload api.Object, objects map[reports.Ref]api.Object) (all []container) {
@@ -26,7 +28,7 @@ func containersOf(workload api.Object, objects map[reports.Ref]api.Object) (all 
 	}
 	spec := api.PodSpecOf(workload)
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		all = append(all, container{c, refs.Of(workload), spec.Volumes, objects})
+		all = append(all, container{c, refs.Of(workload), spec.Volumes, objects, hasPreparation(spec)})
 	}
 	return all
 }
@@ -37,6 +39,7 @@ func (c *container) beside(r *api.Resource, name string) reports.Ref {
 }
 
 // brokenContainers returns the containers that newly lack a variable or a mounted file which they name, or cannot mount a file.
+// It also returns those that newly cannot run their script or open their data.
 func (d Search) brokenContainers() (all []Mistake) {
 	before, after := delta.ByRef(d.Before), delta.ByRef(d.After)
 	for _, o := range d.After {
@@ -49,7 +52,7 @@ func (d Search) brokenContainers() (all []Mistake) {
 			if i := slices.IndexFunc(earlier, func(other container) bool { return other.Name == c.Name }); i >= 0 {
 				old = earlier[i]
 			}
-			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old), c.nestedFile(&old))
+			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old), c.nestedFile(&old), c.brokenScript(&old), c.unreadableData(&old))
 		}
 	}
 	return all
