@@ -3,6 +3,7 @@ package drill
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -112,4 +113,48 @@ func TestASchedulerOfTheOldVersionIsAssumedToExist(t *testing.T) {
 		{name: "another", old: plain(old), present: plain(old + scheduled(workload, "onw")),
 			want: []string{"not-ready", "expectation-overdue"}},
 	})
+}
+
+func TestAScriptThatAShellCannotRunFails(t *testing.T) {
+	running := func(script string) tree {
+		return plain(with(shop, "env: []", "command: [/bin/sh, -ec, "+strconv.Quote(script)+"]"))
+	}
+	right := running("serve \\\n  --port=80")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "lost backslash", old: right, present: running("serve\n  --key=secret"), says: "line 2 runs the option --key as a command"},
+		{name: "unclosed quote", old: right, present: running("serve 'a"), says: "with a syntax error in its line 1"},
+		{name: "first script", old: plain(shop), present: running("if true; then serve"), says: "with a syntax error"},
+		{name: "old mistake", old: running("serve\n--a"), present: running("serve\n--b")},
+		{name: "array", old: right, present: running("flags=(\n  --a\n)\nserve \"${flags[@]}\"")},
+		{name: "dollars of the kubelet", old: right, present: running("serve $$(date) $(PORT)")},
+		{name: "open here-document", old: right, present: running("serve <<END\n--a\n  END")},
+		{name: "no shell", old: right, present: plain(with(shop, "env: []", `command: [python, -c, "print('a'"]`))},
+	})
+}
+
+func TestPostgreSQLKeepsItsMajorVersion(t *testing.T) {
+	const volume = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n      containers:"
+	const mount = "volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]"
+	db := with(shop, "replicas: 3", "replicas: 1\n  strategy: {type: Recreate}", "web:1", "docker.io/postgres:16.4", "env: []", mount,
+		"containers:", volume) + spareClaim
+	next := with(db, ":16.4", ":17-alpine")
+	temporary := func(text string) tree {
+		return plain(with(text, "persistentVolumeClaim: {claimName: data}", "emptyDir: {}"))
+	}
+	converting := with(next, "containers:", "initContainers: [{name: a, image: pgautoupgrade}]\n      containers:")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "major", old: plain(db), present: plain(next), says: "runs PostgreSQL 17 on the data of version 16"},
+		{name: "minor", old: plain(db), present: plain(with(db, ":16.4", ":16.5"))},
+		{name: "no lasting data", old: temporary(db), present: temporary(next)},
+		{name: "new folder", old: plain(db), present: plain(with(next, "name: data, mountPath", "name: data, subPath: v17, mountPath"))},
+		{name: "converted", old: plain(db), present: plain(converting)},
+	})
+}
+
+func TestARefusedStatefulSetNamesItsChangedField(t *testing.T) {
+	parallel := with(database, "replicas: 2", "replicas: 3\n  podManagementPolicy: Parallel")
+	checkChanges(t, []changeCase{{
+		name: "policy", old: plain(database), present: plain(parallel), want: []string{"step-failed"},
+		says: "changed in statefulset/default/db: spec.podManagementPolicy\n",
+	}})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/delta"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/destruction"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/mistakes"
+	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 )
 
@@ -129,7 +130,7 @@ func (r *Result) addDestruction(s *sheet.Sheet) {
 		if entry.Recreated != "" && len(s.Findings) > 0 {
 			fact := entry.fact()
 			fact.Label = "if you delete it first, add to accept"
-			s.Findings[0].Facts = slices.Insert(s.Findings[0].Facts, 0, fact)
+			s.Findings[0].Facts = slices.Concat(diff.FixedFields(r.Diff, entry.Recreated), []sheet.Fact{fact}, s.Findings[0].Facts)
 		}
 	}
 	var losses []sheet.Finding

@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -255,4 +257,22 @@ func state(reason string) string {
 		return "judged"
 	}
 	return "not judged, because " + reason
+}
+
+var isFixedInStatefulSet = regexp.MustCompile(`^spec\.(selector|serviceName|podManagementPolicy|volumeClaimTemplates)`).MatchString
+
+// FixedFields names the changed fields for which the update of a StatefulSet is refused, because the API server does not. d may be nil.
+func FixedFields(d *Diff, object string) []sheet.Fact {
+	var paths []string
+	for _, o := range cmp.Or(d, &Diff{}).Objects {
+		for _, f := range o.Fields {
+			if o.Ref.Kind == api.StatefulSets.Kind && o.Ref.String() == object && isFixedInStatefulSet(f.Path) {
+				paths = appendNew(paths, f.Path)
+			}
+		}
+	}
+	if len(paths) == 0 {
+		return nil
+	}
+	return []sheet.Fact{{Label: "changed in " + object, Text: format.Abridge(paths)}}
 }
