@@ -158,3 +158,13 @@ func TestARefusedStatefulSetNamesItsChangedField(t *testing.T) {
 		says: "changed in statefulset/default/db: spec.podManagementPolicy\n",
 	}})
 }
+
+func TestAnObjectThatLeavesTheGroupExtensionsIsNotDeleted(t *testing.T) {
+	t.Parallel()
+	other := "\n---" + with(shop, "web", "api")
+	old := plain(with(shop, "apps/v1", "extensions/v1beta1") + other)
+	r := drillChange(t, changeOfTrees(t, old, plain(shop+other)), Options{Skip: allBut(RollOut)})
+	if text := textOf(t, r); r.Failed() || len(r.Diff.Objects) != 1 || r.Diff.Objects[0].Action != "changed" {
+		t.Errorf("want one changed object, got %d:\n%s", len(r.Diff.Objects), text)
+	}
+}

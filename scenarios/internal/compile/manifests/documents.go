@@ -198,7 +198,7 @@ func (d *documents) addAll(objects []gitops.Object, namespace string) (refs []re
 
 // add adds an object unless it is known, and returns its name. Only a known object can be told to have no namespace.
 func (d *documents) add(o gitops.Object, namespace string) reports.Ref {
-	ref := reports.Ref{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Name: o.GetName()}
+	ref := reports.Ref{Group: groupOf(o), Kind: o.GetKind(), Name: o.GetName()}
 	namespace = cmp.Or(o.GetNamespace(), namespace)
 	for _, ref.Namespace = range []string{cmp.Or(namespace, metav1.NamespaceDefault), ""} {
 		if _, known := d.index[ref]; known {

@@ -142,11 +142,20 @@ func (r *reader) decodeOrSetAside(file folders.File, decode decoder) ([]kubectl.
 
 // refOfDocument names an object that cannot be decoded.
 func (r *reader) refOfDocument(o gitops.Object) reports.Ref {
-	ref := reports.Ref{Group: o.GroupVersionKind().Group, Kind: o.GetKind(), Name: cmp.Or(o.GetName(), o.GetGenerateName())}
+	ref := reports.Ref{Group: groupOf(o), Kind: o.GetKind(), Name: cmp.Or(o.GetName(), o.GetGenerateName())}
 	if kind := r.resources.ForName(strings.ToLower(ref.Kind)); kind == nil || kind.Namespaced {
 		ref.Namespace = cmp.Or(o.GetNamespace(), r.namespace, "default")
 	}
 	return ref
+}
+
+// groupOf returns the present API group of an object. The group extensions served the same objects as their own groups do.
+func groupOf(o gitops.Object) string {
+	group := o.GroupVersionKind().Group
+	if kind := api.ForName(strings.ToLower(o.GetKind())); group == "extensions" && kind != nil {
+		return kind.Group
+	}
+	return group
 }
 
 // unknownFieldError is the mistake of an object that is deployed without a field.
