@@ -1,6 +1,7 @@
 package project
 
 import (
+	"path/filepath"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -19,7 +20,7 @@ type Edits struct {
 func (r *Result) addRows(p *Project, edits Edits) {
 	r.Diff = &drill.Diff{From: r.From}
 	for _, e := range edits.Files {
-		if row := e.Row(edits.IsRead(e.Path)); row != nil {
+		if row := e.Row(edits.IsRead(e.Path) && !p.isIdle(e.Path)); row != nil {
 			r.Diff.Files = append(r.Diff.Files, row)
 		}
 	}
@@ -45,6 +46,14 @@ func (r *Result) addRows(p *Project, edits Edits) {
 	for _, f := range raised {
 		r.Findings = append(r.Findings, &reports.Tallied{Finding: f})
 	}
+}
+
+// isIdle reports whether a file belongs to manifests without a workload. They are read only for what the targets need.
+func (p *Project) isIdle(file string) bool {
+	hasIt := func(t Target) bool {
+		return slices.ContainsFunc(p.Paths(t.Origins()), func(path string) bool { return path == file || path == filepath.Dir(file) })
+	}
+	return slices.ContainsFunc(p.Idle, hasIt) && !slices.ContainsFunc(p.Targets, hasIt)
 }
 
 func isAboutFiles(n reports.Note) bool {
