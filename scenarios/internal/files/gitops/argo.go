@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path"
@@ -56,17 +57,31 @@ func (s *applicationSpec) check(u *Unit) error {
 	if (s.Destination.Server == "") == (s.Destination.Name == "") {
 		return u.Problem("spec.destination", "want either a server or a name")
 	}
-	for _, source := range s.sources() {
+	for i, source := range s.sources() {
 		switch {
 		case source.RepoURL == "":
-			return u.Problem("spec.source", "want a source with a repoURL")
+			return u.atSource(i, u.Problem("spec.source", "want a source with a repoURL"))
 		case source.Path == "" && source.Chart == "" && (source.Ref == "" || len(s.Sources) == 0):
-			return u.Problem("spec.source", "want a path or a chart; the top folder of a repository is .")
+			return u.atSource(i, u.Problem("spec.source", "want a path or a chart; the top folder of a repository is ."))
 		case source.Chart != "" && source.TargetRevision == "":
-			return u.Problem("spec.source.targetRevision", "this field is required for a chart")
+			return u.atSource(i, u.Problem("spec.source.targetRevision", "this field is required for a chart"))
 		}
 	}
 	return nil
+}
+
+// atSource moves an error about spec.source to an element of spec.sources, if an Application has that list.
+func (u *Unit) atSource(i int, err error) error {
+	problem, isPlaced := errors.AsType[*format.Error](err)
+	sources, _, _ := unstructured.NestedSlice(u.UnstructuredContent(), "spec", "sources") // Its type has been checked.
+	if !isPlaced || len(sources) == 0 || !strings.HasPrefix(problem.Field+".", "spec.source.") {
+		return err
+	}
+	problem.Field = fmt.Sprintf("spec.sources[%d]", i) + strings.TrimPrefix(problem.Field, "spec.source")
+	if u.document.Text != nil {
+		problem.Line = u.lineOf(problem.Field)
+	}
+	return err
 }
 
 type argoSource struct {
@@ -140,7 +155,7 @@ func (f *follower) application(u *Unit) (all []Object, err error) {
 		}
 		objects, err := f.generate(u, s, trees[i], refs)
 		if err != nil && !errors.Is(err, errSkipped) {
-			return nil, err
+			return nil, u.atSource(i, err)
 		}
 		all, u.Skipped = append(all, objects...), u.Skipped || err != nil
 	}

@@ -8,8 +8,10 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -73,18 +75,29 @@ func (o Object) Problem(field, text string, arguments ...any) error {
 		problem.File, problem.Line = o.Place.File, o.Place.Line
 	}
 	if o.document.Text != nil {
-		node, _ := o.document.Node()
-		for name := range strings.SplitSeq(field, ".") {
-			if node != nil {
-				problem.Line = node.Line
-				_, node = stream.Child(node, name)
-			}
-		}
-		if node != nil {
-			problem.Line = node.Line
-		}
+		problem.Line = o.lineOf(field)
 	}
 	return problem
+}
+
+// lineOf returns the line of a field such as spec.sources[1].path, or else that of the last of its parents that exists.
+func (o Object) lineOf(field string) (line int) {
+	node, _ := o.document.Node()
+	for _, name := range strings.FieldsFunc(field, func(r rune) bool { return strings.ContainsRune(".[]", r) }) {
+		if node == nil {
+			return line
+		}
+		line = node.Line
+		if i, err := strconv.Atoi(name); err == nil && node.Kind == yaml.SequenceNode && i < len(node.Content) {
+			node = node.Content[i]
+		} else {
+			_, node = stream.Child(node, name)
+		}
+	}
+	if node != nil {
+		return node.Line
+	}
+	return line
 }
 
 func (o Object) text(path ...string) string {

@@ -43,9 +43,9 @@ func (f *follower) checkProject(u *Unit) error {
 		where := cmp.Or(d.Server, d.Name)
 		return u.Problem("spec.destination.namespace", "%s is not among the destinations of %s on %s", d.Namespace, ref, where)
 	}
-	for _, s := range spec.sources() {
+	for i, s := range spec.sources() {
 		if !project.permitsRepository(s.RepoURL) {
-			return u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", canonical(s.RepoURL), ref)
+			return u.atSource(i, u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", canonical(s.RepoURL), ref))
 		}
 	}
 	c := contentCheck{known: f.known, units: f.units, exists: f.Exists}
