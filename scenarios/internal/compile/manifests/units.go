@@ -68,7 +68,7 @@ func (r *reader) buildGiven(folder string, o Options, w *kustomize.Warnings) ([]
 	}
 	r.scenario.AddNote(reports.Note{
 		Kind: reports.Skipped, Code: gitops.CodeSkipped,
-		Message: "left out of " + folder + " because of --skip-source: " + format.Abridge(leftOut),
+		Message: "left out of " + folder + " because of skipped sources: " + format.Abridge(leftOut),
 	})
 	return data, restErr
 }

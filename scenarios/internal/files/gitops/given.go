@@ -45,7 +45,7 @@ func (g *Given) Build(w *kustomize.Warnings) ([]byte, error) {
 func (g *Given) finish(err error) error {
 	p := g.parts
 	for _, what := range p.unit.leftOut {
-		p.warnings.add(CodeSkipped, "left out of "+g.Path+" because of --skip-source", what)
+		p.warnings.add(CodeSkipped, "left out of "+g.Path+" because of skipped sources", what)
 	}
 	p.warnings.report(p.Note)
 	return errors.Join(err, p.needsError())

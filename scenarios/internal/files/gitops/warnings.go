@@ -38,7 +38,7 @@ func (l *warningList) noteSkipped(u *Unit) {
 		name += " (only " + strings.Join(u.leftOut, " and ") + ")"
 	}
 	if len(u.leftOut) > 0 {
-		l.add(CodeSkipped, "not tested, and assumed to be ready, because of --skip-source", name)
+		l.add(CodeSkipped, "not tested, and assumed to be ready, because of skipped sources", name)
 	}
 }
 
