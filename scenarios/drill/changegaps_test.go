@@ -96,6 +96,7 @@ func TestARefusalThatRemainsAfterARepairIsSetAside(t *testing.T) {
 	alsoMounting := with(once, list, "volumeMounts: [{name: lost, mountPath: /lost}]\n        "+list)
 	checkChanges(t, []changeCase{
 		{name: "one of two is repaired", old: plain(alsoMounting), present: plain(once), says: "has the same problem"},
+		{name: "the field is named", old: plain(alsoMounting), present: plain(once), says: "containers.env.valueFrom.secretKeyRef.name"},
 		{name: "all are repaired", old: plain(once), present: plain(shop), says: "deployed as new"},
 		{name: "the same in a further variable", old: plain(once), present: plain(twice), says: "has the same problem"},
 		{name: "another mistake", old: plain(once), present: plain(alsoMounting), want: []string{"step-failed"}},

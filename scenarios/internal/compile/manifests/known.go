@@ -68,7 +68,7 @@ func (k known) addTo(from source) source {
 	o.variant.inline, o.variant.allowances, o.variant.refused = true, k.allowances, nil
 	for _, r := range k.refused {
 		if r.lasts || o.variant.isOld {
-			o.variant.refused = append(o.variant.refused, r.ref)
+			o.variant.refused = append(o.variant.refused, r)
 		}
 	}
 	for _, m := range k.existing {

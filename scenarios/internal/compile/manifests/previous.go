@@ -24,7 +24,7 @@ type variant struct {
 	inline bool
 	// isOld says that this is the old version of a change. refused are the objects that are set aside.
 	isOld   bool
-	refused []reports.Ref
+	refused []refusal
 	// adapts allows the edits of adapted.go.
 	adapts bool
 	allowances

@@ -3,6 +3,7 @@ package manifests
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -33,6 +35,14 @@ type refusal struct {
 // errRefused takes the place of the answer in notes, because that may quote a secret.
 var errRefused = errors.New("refused when it is applied")
 
+// reason names the invalid fields without their values.
+func (r refusal) reason() error {
+	if fields := flaws.InvalidFields(r.answer); len(fields) > 0 {
+		return fmt.Errorf("%w, because of %s", errRefused, format.Abridge(fields))
+	}
+	return errRefused
+}
+
 // stableRef names an object in all deployments. For a generated name it is a pattern.
 func stableRef(o api.Object) reports.Ref {
 	ref := refOf(o)
@@ -53,17 +63,21 @@ func isMeant(pattern, ref reports.Ref) bool {
 // withoutRefused sets aside the objects of variant.refused.
 func (r *reader) withoutRefused(objects []kubectl.Manifest) []kubectl.Manifest {
 	return slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
-		if m.Object() == nil || !slices.Contains(r.variant.refused, stableRef(m.Object())) || references.IsStub(m.Object()) {
+		if m.Object() == nil || references.IsStub(m.Object()) {
 			return false
 		}
 		ref := stableRef(m.Object())
+		i := slices.IndexFunc(r.variant.refused, func(one refusal) bool { return one.ref == ref })
+		if i < 0 {
+			return false
+		}
 		o := gitops.Object{Unstructured: &unstructured.Unstructured{Object: m.Document()}, File: m.Source(), Place: m.Place()}
 		r.setAside(o, ref)
 		if slices.Contains(r.variant.madeUp, ref) {
 			r.unapplied[len(r.unapplied)-1].reason = "it needs the real values of encrypted or unknown variables to be valid"
 			return true
 		}
-		r.refused = append(r.refused, flaws.Flaw{Ref: ref, Err: errRefused, LeftOut: jsonOf(m.Object())})
+		r.refused = append(r.refused, flaws.Flaw{Ref: ref, Err: r.variant.refused[i].reason(), LeftOut: jsonOf(m.Object())})
 		return true
 	})
 }

@@ -66,6 +66,17 @@ func HasNoOtherField(signature, earlier string) bool {
 	return signature == earlier || len(own) > 0 && !slices.ContainsFunc(own, isNew)
 }
 
+// InvalidFields returns the fields that the signature of a refusal names, without keys and indices.
+func InvalidFields(signature string) (all []string) {
+	for _, complaint := range complaintsIn(signature) {
+		field := complaint[:strings.IndexAny(complaint, ":[")]
+		if !slices.Contains(all, field) {
+			all = append(all, field)
+		}
+	}
+	return all
+}
+
 func complaintsIn(signature string) (all []string) {
 	starts := nextField.FindAllStringSubmatchIndex(signature, -1)
 	for i, start := range starts {
