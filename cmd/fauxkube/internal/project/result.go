@@ -37,6 +37,8 @@ type Outcome struct {
 	Verdict reports.Verdict `json:"verdict"`
 	// Unchanged says that the target was skipped.
 	Unchanged bool `json:"unchanged,omitempty"`
+	// NotJudged says why the drill of a changed target does not count, or is empty.
+	NotJudged string `json:"notJudged,omitempty"`
 	// Repeat is the command that drills this target without the project's file.
 	Repeat string        `json:"repeat"`
 	Drill  *drill.Result `json:"drill,omitempty"`

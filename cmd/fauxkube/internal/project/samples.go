@@ -138,9 +138,9 @@ func (o *Outcome) BlamePlaceholders(t *Target) []reports.Note {
 		if f.Excuse != "" || !strings.Contains(f.Message, Placeholder) && !slices.ContainsFunc(f.Missing, isMissing) {
 			continue
 		}
-		*o = Outcome{Name: o.Name, Repeat: o.Repeat, Unchanged: true}
-		const text = "%s is not judged, because it does not work with placeholders; list it with a file of values: %s"
-		message := fmt.Sprintf(text, t.Name, layout.OneLine(f.Message))
+		*o = Outcome{Name: o.Name, Repeat: o.Repeat, NotJudged: "it does not work with placeholders"}
+		const text = "%s is not judged, because %s; list it with a file of values: %s"
+		message := fmt.Sprintf(text, t.Name, o.NotJudged, layout.OneLine(f.Message))
 		return []reports.Note{{Kind: reports.Skipped, Code: drill.CodeChangeNotJudged, Subject: t.Name, Message: message, Place: f.Place}}
 	}
 	return nil

@@ -52,7 +52,7 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 func (r *Result) parts(withDrawings bool) (all []part, err error) {
 	for _, verdict := range []reports.Verdict{reports.Failed, reports.NotSeen, reports.Held} {
 		for _, o := range r.Targets {
-			if !o.Unchanged && o.Verdict == verdict {
+			if !o.Unchanged && o.NotJudged == "" && o.Verdict == verdict {
 				own, drawErr := o.sheet(withDrawings)
 				all, err = append(all, part{o, own}), errors.Join(err, drawErr)
 			}
@@ -136,6 +136,8 @@ func (r *Result) whyNotJudged(parts []part) string {
 		return "changed files are not judged"
 	case len(parts) > 0:
 		return reservation
+	case r.unjudgedTargets() > 0:
+		return "nothing of the change can be judged"
 	case slices.ContainsFunc(r.Notes, func(n reports.Note) bool { return n.Code == codeUnlisted }):
 		return "nothing was drilled, because what is new is in no target"
 	case reservation != "":
@@ -174,10 +176,23 @@ func (r *Result) extent(parts []part) string {
 	if unaffected > 0 {
 		text += ", " + layout.Count(unaffected, "unaffected workload") + " not tried"
 	}
-	if unchanged := len(r.Targets) - len(parts); unchanged > 0 {
+	unjudged := r.unjudgedTargets()
+	if unjudged > 0 {
+		text += ", " + layout.Count(unjudged, "target") + " not judged"
+	}
+	if unchanged := len(r.Targets) - len(parts) - unjudged; unchanged > 0 {
 		text += ", " + layout.Count(unchanged, "target") + " unchanged"
 	}
 	return text
+}
+
+func (r *Result) unjudgedTargets() (n int) {
+	for _, o := range r.Targets {
+		if o.NotJudged != "" {
+			n++
+		}
+	}
+	return n
 }
 
 // findingsOf begins with the worst finding of each target, so that one target does not hide the others.
@@ -240,6 +255,9 @@ func (r *Result) table(parts []part) sheet.Section {
 	for _, o := range r.Targets {
 		if o.Unchanged {
 			rows = append(rows, []string{o.Name, "unchanged", "not drilled"})
+		}
+		if o.NotJudged != "" {
+			rows = append(rows, []string{o.Name, "not judged", o.NotJudged})
 		}
 	}
 	s := sheet.Section{Table: sheet.Table([]string{"target", "verdict", "why"}, rows)}

@@ -101,13 +101,15 @@ func (c Change) addWithPlaceholders(b *project.Boundary, after *contents) (notes
 	return notes
 }
 
-// addBroken makes targets of unreadable new kustomizations and tests of charts, and of the folders without a workload that the change
-// has made unreadable. Their errors then count.
+// addBroken makes targets of unreadable new kustomizations and tests of charts, of charts with a newly broken template, and of the
+// folders without a workload that the change has made unreadable. Their errors then count.
 func (c Change) addBroken(ctx context.Context, before, after *contents) {
 	after.unreadable = slices.DeleteFunc(after.unreadable, func(t *candidate) bool {
 		isNew := len(t.Kustomize) > 0 && !slices.ContainsFunc(t.own, c.Old.has) || t.IsTest() && !c.Old.has(t.Values[0])
 		needsOutsideInput := errors.As(t.err, new(*api.ErrNotServed)) || lacksIgnoredFile(ctx, t.err)
-		isBroken := c.touches(t) && (isNew || slices.Contains(before.idleNames(), t.Name)) && !needsOutsideInput
+		wasBroken := func(old *candidate) bool { return old.Chart == t.Chart && old.hasBrokenTemplate() }
+		isNewlyBroken := t.hasBrokenTemplate() && !slices.ContainsFunc(before.unreadable, wasBroken)
+		isBroken := c.touches(t) && (isNew || isNewlyBroken || slices.Contains(before.idleNames(), t.Name)) && !needsOutsideInput
 		if isBroken && !slices.ContainsFunc(after.targets, (*candidate).isGitOpsRoot) { // Otherwise nothing seems to deploy it.
 			after.targets = append(after.targets, t)
 			makeNamesUnique(after.targets)

@@ -2,6 +2,7 @@ package starter
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"path"
 	"path/filepath"
@@ -36,6 +37,12 @@ func (r *reading) hasWorkload() bool { return len(r.objectsOf(workloadKinds)) > 
 // isUnreadable is false if some objects could be read. The drill of a change sets the others aside.
 func (r *reading) isUnreadable() bool {
 	return r.err != nil && len(r.outline.Objects)+r.outline.Units == 0
+}
+
+// hasBrokenTemplate reports whether a chart has a mistake that no values repair.
+func (r *reading) hasBrokenTemplate() bool {
+	var marked interface{ OfTemplates() bool }
+	return errors.As(r.err, &marked) && marked.OfTemplates()
 }
 
 // discovery finds the candidates that no other one deploys.

@@ -48,8 +48,8 @@ func (d *discovery) fillRequired(c *candidate) {
 	*c = filled
 }
 
-// fillInMemory is fillRequired for a search, which writes no file. It reports whether the chart can then be read, or has an
-// unknown field, which no placeholder causes.
+// fillInMemory is fillRequired for a search, which writes no file. It reports whether the chart can then be read, or has a
+// mistake that no placeholder causes.
 //
 //wording:allow The error of a chart has only text here.
 func (d *discovery) fillInMemory(c *candidate) bool {
@@ -61,7 +61,8 @@ func (d *discovery) fillInMemory(c *candidate) bool {
 		t.Sample.Values = string(line)
 		return err
 	})
-	if filled.err != nil && (filled.isUnreadable() || !strings.Contains(filled.err.Error(), "unknown field ")) {
+	hasUnknownField := filled.err != nil && !filled.isUnreadable() && strings.Contains(filled.err.Error(), "unknown field ")
+	if filled.err != nil && !hasUnknownField && !filled.hasBrokenTemplate() {
 		c.err = filled.err // The first error only asks for a value.
 		return false
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/chartfiles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 )
@@ -65,6 +66,14 @@ type RenderedChart struct {
 // ChartRenderer runs helm.
 type ChartRenderer func(ChartRequest) (RenderedChart, error)
 
+// templateError is an error of helm that no values repair.
+type templateError struct{ error }
+
+func (e templateError) Unwrap() error { return e.error }
+
+// OfTemplates marks the error for the search for targets.
+func (templateError) OfTemplates() bool { return true }
+
 // render returns the text of the chart, and decides what is done with it.
 func (r *reader) render(o Options) ([]byte, error) {
 	r.chart.operation = installing
@@ -90,6 +99,9 @@ func (r *reader) render(o Options) ([]byte, error) {
 		r.given.isChartLeftOut = true
 		r.given.lackedLibrary = lackedLibrary(request, r.scenario.Read, err)
 		return nil, nil
+	}
+	if err != nil && chartfiles.Open(r.scenario.Read, request.Chart).FailsWithAnyValues(err) {
+		return nil, templateError{err}
 	}
 	if err != nil {
 		return nil, explainLackedTemplate(request, err)
