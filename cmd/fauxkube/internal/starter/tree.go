@@ -98,9 +98,12 @@ func (t *Tree) readFolder(name string, ignored []string) *folder {
 // deployedFolder matches the names of hidden folders that often have manifests.
 var deployedFolder = regexp.MustCompile(`^\.(argocd|charts?|deploy(ments?)?|flux|gitops|helm|infra|k8s|kubernetes|kustomize|manifests)$`)
 
+// temporaryFolder matches the names of Fauxkube's own copies. The system may keep temporary files inside of the repository.
+var temporaryFolder = regexp.MustCompile(`^fauxkube-[a-z]+-\d+$`)
+
 func isLeftOut(name string) bool {
 	isHidden := strings.HasPrefix(name, ".") && !deployedFolder.MatchString(name)
-	return isHidden || slices.Contains([]string{"node_modules", "vendor", "testdata"}, name)
+	return isHidden || temporaryFolder.MatchString(name) || slices.Contains([]string{"node_modules", "vendor", "testdata"}, name)
 }
 
 func isData(file string) bool { return listing.IsYAML(file) || path.Ext(file) == ".json" }
