@@ -195,26 +195,6 @@ func (r *Result) unjudgedTargets() (n int) {
 	return n
 }
 
-// findingsOf begins with the worst finding of each target, so that one target does not hide the others.
-func findingsOf(parts []part) []sheet.Finding {
-	var worst, others []sheet.Finding
-	for _, p := range parts {
-		for i, f := range p.sheet.Findings {
-			f.Text = p.Name + ": " + strings.TrimPrefix(f.Text, p.Name+": ") //wording:allow It only avoids naming a folder twice.
-			repeat := sheet.Repeat(p.Repeat)
-			if !slices.ContainsFunc(f.Facts, func(fact sheet.Fact) bool { return fact.Label == repeat.Label }) {
-				f.Facts = append(slices.Clip(f.Facts), repeat)
-			}
-			if i == 0 {
-				worst = append(worst, f)
-			} else {
-				others = append(others, f)
-			}
-		}
-	}
-	return append(worst, others...)
-}
-
 // harmsOf returns the harms of all targets. The reason of the result includes that of the first target, unless several have all held.
 func harmsOf(parts []part) (all []sheet.Harm) {
 	for i, p := range parts {
