@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
@@ -329,8 +330,12 @@ func (f *follower) addValueFiles(u *Unit, s argoSource, c *Chart, t *tree, refs 
 			if strings.HasPrefix(name, "/") {
 				path = from.path(os.Expand(name, variable))
 			}
+			known := len(c.Values)
 			if err := c.addValues(from, path, h.IgnoreMissingValueFiles); err != nil {
 				return u.Problem("spec.source.helm.valueFiles", "%v", err)
+			}
+			if _, err := yaml.YAMLToJSON(format.Text(slices.Concat(c.Values[known:]...))); err != nil {
+				return format.SyntaxError(path, 0, err)
 			}
 		}
 	}
