@@ -18,35 +18,53 @@ import (
 type templateAction struct {
 	file, text string
 	line       int
+	// way leads to it. That of a condition ends with the condition itself.
+	way way
 }
 
 // actions returns those of the chart's own templates.
 func (c *Chart) actions() (all []templateAction) {
 	for _, path := range c.pathsBelow(filepath.Join(c.path, "templates")) {
+		if c.mayIgnore(path) {
+			continue
+		}
 		text := string(c.file(path).text)
-		var visit func(list *parse.ListNode)
-		visit = func(list *parse.ListNode) {
+		var visit func(list *parse.ListNode, around way)
+		visit = func(list *parse.ListNode, around way) {
 			for i := 0; list != nil && i < len(list.Nodes); i++ {
 				node := list.Nodes[i]
 				line := 1 + strings.Count(text[:node.Position()], "\n")
 				if branches := branchesOf(node); branches != nil {
-					all = append(all, templateAction{file: path, text: branches.Pipe.String(), line: line})
-					visit(branches.List)
-					visit(branches.ElseList)
+					inner := around.with(condition{text: branches.Pipe.String()})
+					all = append(all, templateAction{file: path, text: branches.Pipe.String(), line: line, way: inner})
+					visit(branches.List, inner)
+					visit(branches.ElseList, inner)
 				} else if node.Type() != parse.NodeText {
-					all = append(all, templateAction{file: path, text: node.String(), line: line})
+					all = append(all, templateAction{file: path, text: node.String(), line: line, way: around})
 				}
 			}
 		}
-		for _, root := range definitionsIn(text) {
-			visit(root)
+		for name, root := range definitionsIn(text) {
+			visit(root, way{definition: name})
 		}
 	}
 	return all
 }
 
-func (c *Chart) waysToAction(a templateAction) []way {
-	return editedText{text: string(c.file(a.file).text), edited: map[int]bool{a.line: true}}.ways()
+// mayIgnore reports whether a line of .helmignore matches the path or the name of a file, or of one of its folders.
+func (c *Chart) mayIgnore(file string) bool {
+	name, _ := filepath.Rel(c.path, file) // It is below the chart.
+	for ; filepath.IsLocal(name) && name != "."; name = filepath.Dir(name) {
+		for line := range strings.Lines(c.textOf(".helmignore")) {
+			pattern := filepath.FromSlash(strings.Trim(strings.TrimSpace(line), "/"))
+			hasPath, _ := filepath.Match(pattern, name) // helm refuses a wrong pattern.
+			hasName, _ := filepath.Match(pattern, filepath.Base(name))
+			if hasPath || hasName {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func beginsInFile(w way) bool { return w.definition == "" }
@@ -62,7 +80,7 @@ func (c *Chart) LostTemplate(old *Chart) error {
 			if !lacked.has(call.name) || lackedBefore.has(call.name) || !hasPrefix || c.mayGetFromOthers(prefix) {
 				continue
 			}
-			if c.DefinesPrefix(prefix+".") && slices.ContainsFunc(c.fromFiles(c.waysToAction(a)), beginsInFile) {
+			if c.DefinesPrefix(prefix+".") && slices.ContainsFunc(c.fromFiles([]way{a.way}), beginsInFile) {
 				return &format.Error{File: a.file, Line: a.line, What: `the template "` + call.name + `" is not defined`}
 			}
 		}
@@ -96,9 +114,8 @@ func (c *Chart) LostSection(old *Chart, isSetElsewhere func(key string) bool) er
 				continue
 			}
 			section := ".Values." + strings.Join(path, ".")
-			isOpen := func(w way) bool { return beginsInFile(w) && w.isOpenWithout(section, before) }
 			isNew := !regexp.MustCompile(regexp.QuoteMeta(section) + `\b`).MatchString(before)
-			if isNew && !looksFor(a.text, section) && slices.ContainsFunc(c.waysToAction(a), isOpen) {
+			if isNew && !looksFor(a.text, section) && beginsInFile(a.way) && a.way.isOpenWithout(section, before) {
 				what := "the values have no section " + strings.Join(path, ".") + ", so helm fails for all who reach this line"
 				return &format.Error{File: a.file, Line: a.line, Field: match[0], What: what}
 			}

@@ -49,6 +49,17 @@ func TestLostTemplate(t *testing.T) {
 	}
 }
 
+func TestIgnoredFilesHaveNoMistakes(t *testing.T) {
+	const own = `{{ define "web.name" }}web{{ end }}`
+	for pattern, want := range map[string]string{"*.yaml": "", "/templates/": "", "templates/a.*": "", "*.bak": "web.lost"} {
+		chart := chartWith(t, "", "", own+`{{ include "web.lost" . }}`)
+		if err := os.WriteFile(filepath.Join(chart.path, ".helmignore"), []byte("# A comment\n"+pattern+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		checkError(t, pattern, chart.LostTemplate(chartWith(t, "", "", own)), want)
+	}
+}
+
 func TestLostSection(t *testing.T) {
 	const values = "host: ''\naccount: {name: a}\nextra: false\n"
 	const old = "{{ if .Values.host }}{{ end }}"
@@ -61,6 +72,7 @@ func TestLostSection(t *testing.T) {
 		{name: "new switch", present: below(".Values.extra", reading)},
 		{name: "tested before", present: below("and .Values.host .Values.acount", reading)},
 		{name: "tested by name", present: below(`hasKey .Values "acount"`, reading)},
+		{name: "tested in the same line", present: `{{ if hasKey .Values "acount" }}` + reading + "{{ else }}a{{ end }}"},
 		{name: "in a comment", values: "# acount: {name: a}\n", present: below(".Values.host", reading)},
 		{name: "computed", present: `{{ $_ := set .Values "acount" dict }}` + below(".Values.host", reading)},
 		{name: "of a dependency", head: "dependencies: [{name: acount}]", present: below(".Values.host", reading)},
