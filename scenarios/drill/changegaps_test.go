@@ -45,10 +45,12 @@ func TestServicesThatShareAnAddress(t *testing.T) {
 	sharing := with(second, "namespace: default},\n", key)
 	inPool := with(keyed+sharing, "allow-shared-ip", "address-pool")
 	local := with(sharing, "type: LoadBalancer", "type: LoadBalancer, externalTrafficPolicy: Local")
+	keyedLocal := with(keyed, "type: LoadBalancer", "type: LoadBalancer, externalTrafficPolicy: Local")
 	apart := "\n---" + with(shop, "web", "api") + with(local, "{app: web}", "{app: api}")
 	checkFirstRuns(t, nil, []changeCase{
-		{name: "local traffic to the same pods", old: plain(keyed), present: plain(keyed + local)},
-		{name: "local traffic to other pods", old: plain(keyed), present: plain(keyed + apart), says: "their selectors differ"},
+		{name: "local traffic to the same pods", old: plain(keyedLocal), present: plain(keyedLocal + local)},
+		{name: "local traffic of only one", old: plain(keyed), present: plain(keyed + local), says: "only one has externalTrafficPolicy"},
+		{name: "local traffic to other pods", old: plain(keyedLocal), present: plain(keyedLocal + apart), says: "their selectors differ"},
 		{name: "local before", old: plain(keyed + apart), present: plain(with(keyed+apart, "web:1", "web:2"))},
 		{name: "the same key", old: plain(keyed), present: plain(keyed + sharing)},
 		{name: "lost key", old: plain(keyed + sharing), present: plain(keyed + second), says: "unless both have the same annotation"},
@@ -120,6 +122,7 @@ func TestAScriptThatAShellCannotRunFails(t *testing.T) {
 	running := func(script string) tree {
 		return plain(with(shop, "env: []", "command: [/bin/sh, -ec, "+strconv.Quote(script)+"]"))
 	}
+	const hook = `postStart: {exec: {command: [sh, -c, --, "if true; then serve"]}}, preStop:`
 	right := running("serve \\\n  --port=80")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "lost backslash", old: right, present: running("serve\n  --key=secret"), says: "line 2 runs the option --key as a command"},
@@ -129,6 +132,13 @@ func TestAScriptThatAShellCannotRunFails(t *testing.T) {
 		{name: "array", old: right, present: running("flags=(\n  --a\n)\nserve \"${flags[@]}\"")},
 		{name: "dollars of the kubelet", old: right, present: running("serve $$(date) $(PORT)")},
 		{name: "open here-document", old: right, present: running("serve <<END\n--a\n  END")},
+		{name: "empty branch", old: right, present: running("if true; then\n  # serve\nfi"), says: "has no command"},
+		{name: "comment in a command", old: right, present: running("serve \\\n  # -v \\\n  --a"), says: "line 3 runs the option --a"},
+		{name: "here-string", old: right, present: running("if true; then serve <<< a"), says: "with a syntax error"},
+		{name: "hook", old: right, present: plain(with(shop, "preStop:", hook)), says: "in the postStart hook of container"},
+		{name: "associative array", old: right, present: running("declare -A m; m[/var/log]=y")},
+		{name: "nested subshells", old: right, present: running("((dump db || exit 1) | gzip)")},
+		{name: "apostrophe in a default", old: right, present: running(`serve "${A:-it's unset}"`)},
 		{name: "no shell", old: right, present: plain(with(shop, "env: []", `command: [python, -c, "print('a'"]`))},
 	})
 }
@@ -136,6 +146,7 @@ func TestAScriptThatAShellCannotRunFails(t *testing.T) {
 func TestPostgreSQLKeepsItsMajorVersion(t *testing.T) {
 	const volume = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n      containers:"
 	const mount = "volumeMounts: [{name: data, mountPath: /var/lib/postgresql/data}]"
+	const folder = "env: [{name: PGDATA, value: /var/lib/postgresql/data/}]\n        "
 	db := with(shop, "replicas: 3", "replicas: 1\n  strategy: {type: Recreate}", "web:1", "docker.io/postgres:16.4", "env: []", mount,
 		"containers:", volume) + spareClaim
 	next := with(db, ":16.4", ":17-alpine")
@@ -145,6 +156,10 @@ func TestPostgreSQLKeepsItsMajorVersion(t *testing.T) {
 	converting := with(next, "containers:", "initContainers: [{name: a, image: pgautoupgrade}]\n      containers:")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "major", old: plain(db), present: plain(next), says: "runs PostgreSQL 17 on the data of version 16"},
+		{name: "extension", old: plain(db), present: plain(with(db, "postgres:16.4", "pgvector/pgvector:0.8.0-pg17")), says: "PostgreSQL 17 on"},
+		{name: "before 10", old: plain(with(db, ":16.4", ":9.5")), present: plain(with(db, ":16.4", ":9.6.1")), says: "PostgreSQL 9.6 on"},
+		{name: "usual folder", old: plain(db), present: plain(with(next, mount, folder+mount)), says: "PostgreSQL 17 on"},
+		{name: "no server", old: plain(db), present: plain(with(next, mount, "args: [sleep, infinity]\n        "+mount))},
 		{name: "minor", old: plain(db), present: plain(with(db, ":16.4", ":16.5"))},
 		{name: "no lasting data", old: temporary(db), present: temporary(next)},
 		{name: "new folder", old: plain(db), present: plain(with(next, "name: data, mountPath", "name: data, subPath: v17, mountPath"))},

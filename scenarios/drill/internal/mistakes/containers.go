@@ -52,7 +52,8 @@ func (d Search) brokenContainers() (all []Mistake) {
 			if i := slices.IndexFunc(earlier, func(other container) bool { return other.Name == c.Name }); i >= 0 {
 				old = earlier[i]
 			}
-			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old), c.nestedFile(&old), c.brokenScript(&old), c.unreadableData(&old))
+			all = slices.Concat(all, c.lostVariable(&old), c.lostFile(&old), c.nestedFile(&old))
+			all = slices.Concat(all, c.brokenScript(&old), c.unreadableData(&old))
 		}
 	}
 	return all

@@ -1,9 +1,12 @@
 package mistakes
 
 import (
+	"cmp"
+	"path"
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -13,22 +16,44 @@ import (
 // PostgreSQL does not open the files of another major version. Its usual images do not convert them.
 
 var (
-	// postgresImage matches the name and the major version of these images, from version 10 on.
-	postgresImage = regexp.MustCompile(`^((?:[^:]*/|[^/]*:\d+/.*)?(?:postgres|postgresql|postgis)):([1-9]\d)(?:[.@-]|$)`)
-	isDataFolder  = regexp.MustCompile(`^/(var/lib/postgresql|bitnami/postgresql)(/|$)`).MatchString
+	isPostgresImage = regexp.MustCompile(`(^|/)(postgres|postgresql|postgis|pgvector|timescaledb)$`).MatchString
+	// Extensions put the major version after pg, and their own version first. Before version 10, a major version had two numbers.
+	majorOfExtension = regexp.MustCompile(`(?:^|-)pg([1-9]\d)\b`)
+	majorOfServer    = regexp.MustCompile(`^(9\.\d|[1-9]\d)(?:[.-]|$)`)
+	isDataFolder     = regexp.MustCompile(`^/(var/lib/postgresql|bitnami/postgresql)(/|$)`).MatchString
 )
+
+// postgresMajor returns "" unless the container starts a server of a known version in the usual way.
+func (c *container) postgresMajor() string {
+	image, _, _ := strings.Cut(c.Image, "@")
+	i := strings.LastIndex(image, ":")
+	startsServer := len(c.Args) == 0 || c.Args[0] == "postgres" || strings.HasPrefix(c.Args[0], "-")
+	if i < 0 || !isPostgresImage(image[:i]) || len(c.Command) > 0 || !startsServer {
+		return ""
+	}
+	for _, major := range []*regexp.Regexp{majorOfExtension, majorOfServer} {
+		if match := major.FindStringSubmatch(image[i+1:]); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}
+
+func (c *container) dataFolder() string {
+	return path.Clean(cmp.Or(c.valueOf("PGDATA"), "/var/lib/postgresql/data"))
+}
 
 // unreadableData returns a mistake if a database gets another major version, and keeps the volume and the folder of its data.
 func (c *container) unreadableData(old *container) []Mistake {
-	now, before := postgresImage.FindStringSubmatch(c.Image), postgresImage.FindStringSubmatch(old.Image)
-	if now == nil || before == nil || now[1] != before[1] || now[2] == before[2] || len(c.Command) > 0 {
+	now, before := c.postgresMajor(), old.postgresMajor()
+	if now == "" || before == "" || now == before {
 		return nil
 	}
 	i := slices.IndexFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return isDataFolder(m.MountPath) })
-	if i < 0 || !c.keeps(c.VolumeMounts[i], old) || c.valueOf("PGDATA") != old.valueOf("PGDATA") || c.hasPreparation {
+	if i < 0 || !c.keeps(c.VolumeMounts[i], old) || c.dataFolder() != old.dataFolder() || c.hasPreparation {
 		return nil
 	}
-	text := "runs PostgreSQL " + now[2] + " on the data of version " + before[2] + ", which it cannot open; convert or restore the data"
+	text := "runs PostgreSQL " + now + " on the data of version " + before + ", which it cannot open; convert or restore the data"
 	return []Mistake{{Object: c.workload, Others: []reports.Ref{c.workload}, Text: text}}
 }
 

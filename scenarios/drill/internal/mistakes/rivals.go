@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -27,9 +28,8 @@ type demand struct {
 	purpose string
 	// exception is not empty if users choose the purpose in order to share it. It continues the text of the mistake.
 	exception string
-	// backends is not empty for a Service that MetalLB serves. isLocal says that its traffic must stay on the node.
+	// backends is the selector of a Service that MetalLB serves, if its traffic must stay on the node.
 	backends string
-	isLocal  bool
 }
 
 // sharesWith reports whether two objects can both have what they ask for. Otherwise it returns the end of the mistake's text.
@@ -37,10 +37,13 @@ func (d demand) sharesWith(other demand) (exception string, ok bool) {
 	if d.purpose == "" || d.purpose != other.purpose {
 		return d.exception, false
 	}
-	if (d.isLocal || other.isLocal) && d.backends != other.backends {
-		return ", because one has externalTrafficPolicy: Local and their selectors differ", false
+	switch {
+	case d.backends == other.backends:
+		return "", true
+	case d.backends == "" || other.backends == "":
+		return ", because only one has externalTrafficPolicy: Local", false
 	}
-	return "", true
+	return ", because they have externalTrafficPolicy: Local and their selectors differ", false
 }
 
 // rivals returns the objects that newly ask for what another one has.
@@ -52,7 +55,9 @@ func (d Search) rivals() (all []Mistake) {
 		isNew  bool
 	}
 	holders := map[demand]holder{}
-	for _, o := range d.After {
+	others := d.servicesBesideNewAddresses(before)
+	maps.Copy(before, delta.ByRef(others))
+	for _, o := range slices.Concat(others, d.After) {
 		ref := refs.Of(o)
 		if delta.IsDerived(o) || slices.Contains(d.Intended, ref) {
 			continue
@@ -83,6 +88,20 @@ func (d Search) rivals() (all []Mistake) {
 	return all
 }
 
+// servicesBesideNewAddresses returns the Services of other targets, if a Service newly asks for an address. That reads those targets.
+func (d Search) servicesBesideNewAddresses(before map[reports.Ref]api.Object) (all []api.Object) {
+	for _, s := range delta.OfType[*corev1.Service](d.After) {
+		if wanted := demandsOf(s); len(wanted) == 0 || slices.Equal(wanted, demandsOf(before[refs.Of(s)])) {
+			continue
+		}
+		for _, other := range d.servicesOfOthers(refs.Of(s)) {
+			all = append(all, other)
+		}
+		break
+	}
+	return all
+}
+
 // demandsOf returns none for nil.
 func demandsOf(o api.Object) []demand {
 	switch o := o.(type) {
@@ -108,7 +127,7 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 			continue
 		}
 		for _, p := range s.Spec.Ports {
-			what := fmt.Sprintf("the port %d/%s of the address %s", p.Port, p.Protocol, address)
+			what := fmt.Sprintf("the port %d/%s of the address %s", p.Port, cmp.Or(p.Protocol, corev1.ProtocolTCP), address)
 			all = append(all, demand{what: what, scope: api.Deref(s.Spec.LoadBalancerClass, "")})
 		}
 		all = append(all, sharedAddress(s, address))
@@ -116,7 +135,7 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 	return all
 }
 
-// sharedAddress follows sharingOK in MetalLB's allocator. Services without its annotations may belong to another load balancer.
+// sharedAddress follows sharingOK and BackendKey in MetalLB. Services without its annotations may belong to another load balancer.
 func sharedAddress(s *corev1.Service, address netip.Addr) demand {
 	d := demand{
 		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""), purpose: "another load balancer",
@@ -124,8 +143,9 @@ func sharedAddress(s *corev1.Service, address netip.Addr) demand {
 	}
 	if slices.ContainsFunc(api.SortedKeys(s.Annotations), func(name string) bool { return strings.HasPrefix(name, "metallb.") }) {
 		d.purpose = cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"])
-		d.backends = fmt.Sprint(s.Spec.Selector)
-		d.isLocal = s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
+		if s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal {
+			d.backends = labels.Set(s.Spec.Selector).String()
+		}
 	}
 	return d
 }

@@ -1,6 +1,7 @@
 package mistakes
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -8,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -20,44 +23,107 @@ var (
 	option      = regexp.MustCompile(`^--?[a-zA-Z][\w-]*`)
 )
 
-// script returns the text that the container gives to a shell, or "". The kubelet makes one dollar sign of two.
-func (c *container) script() string {
-	words := slices.Concat(c.Command, c.Args)
+// scriptIn returns the text that a command gives to a shell, or "".
+func scriptIn(words []string) string {
 	i := slices.IndexFunc(words, takesScript)
 	isShell := func(word string) bool { return slices.Contains(shells, path.Base(word)) }
-	if i < 0 || i+1 == len(words) || !slices.ContainsFunc(words[:i], isShell) || strings.HasPrefix(words[i+1], "-") {
+	if i < 0 || !slices.ContainsFunc(words[:i], isShell) {
 		return ""
 	}
-	return strings.ReplaceAll(words[i+1], "$$", "$")
+	if i+1 < len(words) && words[i+1] == "--" {
+		i++
+	}
+	if i+1 == len(words) || strings.HasPrefix(words[i+1], "-") {
+		return ""
+	}
+	return words[i+1]
 }
 
-// brokenScript returns a mistake if a shell cannot run the container's script as it is meant, and could run the old one.
-func (c *container) brokenScript(old *container) []Mistake {
-	problem := checkScript(c.script())
-	if problem == "" || checkScript(old.script()) != "" {
-		return nil
+// scripts returns those of a container, by the words that name their fields. The kubelet makes one dollar sign of two, except in hooks.
+func (c *container) scripts() map[string]string {
+	expanded := func(words []string) string { return strings.ReplaceAll(scriptIn(words), "$$", "$") }
+	ofProbe := func(p *corev1.Probe) string {
+		return expanded(api.Deref(api.Deref(p, corev1.Probe{}).Exec, corev1.ExecAction{}).Command)
 	}
-	return []Mistake{{Object: c.workload, Others: []reports.Ref{c.workload}, Text: "has a script in container " + c.Name + " " + problem}}
+	ofHook := func(h *corev1.LifecycleHandler) string {
+		return scriptIn(api.Deref(api.Deref(h, corev1.LifecycleHandler{}).Exec, corev1.ExecAction{}).Command)
+	}
+	hooks := api.Deref(c.Lifecycle, corev1.Lifecycle{})
+	return map[string]string{
+		"":                       expanded(slices.Concat(c.Command, c.Args)),
+		"the startupProbe of ":   ofProbe(c.StartupProbe),
+		"the readinessProbe of ": ofProbe(c.ReadinessProbe),
+		"the livenessProbe of ":  ofProbe(c.LivenessProbe),
+		"the postStart hook of ": ofHook(hooks.PostStart),
+		"the preStop hook of ":   ofHook(hooks.PreStop),
+	}
 }
+
+// brokenScript returns a mistake if a shell cannot run a script of the container as it is meant, and could run the old one.
+func (c *container) brokenScript(old *container) []Mistake {
+	scripts, before := c.scripts(), old.scripts()
+	for _, field := range api.SortedKeys(scripts) {
+		if problem := checkScript(scripts[field]); problem != "" && checkScript(before[field]) == "" {
+			text := "has a script in " + field + "container " + c.Name + " " + problem
+			return []Mistake{{Object: c.workload, Others: []reports.Ref{c.workload}, Text: text}}
+		}
+	}
+	return nil
+}
+
+// The parser differs from the shells in some details.
+var (
+	// isAboutStructure matches its errors that the shells share. It also reads each subscript and each (( as arithmetic.
+	isAboutStructure = regexp.MustCompile(`closing quote|without matching \$?[({] |must end with|` +
+		`must be followed by ("|a statement)|can only (be used|immediately follow|contain)`).MatchString
+	// isReadDifferently matches a here-document, whose end a shell does not require, and an apostrophe in ${}, on which shells differ.
+	isReadDifferently = regexp.MustCompile(`(^|[^<])<<[^<]|\$\{[^}]*'`).MatchString
+	// continuedComment matches a line with a comment that ends with a backslash. A shell does not continue it.
+	continuedComment = regexp.MustCompile(`(?m)^([ \t]*#.*)\\$`)
+)
 
 // checkScript returns the end of a mistake's text, or "".
+//
+//wording:allow The errors of the parser have only text.
 func checkScript(script string) (problem string) {
-	file, err := syntax.NewParser(syntax.Variant(syntax.LangBash)).Parse(strings.NewReader(script), "")
-	if invalid, isInvalid := errors.AsType[syntax.ParseError](err); isInvalid && !strings.Contains(script, "<<") {
-		// A shell accepts a here-document without its end, which the parser refuses.
+	if script == "" {
+		return ""
+	}
+	text := continuedComment.ReplaceAllString(script, "$1")
+	file, err := syntax.NewParser(syntax.Variant(syntax.LangBash)).Parse(strings.NewReader(text), "")
+	invalid, isInvalid := errors.AsType[syntax.ParseError](err)
+	if isInvalid && isAboutStructure(invalid.Text) && !isReadDifferently(script) {
 		return fmt.Sprintf("with a syntax error in its line %d: %s", invalid.Pos.Line(), invalid.Text)
 	}
 	if err != nil {
 		return ""
 	}
 	syntax.Walk(file, func(node syntax.Node) bool {
-		if call, isCall := node.(*syntax.CallExpr); isCall && problem == "" && len(call.Args) > 0 {
-			problem = checkCommand(call.Args[0])
-		}
+		problem = cmp.Or(problem, checkNode(node))
 		_, isSubstitution := node.(*syntax.CmdSubst) // It may be a variable that the kubelet replaces.
 		return !isSubstitution
 	})
 	return problem
+}
+
+func checkNode(node syntax.Node) (problem string) {
+	isEmpty := false
+	switch node := node.(type) {
+	case *syntax.CallExpr:
+		if len(node.Args) > 0 {
+			return checkCommand(node.Args[0])
+		}
+	case *syntax.IfClause:
+		isEmpty = len(node.Then) == 0
+	case *syntax.WhileClause:
+		isEmpty = len(node.Do) == 0
+	case *syntax.ForClause:
+		isEmpty = len(node.Do) == 0
+	}
+	if isEmpty {
+		return fmt.Sprintf("with a syntax error in its line %d: the branch or loop has no command", node.Pos().Line())
+	}
+	return ""
 }
 
 func checkCommand(name *syntax.Word) string {

@@ -89,6 +89,14 @@ func (t *Target) vouchesFor(n *needs.Need, user *Target) bool {
 	return t.present().in.provided()[ref] && !user.isSiblingOf(t)
 }
 
+// findsKeysInOthers reports whether another target has a Secret or ConfigMap with all keys that a target reads. t may be nil.
+func (t *Target) findsKeysInOthers(ref reports.Ref) bool {
+	return t != nil && slices.ContainsFunc(t.present().lacking(), func(n *needs.Need) bool {
+		hasThem := func(other *Target) bool { return other.present().has[ref] && other.vouchesFor(n, t) }
+		return refOf(n.Object) == ref && len(n.Keys()) > 0 && slices.ContainsFunc(t.Others, hasThem)
+	})
+}
+
 // hasKeys reports whether an object has all keys that a need names.
 func hasKeys(o api.Object, n *needs.Need) bool {
 	rest := needs.Need{Object: n.Object.DeepCopyObject().(api.Object)}

@@ -24,6 +24,10 @@ func (v *Versions) excuseMissing(k *known, old *inputs, findings []reports.Findi
 		missing = append(missing, f.Missing...)
 	}
 	for _, m := range missing {
+		if v.options.variant.target.findsKeysInOthers(m.Object) {
+			added = anyOf(added, k.addExisting(k.withOldParts(m, old, v.present.in)))
+			continue
+		}
 		excuse := v.excuseFor(m, old, creators)
 		if excuse == "" {
 			continue
