@@ -163,7 +163,7 @@ func (d *projectDrill) drillAll(ctx context.Context) (*project.Result, error) {
 	result := project.NewResult(d.project, old, from.name, outcomes, edits)
 	result.Notes = append(result.Notes, from.version.Behind(ctx)...)
 	if d.changes != nil {
-		result.Notes = append(result.Notes, d.changes.setAside...)
+		result.Notes = slices.Concat(d.changes.setAside, result.Notes) // They say why the files in other notes are not judged.
 	}
 	return result, errors.Join(problems...)
 }

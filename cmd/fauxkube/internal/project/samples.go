@@ -3,6 +3,7 @@ package project
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -126,6 +127,9 @@ func (o *Outcome) keepOnlyFailures() {
 // Placeholder is the text that a chart gets for a required value.
 const Placeholder = "placeholder"
 
+// hasPlaceholder also matches the number that a template makes of that text.
+var hasPlaceholder = regexp.MustCompile(Placeholder + `|Invalid value: 0:`).MatchString
+
 // BlamePlaceholders empties the outcome of a found chart that fails for a placeholder, and returns a warning in its place.
 //
 //wording:allow It looks for a value that Fauxkube has set, not for the words of a message.
@@ -135,7 +139,7 @@ func (o *Outcome) BlamePlaceholders(t *Target) []reports.Note {
 	}
 	for _, f := range o.Drill.Findings {
 		isMissing := func(m reports.Missing) bool { return strings.Contains(m.Object.Name, Placeholder) }
-		if f.Excuse != "" || !strings.Contains(f.Message, Placeholder) && !slices.ContainsFunc(f.Missing, isMissing) {
+		if f.Excuse != "" || !hasPlaceholder(f.Message) && !slices.ContainsFunc(f.Missing, isMissing) {
 			continue
 		}
 		*o = Outcome{Name: o.Name, Repeat: o.Repeat, NotJudged: "it does not work with placeholders"}

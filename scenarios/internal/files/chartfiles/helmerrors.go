@@ -39,14 +39,16 @@ func IsWrongScope(err error) bool {
 	return match != nil && (match[1] == match[3] || match[2] == match[4])
 }
 
-// FailsWithAnyValues reports whether an error of helm is a mistake in the chart's own templates, and not a lack of values.
+// FailsWithAnyValues reports whether an error of helm is a mistake in the chart's own files, and not a lack of values.
 func (c *Chart) FailsWithAnyValues(err error) bool {
 	prefix, _, hasPrefix := strings.Cut(strings.Trim(UndefinedTemplate(err), `"`), ".")
 	if hasPrefix {
 		return c.DefinesPrefix(prefix+".") && !c.mayGetFromOthers(prefix)
 	}
-	return IsWrongScope(err) || strings.Contains(fmt.Sprint(err), "parse error at (") //wording:allow helm has its errors only as text.
+	return IsWrongScope(err) || wrongSyntax.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
 }
+
+var wrongSyntax = regexp.MustCompile(`parse error at \(|cannot load values\.yaml`)
 
 var absentSection = regexp.MustCompile(`at <\$?\.Values\.([\w.]+)\.\w+>:\s+nil pointer evaluating`)
 
