@@ -44,6 +44,9 @@ func mistakesIn(err error) (all []reports.RelatedPlace) {
 // inTemplate matches the path of a template below its chart, and a line. helm gives them only in the text of its errors.
 var inTemplate = regexp.MustCompile(`[^\s"(/]+/((?:[^\s"]+/)?templates/[^\s:"]+)(?::(\d+))?`)
 
+// inDefaults matches helm's error about the values of the chart itself, and a line.
+var inDefaults = regexp.MustCompile(`Error: cannot load values\.yaml: (?:.*?yaml: line (\d+))?`)
+
 // placeInFolder returns the place of an error about a chart or a kustomization, as far as it is known.
 func placeInFolder(e *format.Error) reports.Place {
 	if inTemplate.MatchString("./"+filepath.ToSlash(e.File)) && isFile(e.File) {
@@ -57,6 +60,10 @@ func placeInFolder(e *format.Error) reports.Place {
 	for _, found := range slices.Backward(includes) { // The last one has failed. Those before it have included it.
 		line, _ := strconv.Atoi(found[2]) // It may be absent.
 		places = append(places, reports.Place{File: found[1], Line: max(line, 1)})
+	}
+	if found := inDefaults.FindStringSubmatch(e.Error()); found != nil { //wording:allow It only finds a place to show.
+		line, _ := strconv.Atoi(found[1]) // It may be absent.
+		places = append(places, reports.Place{File: "values.yaml", Line: max(line, 1)})
 	}
 	for _, name := range append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml") {
 		places = append(places, reports.Place{File: name, Line: 1})
