@@ -150,13 +150,14 @@ func TestPostgreSQLKeepsItsMajorVersion(t *testing.T) {
 	db := with(shop, "replicas: 3", "replicas: 1\n  strategy: {type: Recreate}", "web:1", "docker.io/postgres:16.4", "env: []", mount,
 		"containers:", volume) + spareClaim
 	next := with(db, ":16.4", ":17-alpine")
+	extended := with(db, "postgres:16.4", "pgvector/pgvector:0.8.0-pg17")
 	temporary := func(text string) tree {
 		return plain(with(text, "persistentVolumeClaim: {claimName: data}", "emptyDir: {}"))
 	}
 	converting := with(next, "containers:", "initContainers: [{name: a, image: pgautoupgrade}]\n      containers:")
 	checkFirstRuns(t, nil, []changeCase{
 		{name: "major", old: plain(db), present: plain(next), says: "runs PostgreSQL 17 on the data of version 16"},
-		{name: "extension", old: plain(db), present: plain(with(db, "postgres:16.4", "pgvector/pgvector:0.8.0-pg17")), says: "PostgreSQL 17 on"},
+		{name: "extension", old: plain(db), present: plain(extended), says: "PostgreSQL 17 on"},
 		{name: "before 10", old: plain(with(db, ":16.4", ":9.5")), present: plain(with(db, ":16.4", ":9.6.1")), says: "PostgreSQL 9.6 on"},
 		{name: "usual folder", old: plain(db), present: plain(with(next, mount, folder+mount)), says: "PostgreSQL 17 on"},
 		{name: "no server", old: plain(db), present: plain(with(next, mount, "args: [sleep, infinity]\n        "+mount))},
