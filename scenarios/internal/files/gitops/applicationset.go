@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 type setSpec struct {
@@ -96,6 +97,10 @@ func (s *setSpec) application(u *Unit, template, parameters fields) (Object, err
 	o := newObject(u.File, merge(content, patch))
 	o.SetGroupVersionKind(u.GroupVersionKind().GroupVersion().WithKind(Application))
 	o.SetNamespace(u.GetNamespace())
+	o.Place = u.Place
+	if u.document.Text != nil {
+		o.Place = reports.Place{File: u.File, Line: u.lineOf("spec.template")}
+	}
 	return o, nil
 }
 
