@@ -22,8 +22,11 @@ func (v *overview) summarize(s *sheet.Sheet) {
 // reason is the reason for the verdict.
 func (v *overview) reason() string {
 	r := v.result
+	isOnlyInstalled := r.Trials == 0 && r.Change == nil && len(r.Findings) == 0 && !r.partial
 	switch {
-	case r.Trials == 0 && r.Change == nil && len(r.Findings) == 0 && !r.partial:
+	case isOnlyInstalled && r.Diff != nil && r.Diff.JudgesNothing():
+		return whyNothingIsJudged(r)
+	case isOnlyInstalled:
 		return "the installation succeeds, and no trial applies"
 	case r.Trials == 0 && !r.Change.hasOldVersion() && r.Change.unaffected() == 0:
 		return "nothing was tried"
