@@ -84,6 +84,7 @@ func (v *Versions) Change(s *format.Scenario, rest time.Duration) (*Change, erro
 	c.Scenario.AddNote(old.in.lossesBy(forward.last.in)...)
 	past := v.known.addTo(*v.old)
 	past.options.variant.rollsBack = isSameRelease(old.in.chart.release, forward.last.in.chart.release)
+	past.options.variant.wasPartial = old.in.given.isPartial
 	c.Back = func(rest time.Duration) (*Change, error) {
 		if len(old.in.replacedStubs(forward.last.in)) > 0 || slices.ContainsFunc(c.Removed, v.known.hasVolumeFor) {
 			// The change has used up something that was assumed for the old version.

@@ -166,6 +166,7 @@ func (r *reader) readAll(paths []string, o Options) (*inputs, error) {
 	if o.variant.rollsBack {
 		of := o.variant.previous.last.chart.release
 		r.rollBack(api.Key(of.namespace, of.name))
+		r.partial = r.partial || o.variant.wasPartial
 	} else if o.Chart != "" {
 		r.readChart(o)
 	}

@@ -41,8 +41,8 @@ type variant struct {
 	raisesVersions bool
 	// resumed are the suspended units that a change resumes. Their objects are taken to be in the cluster.
 	resumed []gitops.Reference
-	// rollsBack returns the chart's release to its earlier revision.
-	rollsBack bool
+	// rollsBack returns the chart's release to its earlier revision. wasPartial says that a part of that was left out.
+	rollsBack, wasPartial bool
 	// dropped are objects that the manifests had before. They are deleted if the imported cluster has them.
 	dropped []api.Object
 	// recreated are objects that the user deletes first.
