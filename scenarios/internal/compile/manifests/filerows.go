@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
 	references "github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -190,11 +191,16 @@ const partSkipped = "it may configure a chart or a base that " + diff.IsSkipped
 
 // mayConfigure returns the groups without those whose skipped parts an edit cannot reach.
 func (r *comparer) mayConfigure(readers []group, e diff.Edit) []group {
+	isLocal := diff.IsKustomization(e.Path) && e.Old != nil && r.read != nil && kustomize.EditsOnlyLocalObjects(r.read, e.Path, e.Old)
 	return slices.DeleteFunc(slices.Clone(readers), func(g group) bool {
-		if g.unit != nil {
-			return diff.IsKustomization(e.Path) && g.unit.HasWholeKustomizations() && !g.unit.LacksParameters()
+		switch {
+		case g.unit != nil:
+			isWhole := diff.IsKustomization(e.Path) && g.unit.HasWholeKustomizations() || isLocal && g.unit.LacksOnlyBases()
+			return isWhole && !g.unit.LacksParameters()
+		case len(r.present.given.leftOut)+len(r.old.given.leftOut) > 0:
+			return isLocal
 		}
-		return len(r.present.given.leftOut)+len(r.old.given.leftOut) == 0 && r.present.given.chart.keepsFromDependencies(e)
+		return r.present.given.chart.keepsFromDependencies(e)
 	})
 }
 

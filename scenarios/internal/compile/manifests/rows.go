@@ -48,6 +48,8 @@ type comparer struct {
 	Rows
 	old, present *documents
 	change       *Change
+	// read reads the files of the present version. It is nil for a target that is removed.
+	read folders.Read
 	// applied are the objects that a step writes in one of the versions.
 	applied map[reports.Ref]bool
 	// inactive and newKinds are those of known.
@@ -61,7 +63,7 @@ func (v *Versions) Rows(c *Change) *Rows {
 	if v == nil || v.earlier == nil {
 		return nil
 	}
-	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), inactive: v.known.inactive}
+	r := &comparer{old: v.earlier.documents(), present: v.present.documents(), inactive: v.known.inactive, read: v.present.scenario.Read}
 	r.change = cmp.Or(c, &Change{doubts: v.known.doubts})
 	if v.earlier.in == nil && v.present.in != nil { // Then all needs are new.
 		r.present.doubts = append(r.present.doubts, doubtsAboutUsers(v.present.in.ofSkipped...)...)

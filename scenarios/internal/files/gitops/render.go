@@ -53,8 +53,8 @@ func (f *follower) build(u *Unit, t *tree, folder string, restrictions types.Loa
 	objects, leftOut, err := f.buildEdited(u, t, folder, restrictions, edit)
 	for _, what := range leftOut {
 		_ = f.leaveOut(u, what, false)
-		u.buildsInPart = true
 	}
+	u.unbuilt = slices.Concat(u.unbuilt, leftOut)
 	return objects, err
 }
 

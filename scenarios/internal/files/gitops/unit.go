@@ -91,8 +91,8 @@ type reading struct {
 	// leftOut names what the flags leave out, and partial says that there are objects besides.
 	leftOut []string
 	partial bool
-	// buildsInPart says that a kustomization lacks a base or a chart.
-	buildsInPart bool
+	// unbuilt names the bases and charts that its kustomizations lack.
+	unbuilt []string
 	// hidden says that the unit has failed or is skipped by name, and that it may apply objects of the tools.
 	hidden bool
 }

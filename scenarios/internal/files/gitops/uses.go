@@ -53,5 +53,10 @@ func (u *Unit) IsPartial() bool { return u.partial }
 
 // HasWholeKustomizations reports whether an Application lacks only other sources than its kustomizations.
 func (u *Unit) HasWholeKustomizations() bool {
-	return u.GetKind() == Application && u.partial && !u.buildsInPart
+	return u.GetKind() == Application && u.partial && len(u.unbuilt) == 0
+}
+
+// LacksOnlyBases reports whether all that is left out of a unit are bases or charts of its kustomizations.
+func (u *Unit) LacksOnlyBases() bool {
+	return len(u.unbuilt) > 0 && !slices.ContainsFunc(u.leftOut, func(what string) bool { return !slices.Contains(u.unbuilt, what) })
 }
