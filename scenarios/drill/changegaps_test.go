@@ -62,6 +62,37 @@ func TestServicesThatShareAnAddress(t *testing.T) {
 	})
 }
 
+func TestAnAddressThatMetalLBRefuses(t *testing.T) {
+	const balancer = `
+---
+{apiVersion: v1, kind: Service, metadata: {name: a, namespace: default, annotations: {metallb.io/loadBalancerIPs: "LIST"}},
+  spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80, targetPort: 8080}]}}`
+	text := func(list string) string { return shop + with(balancer, "LIST", list) }
+	asking := func(list string) tree { return plain(text(list)) }
+	withField := func(list, field string) tree {
+		return plain(with(text(list), "type: LoadBalancer", "type: LoadBalancer, "+field))
+	}
+	substituted := func(list string) tree {
+		return withFlux(pruning+", postBuild: {substituteFrom: [{kind: Secret, name: outside}]}", text(list))
+	}
+	const class = "loadBalancerClass: example.com/own"
+	right := asking("10.0.0.1")
+	checkFirstRuns(t, nil, []changeCase{
+		{name: "another address", old: right, present: asking("10.0.0.2")},
+		{name: "both families", old: right, present: asking("10.0.0.1, fd00::1")},
+		{name: "too large", old: right, present: asking("10.0.0.256"), says: `"10.0.0.256", which MetalLB refuses: it is not a valid`},
+		{name: "prefix", old: plain(shop), present: asking("10.0.0.1/32"), says: "it is not a valid IP address"},
+		{name: "one family", old: right, present: asking("10.0.0.1,10.0.0.2"), says: "only one address of each IP family"},
+		{name: "field too", old: right, present: withField("10.0.0.1", "loadBalancerIP: 10.0.0.1"), says: "cannot have both"},
+		{name: "only the field", old: right, present: withField("", "loadBalancerIP: 10.0.1"), says: "it is not a valid IP address"},
+		{name: "old mistake", old: asking("10.0.0.256"), present: asking("10.0.0.257")},
+		{name: "a class", old: withField("10.0.0.1", class), present: withField("10.0.0.256", class)},
+		{name: "text for a plugin", old: right, present: asking("<path:lb#ip>")},
+		{name: "unknown addresses", old: substituted("10.0.0.1"), present: substituted("${FIRST_IP},${SECOND_IP}")},
+		{name: "unknown part", old: substituted("10.0.0.1"), present: substituted("10.0.0.${LAST}")},
+	})
+}
+
 func TestSuspendingAUnitDropsNoObject(t *testing.T) {
 	second := func(fields, text string) tree {
 		return withSecondUnit(withFlux(pruning, shop), "prune: true, targetNamespace: default"+fields, text)

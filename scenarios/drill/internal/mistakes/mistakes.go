@@ -27,6 +27,6 @@ type Mistake struct {
 func (d Search) Mistakes() []Mistake {
 	return slices.Concat(
 		d.brokenRoutes(), d.deadLinks(), d.movedSeals(), d.brokenContainers(), d.unreadableFiles(), d.rivals(), d.idleMonitors(),
-		d.forgottenBindings(), d.capturingServices(), d.lostPortNames(),
+		d.forgottenBindings(), d.capturingServices(), d.lostPortNames(), d.refusedAddresses(),
 	)
 }

@@ -119,8 +119,7 @@ func demandedAddresses(s *corev1.Service) (all []demand) {
 	if s.Spec.Type != corev1.ServiceTypeLoadBalancer {
 		return nil
 	}
-	notes := s.Annotations
-	list := cmp.Or(notes["metallb.io/loadBalancerIPs"], notes["metallb.universe.tf/loadBalancerIPs"], notes["lbipam.cilium.io/ips"])
+	list := cmp.Or(addressesForMetalLB(s), s.Annotations["lbipam.cilium.io/ips"])
 	for text := range strings.SplitSeq(cmp.Or(list, s.Spec.LoadBalancerIP), ",") {
 		address, err := netip.ParseAddr(strings.TrimSpace(text))
 		if err != nil || address.IsUnspecified() { // kube-vip takes 0.0.0.0 for DHCP.
@@ -141,7 +140,7 @@ func sharedAddress(s *corev1.Service, address netip.Addr) demand {
 		what: "the address " + address.String(), scope: api.Deref(s.Spec.LoadBalancerClass, ""), purpose: "another load balancer",
 		exception: ", unless both have the same annotation metallb.io/allow-shared-ip",
 	}
-	if slices.ContainsFunc(api.SortedKeys(s.Annotations), func(name string) bool { return strings.HasPrefix(name, "metallb.") }) {
+	if hasAnnotationOfMetalLB(s) {
 		d.purpose = cmp.Or(s.Annotations["metallb.io/allow-shared-ip"], s.Annotations["metallb.universe.tf/allow-shared-ip"])
 		if s.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal {
 			d.backends = labels.Set(s.Spec.Selector).String()

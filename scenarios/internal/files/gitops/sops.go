@@ -13,6 +13,14 @@ import (
 // placeholder stands for a value that is encrypted or not in the manifests. It is valid as a name, a host and base64.
 const placeholder = "redacted"
 
+// exampleNetwork begins the addresses that stand for unknown ones. RFC 5737 reserves it for examples.
+const exampleNetwork = "192.0.2."
+
+// MayBeMadeUp reports whether a part of a text may stand for a name or an address that is encrypted or not in the manifests.
+func MayBeMadeUp(text string) bool {
+	return strings.Contains(text, placeholder) || strings.Contains(text, exampleNetwork)
+}
+
 // decrypt replaces the values that SOPS has encrypted.
 func (f *follower) decrypt(u *Unit, o Object, configured bool) error {
 	if o.text("sops", "mac") == "" {
@@ -122,9 +130,9 @@ func placeholderFor(key string) string {
 		case ".DOCKERCONFIGJSON", ".DOCKERCFG":
 			return "{}" // The API server wants JSON.
 		case "IP", "ADDR", "ADDRESS":
-			return fmt.Sprint("192.0.2.", 1+hash%254) // RFC 5737 reserves this network for examples.
+			return fmt.Sprint(exampleNetwork, 1+hash%254)
 		case "CIDR":
-			return "192.0.2.0/24"
+			return exampleNetwork + "0/24"
 		case "DOMAIN", "HOST", "HOSTNAME", "FQDN":
 			return fmt.Sprintf("%s-%04x.example", placeholder, hash%(1<<16))
 		case "PATH", "DIR":
