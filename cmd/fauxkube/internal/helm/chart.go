@@ -15,8 +15,6 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
@@ -25,13 +23,15 @@ import (
 type chart struct {
 	// Name, KubeVersion and Dependencies are those of Chart.yaml.
 	Name         string
-	KubeVersion  string `yaml:"kubeVersion"`
+	KubeVersion  string
 	Dependencies []dependency
 
 	// path is absolute, so that helm cannot take it for the name of a chart in a repository.
 	path string
 	// links says where they may lead, whether or not a template seems to read them.
 	links confinement
+	// description is the text of Chart.yaml.
+	description []byte
 	// defaults are the files values.yaml.
 	defaults [][]byte
 	// requirements is the text of the files that also name the versions of dependencies.
@@ -107,7 +107,7 @@ func loadChart(name string, links confinement, isCopy bool) (*chart, error) {
 		return nil, &format.Error{File: name, What: fmt.Sprintf("this expands to more than %d MiB, which is the most that is read", maxUnpackedBytes>>20)}
 	}
 	if c.Name == "" {
-		return nil, &format.Error{File: name, What: "this is not a Helm chart: want a folder or a .tgz file that has a Chart.yaml with a name"}
+		return nil, c.errorWithoutName(name, info.IsDir())
 	}
 	return c, nil
 }
@@ -196,12 +196,12 @@ func (c *chart) inspect(name string, content io.Reader, depth int) {
 	}
 	switch base := path.Base(name); {
 	case name == "Chart.yaml":
-		_ = yaml.Unmarshal(read(), c)
+		c.readDescription(read())
 	case name == "requirements.yaml", name == "requirements.lock", name == "Chart.lock":
 		c.requirements = append(c.requirements, read()...)
 	case base == "Chart.yaml":
 		var inner chart
-		_ = yaml.Unmarshal(read(), &inner)
+		inner.readDescription(read())
 		c.present = append(c.present, inner.Name)
 	case base == "values.schema.json":
 		var schema any

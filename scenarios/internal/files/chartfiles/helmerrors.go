@@ -48,7 +48,7 @@ func (c *Chart) FailsWithAnyValues(err error) bool {
 	return IsWrongScope(err) || wrongSyntax.MatchString(fmt.Sprint(err)) //wording:allow helm has its errors only as text.
 }
 
-var wrongSyntax = regexp.MustCompile(`parse error at \(|cannot load values\.yaml`)
+var wrongSyntax = regexp.MustCompile(`parse error at \(|cannot load (values|Chart)\.yaml|validation: chart\.metadata\.`)
 
 var absentSection = regexp.MustCompile(`at <\$?\.Values\.([\w.]+)\.\w+>:\s+nil pointer evaluating`)
 
