@@ -13,7 +13,7 @@ import (
 // Administrator returns the user of the operator and of a session's clients, as kubeadm calls the one of its admin.conf. The
 // ClusterRoleBinding kubeadm:cluster-admins lets it do everything.
 func Administrator() *api.User {
-	u := api.NewUser("kubernetes-admin", "kubeadm:cluster-admins", "system:authenticated")
+	u := api.NewUser(administratorName, "kubeadm:cluster-admins", "system:authenticated")
 	u.Restricted = true
 	return u
 }

@@ -95,6 +95,13 @@ type Commit struct {
 	Author *api.Author
 }
 
+// IsByAdministrator reports whether a step of the scenario or a client of a session has made the commit.
+func (c *Commit) IsByAdministrator() bool {
+	return c.Author != nil && c.Author.User != nil && c.Author.User.Name == administratorName
+}
+
+const administratorName = "kubernetes-admin"
+
 // Change is what a revision did to one object: Old is nil where it was created, New where it was deleted.
 type Change struct {
 	Resource *api.Resource

@@ -224,9 +224,19 @@ func (m *Measure) Reading() *Reading {
 	if len(limits) == 1 {
 		r.Limit = &limits[0]
 	}
-	r.Value += unit
-	r.Seen, r.Wanted = m.Title()+" was "+r.Value, m.Bound+" was wanted"
+	if r.Value += unit; m.AtLeast {
+		r.Value = "at least " + r.Value
+	}
+	r.Seen, r.Wanted = m.Title()+" was "+r.Value+m.remarkSuffix(), m.Bound+" was wanted"
 	return r
+}
+
+// remarkSuffix returns the remark in parentheses and after a space, or "".
+func (m *Measure) remarkSuffix() string {
+	if m.Remark == "" {
+		return ""
+	}
+	return " (" + m.Remark + ")"
 }
 
 // unit returns what follows the measure's value, or says that the value is a time.
@@ -248,12 +258,11 @@ var (
 	namedUnit      = regexp.MustCompile(` (pods_per_second|percent)\b`)
 )
 
-// metricTitles puts into words what the catalogue does not: the names that benchmarks give their measurements, and steps.
+// metricTitles puts into words what the catalogue does not: the names that benchmarks give their measurements.
 var metricTitles = []struct {
 	metric *regexp.Regexp
 	title  string
 }{
-	{regexp.MustCompile(`^convergence_seconds\{fault="(.*)"\}$`), "the time to converge after step $1"},
 	{regexp.MustCompile(`^(?:\S+ )?pod_startup(?:_seconds)? (p[\d.]+)$`), "the $1 start-up time of pods"},
 	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Max$`), "the longest time to $2 of the pods of “$1”"},
 	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Avg$`), "the mean time to $2 of the pods of “$1”"},
@@ -271,6 +280,12 @@ func (m *Measure) Title() string {
 	f, listed := catalogue.ParseFigure(m.Metric)
 	if !listed {
 		return m.Metric
+	}
+	switch {
+	case f.Step != "" && f.Metric == catalogue.RepairConvergence:
+		return "the time to converge after the repair of step " + f.Step + f.ScopeSuffix()
+	case f.Step != "":
+		return "the time to converge after step " + f.Step + f.ScopeSuffix()
 	}
 	if f.Percentile > 0 && catalogue.Get(f.Metric).Source != catalogue.Objective {
 		percentile := f.Percentile

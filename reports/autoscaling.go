@@ -21,8 +21,10 @@ type Autoscaling struct {
 	FailedLaunches int64 `json:"failedLaunches"`
 	EvictedPods    int64 `json:"evictedPods"`
 
-	// UnavailabilitySeconds counts all missing replicas, whatever the cause.
+	// UnavailabilitySeconds counts all missing replicas, whatever the cause. ShortfallSeconds also counts the replicas that start for
+	// the first time, which a slow autoscaler delays.
 	UnavailabilitySeconds float64 `json:"unavailabilitySeconds"`
+	ShortfallSeconds      float64 `json:"shortfallSeconds"`
 }
 
 // String summarizes cost and churn.

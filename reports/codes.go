@@ -47,7 +47,8 @@ const (
 // Codes of findings whose source is SourceMeasure.
 const (
 	CodeMeasureOutOfBounds Code = "measure-out-of-bounds"
-	CodeMeasureMissing     Code = "measure-missing" // there is no value
+	CodeMeasureIncomplete  Code = "measure-incomplete" // the value is only a lower bound
+	CodeMeasureMissing     Code = "measure-missing"    // there is no value
 )
 
 // Codes of findings whose source is SourceObject. If the scenario or an option allows the problem, a note has the same code.

@@ -94,10 +94,24 @@ func (t *tables) simulation(r *Report) {
 
 func (t *tables) timeline(r *Report) {
 	var rows [][]string
-	for _, s := range r.Timeline {
-		rows = append(rows, []string{s.description(), string(s.Verdict), at(s.Started), at(s.Ended), at(s.Convergence)})
+	header := []string{"step", "verdict", "began", "ended", "converged after"}
+	if slices.ContainsFunc(r.Timeline, func(s Step) bool { return s.Repair != nil || s.RepairAtLeast != nil }) {
+		header = append(header, "after the repair")
 	}
-	t.folded("Steps", []string{"step", "verdict", "began", "ended", "converged after"}, rows)
+	for _, s := range r.Timeline {
+		rows = append(rows, []string{
+			s.description(), string(s.Verdict), at(s.Started), at(s.Ended),
+			exactOrAtLeast(s.Convergence, s.ConvergenceAtLeast), exactOrAtLeast(s.Repair, s.RepairAtLeast),
+		}[:len(header)])
+	}
+	t.folded("Steps", header, rows)
+}
+
+func exactOrAtLeast(exact, atLeast *float64) string {
+	if atLeast != nil {
+		return "at least " + at(atLeast)
+	}
+	return at(exact)
 }
 
 func (t *tables) expectations(r *Report) {
@@ -111,7 +125,7 @@ func (t *tables) expectations(r *Report) {
 func (t *tables) measures(r *Report) {
 	var rows [][]string
 	for _, m := range r.Measures {
-		rows = append(rows, []string{r.NameSteps(m.Metric), string(m.Verdict), m.amount(), m.Bound})
+		rows = append(rows, []string{r.NameSteps(m.Metric), string(m.Verdict), m.amount() + m.remarkSuffix(), m.Bound})
 	}
 	t.folded("Measures", []string{"metric", "verdict", "value", "bound"}, rows)
 }
@@ -123,9 +137,20 @@ func (t *tables) latencies(r *Report) {
 		if l.Labels != "" {
 			name += "{" + l.Labels + "}"
 		}
-		rows = append(rows, []string{name, fmt.Sprint(l.Count), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
+		rows = append(rows, []string{name, l.CountText(), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
 	}
 	t.folded("Simulated latency", []string{"latency", "count", "p50", "p90", "p99", "max"}, rows)
+}
+
+// CountText returns the number of values, and says how many never got there.
+func (l *Latency) CountText() string {
+	switch {
+	case l.Unfinished > 0:
+		return fmt.Sprintf("%d, of which %d never got there", l.Count, l.Unfinished)
+	case l.LeftOut > 0:
+		return fmt.Sprintf("%d, without %d that never got there", l.Count, l.LeftOut)
+	}
+	return fmt.Sprint(l.Count)
 }
 
 // requests sums the requests of each client over verbs, resources and codes. The JSON output contains the individual

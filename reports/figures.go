@@ -41,6 +41,7 @@ func (r *Report) Figures() []Figure {
 	c.history("job history", r.JobHistory)
 	c.phases()
 	c.outages()
+	c.unfinished()
 	return c.all
 }
 
@@ -86,6 +87,45 @@ func (c *figureList) steps() {
 		if s.FaultEnded != nil {
 			c.row("faults", s.ID, "ended", s.Started, *s.FaultEnded, "s")
 		}
+	}
+}
+
+// unfinished has the convergences after repairs, and what the end of the run has cut short.
+func (c *figureList) unfinished() {
+	optional := func(table, name, labels string, seconds *float64) {
+		if seconds != nil {
+			c.row(table, name, labels, nil, *seconds, "s")
+		}
+	}
+	for i := range c.run.Timeline {
+		s := &c.run.Timeline[i]
+		optional("repairs", s.ID, "convergence", s.Repair)
+		optional("unfinished", s.ID, "convergence at least", s.ConvergenceAtLeast)
+		optional("unfinished", s.ID, "convergence after the repair at least", s.RepairAtLeast)
+	}
+	for i := range c.run.Latencies {
+		l := &c.run.Latencies[i]
+		if l.Mean > 0 {
+			c.row("mean latencies", l.Name, "", nil, l.Mean, "ms")
+		}
+		if l.Unfinished > 0 {
+			c.row("unfinished", l.Name, "counted", nil, float64(l.Unfinished), "")
+		}
+		if l.LeftOut > 0 {
+			c.row("unfinished", l.Name, "left out", nil, float64(l.LeftOut), "")
+		}
+	}
+	for i := range c.run.Measures {
+		m := &c.run.Measures[i]
+		if m.Unfinished > 0 {
+			c.row("unfinished", m.Metric, m.Bound, nil, float64(m.Unfinished), "")
+		}
+		if m.AtLeast {
+			c.row("lower bounds", m.Metric, m.Bound, nil, *m.Value, "")
+		}
+	}
+	if a := c.run.Autoscaling; a != nil && a.ShortfallSeconds > 0 {
+		c.row("shortfall", "pods", "", nil, a.ShortfallSeconds, "s")
 	}
 }
 

@@ -60,8 +60,8 @@ func (j ReplayedJobs) sentences() []string {
 		count,
 		fmt.Sprintf("mean waiting time %s, completion time %s, bounded slowdown %.2f; fairness %.0f %%",
 			seconds("waiting_seconds_mean"), seconds("completion_seconds_mean"), m["bounded_slowdown_mean"], m["fairness"]),
-		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f and %.2f kWh",
-			layout.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"], m["energy_kilowatt_hours"]),
+		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f",
+			layout.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
 	}, j.causes()...)
 }
 

@@ -106,6 +106,8 @@ type Report struct {
 	Distributions []Distribution `json:"distributions,omitempty"`
 	// Starts are the stages of a pod's start: queue, scheduling, images, containers and readiness.
 	Starts []Stage `json:"starts,omitempty"`
+	// Pods is the table of pods. Only a run that is asked for it has it.
+	Pods []Pod `json:"pods,omitempty"`
 	// Splits say where the time of convergence and of latencies went. Only a run that is asked for them has them.
 	Splits []Split `json:"splits,omitempty"`
 	// Events summarises the Events that exist at the end of the run, warnings first.
@@ -196,11 +198,15 @@ type Step struct {
 	Verdict Verdict  `json:"verdict"`
 	Started *float64 `json:"startedSeconds,omitempty"`
 	Ended   *float64 `json:"endedSeconds,omitempty"`
-	// Convergence is the time from the end of the step until the cluster reached the desired state and kept it, or nil
-	// if it never did.
-	Convergence *float64 `json:"convergenceSeconds,omitempty"`
-	Output      string   `json:"output,omitempty"`
-	Error       string   `json:"error,omitempty"`
+	// Convergence is the time from the end of the step until the cluster reached the desired state and kept it. If the run ended
+	// first, it is nil, and ConvergenceAtLeast has the time until then.
+	Convergence        *float64 `json:"convergenceSeconds,omitempty"`
+	ConvergenceAtLeast *float64 `json:"convergenceAtLeastSeconds,omitempty"`
+	// Repair and RepairAtLeast are the same from the end of the step's fault.
+	Repair        *float64 `json:"repairConvergenceSeconds,omitempty"`
+	RepairAtLeast *float64 `json:"repairConvergenceAtLeastSeconds,omitempty"`
+	Output        string   `json:"output,omitempty"`
+	Error         string   `json:"error,omitempty"`
 	// Unit is the part of the scenario that fails by itself if the step fails, such as an Application of Argo CD.
 	Unit string `json:"unit,omitempty"`
 	// Waits says that the step only waits for an expression.
@@ -267,24 +273,35 @@ type Measure struct {
 	ID      string   `json:"id"`
 	Metric  string   `json:"metric"`
 	Value   *float64 `json:"value,omitempty"`
+	AtLeast bool     `json:"atLeast,omitempty"`
 	Bound   string   `json:"bound"`
 	Verdict Verdict  `json:"verdict"`
 	Message string   `json:"message,omitempty"`
 	// Step is set for convergence. It is the step that the value is about, also if the measure names none.
 	Step string `json:"step,omitempty"`
+	// Unfinished counts the pods, jobs or API calls that never got as far as the measure asks. Remark says that in words.
+	Unfinished int64  `json:"unfinished,omitempty"`
+	Remark     string `json:"remark,omitempty"`
+	// Slowest are the pods that took longest. It is set if the measure has missed its upper bound.
+	Slowest []SlowPod `json:"slowest,omitempty"`
 	// Problem is nil if the verdict is Held, and in reports of older versions.
 	Problem *Problem `json:"problem,omitempty"`
 }
 
 // Latency summarises a latency in simulated milliseconds.
 type Latency struct {
-	Name   string  `json:"name"`
-	Labels string  `json:"labels,omitempty"`
-	Count  int64   `json:"count"`
-	P50    float64 `json:"p50Ms"`
-	P90    float64 `json:"p90Ms"`
-	P99    float64 `json:"p99Ms"`
-	Max    float64 `json:"maxMs"`
+	Name       string `json:"name"`
+	Labels     string `json:"labels,omitempty"`
+	Count      int64  `json:"count"`
+	Unfinished int64  `json:"unfinished,omitempty"`
+	// LeftOut counts the pods or API calls that a series of Prometheus lacks, because they never got there.
+	LeftOut int64 `json:"leftOut,omitempty"`
+	// Mean is set for the latencies of pods.
+	Mean float64 `json:"meanMs,omitempty"`
+	P50  float64 `json:"p50Ms"`
+	P90  float64 `json:"p90Ms"`
+	P99  float64 `json:"p99Ms"`
+	Max  float64 `json:"maxMs"`
 }
 
 // Stage summarises how long pods took for a part of their start. Mean and percentiles are in simulated milliseconds.

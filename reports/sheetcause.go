@@ -10,6 +10,11 @@ import (
 // if the finding says the cause itself.
 func (r *Report) SheetCause(f *Finding) sheet.Finding {
 	out := r.causeInWords(f)
+	for i := range r.Measures {
+		if m := &r.Measures[i]; f.Source == SourceMeasure && m.ID == f.Subject {
+			out.Facts = append(out.Facts, sheet.Fact{Label: "slowest", Text: r.NameSteps(m.SlowestText())})
+		}
+	}
 	for _, loss := range f.PowerLosses[:min(len(f.PowerLosses), shownPowerLosses)] {
 		out.Facts = append(out.Facts, sheet.Fact{Label: "before", Text: loss, Whole: true})
 	}
@@ -31,7 +36,7 @@ func (r *Report) causeInWords(f *Finding) sheet.Finding {
 	switch established := c.IsEstablished(); {
 	case established && c.Kind == CauseWait && c.Basis != ByExperiment:
 		return sheet.Finding{Facts: r.splitFacts(f)}
-	case f.saysItsCause(), f.isStatedByProgram():
+	case f.saysItsCause(), f.isStatedByProgram(), f.Code == CodeMeasureIncomplete && !established:
 		return sheet.Finding{}
 	case established && (c.Origin != nil || c.Evidence != nil || !answer.Established):
 		return r.chainOf(f)

@@ -106,9 +106,9 @@ func (t *tables) whatHeld(r *Report) {
 	}
 	for i := range r.Measures {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
-			measured = append(measured, []string{r.labelOf(m), m.amount()})
+			measured = append(measured, []string{r.labelOf(m), m.amount() + m.remarkSuffix()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
-			rows = append(rows, []string{r.labelOf(m) + ", " + m.Bound, m.amount() + r.basisOfMeasure(m)})
+			rows = append(rows, []string{r.labelOf(m) + ", " + m.Bound, m.amount() + r.basisOfMeasure(m) + m.remarkSuffix()})
 		}
 	}
 	header := []string{"what held", "result"}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"cmp"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"slices"
 )
 
@@ -102,7 +103,7 @@ func (r *Report) SplitOf(metric, labels string, percentile float64) *Split {
 
 // SplitOfStep returns the split of a step's convergence, or nil if the report has none.
 func (r *Report) SplitOfStep(id string) *Split {
-	return r.findSplit(func(s *Split) bool { return s.Measure == "" && s.Step == id && id != "" })
+	return r.findSplit(func(s *Split) bool { return s.Measure == "" && s.Step == id && s.Metric == catalogue.Convergence })
 }
 
 // SplitOfMeasure returns the split of a measure's value, or nil if the report has none.

@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/effects"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
@@ -36,7 +37,11 @@ func (f faultRun) Acts() func(*fault.Injected) {
 			f.run.disturbed.Begin(f.step.ID, f.step.Disturbance)
 			f.run.disturbed.End(f.step.ID)
 		}
-		f.run.judge.FaultActed(f.run.settling.Detection(done.Objects, done.Lasts()))
+		tracker := f.run.settling
+		detection := tracker.Detection(done.Objects, done.Lasts())
+		acted := tracker.DisturbBy(a.at, detection, done.Lasts())
+		f.step.settling.effects = append(f.step.settling.effects, effect{verdict.Disturbance{Start: tracker.Start(), Fault: acted}, done})
+		f.run.judge.FaultActed(detection)
 	}
 }
 

@@ -14,6 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
@@ -105,6 +107,7 @@ func (r *run) autoscalingFigures() *reports.Autoscaling {
 	}
 	a.CostDollars, a.NodeHours, _ = f.Bill.Total("")
 	_, a.PeakNodes = f.Bill.Machines()
-	a.UnavailabilitySeconds = r.missing.Shortfall().Seconds()
+	missing := measures.Workloads{}.Missing(health.Of(r.cluster))
+	a.UnavailabilitySeconds, a.ShortfallSeconds = missing.Unavailability.Seconds(), missing.Shortfall.Seconds()
 	return a
 }

@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -37,11 +37,13 @@ func (r *run) begin() {
 		r.options.Begun(r.origin)
 	}
 	r.firstNodes = len(r.cluster.Nodes())
-	r.missing.Begin(r.cluster.Store())
-	r.startup.Begin()
+	health.Of(r.cluster).Begin()
+	if r.records.Pods.Begin(r.origin); r.plan.timeToPlace() > 0 {
+		r.records.Pods.Begin(0) // The run is about placing the pods of a dump afresh, and that begins during the boot.
+	}
 	r.requested.begin(r)
 	r.silence.Begin(r.origin)
-	r.ledger.Begin(verdict.MetricsRead(r.plan.scenario.Spec.Measure))
+	r.records.Begin()
 	r.armLimits()
 	r.options.experiment.begin(r)
 	r.judge.Begin()

@@ -127,7 +127,7 @@ type faultRun struct {
 	step *step
 }
 
-// Hold implements fault.Run. The time until the cluster has converged counts from the release.
+// Hold implements fault.Run.
 func (f faultRun) Hold() (release func()) {
 	f.run.lifts++
 	f.step.holds++

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -19,6 +21,9 @@ func (r *run) skipHeartbeats() {
 	spec := &r.plan.scenario.Spec
 	unmeasured := r.simulation.Mode() == sim.Hunt || r.cluster.Topology().AvailabilityOnly
 	measured := slices.ContainsFunc(spec.Measure, func(m format.Measure) bool {
+		if verdict.HasPeriod(&m) { // The estimates for heartbeats are only known for the whole run.
+			return countsHeartbeats(cmp.Or(m.Metric, verdict.HistogramOf(&m)))
+		}
 		return countsHeartbeats(m.Metric) && (unmeasured || !ledger.Estimates(r.cluster, m.Metric))
 	})
 	switch {

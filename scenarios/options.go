@@ -50,6 +50,8 @@ type Options struct {
 	// Splits makes the run record critical paths, so that the report has Splits. A scenario with measures or a benchmark
 	// always does. The digest stays the same.
 	Splits bool
+	// Pods makes the report have the table of pods.
+	Pods bool
 	// Trail makes the run record what led to each change, so that a failure needs no second run for its causes. The digest stays
 	// the same.
 	Trail bool

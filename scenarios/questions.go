@@ -2,13 +2,16 @@ package scenarios
 
 import (
 	"slices"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // questions turns the findings of a run into questions for its tracer.
@@ -27,7 +30,7 @@ func (q questions) trace(f *reports.Finding) *origins.Result {
 		return r.causes.ofExpectations[f.Subject]
 	case f.Code == reports.CodeStepFailed, f.Code == reports.CodeStepUnfinished && !f.Undecided:
 		return q.traceStep(f)
-	case f.Code == reports.CodeMeasureOutOfBounds, f.Code == reports.CodeMeasureMissing:
+	case f.Code == reports.CodeMeasureOutOfBounds, f.Code == reports.CodeMeasureMissing, f.Code == reports.CodeMeasureIncomplete:
 		return q.traceMeasure(f)
 	case f.Code == reports.CodeGuaranteeViolated:
 		return t.Revision(f.Revision)
@@ -72,16 +75,22 @@ func (q questions) measureOf(id string) *format.Measure {
 	return nil
 }
 
-// traceMeasure follows the workload that has lacked replicas longest. A time that was measured has a split instead.
+// traceMeasure follows the workload that has lacked replicas longest, or that of a pod which never got there. A time that has ended
+// has a split instead.
 func (q questions) traceMeasure(f *reports.Finding) *origins.Result {
-	r, t := q.run, q.tracer
+	r, t, row := q.run, q.tracer, q.run.measured[f.Subject]
 	switch m := q.measureOf(f.Subject); {
 	case m == nil:
 		return nil
-	case f.Value == nil && m.Metric == measures.Convergence && m.Fault == "":
-		return t.Shortfall("", "", 1)
-	case f.Value == nil && m.Metric == measures.Convergence && r.byID[m.Fault].hasBegan:
-		return t.Shortfall("", "", max(r.byID[m.Fault].began, 1))
+	case len(row.Slowest) > 0 && row.Slowest[0].Unfinished && !verdict.FigureOf(m).IsConvergence():
+		p := row.Slowest[0]
+		return t.Shortfall(p.Workload.Namespace, p.Workload.Name, max(r.origin.Add(time.Duration(p.Created*float64(time.Second))), 1))
+	case verdict.FigureOf(m).IsConvergence() && (row.AtLeast || row.Value == nil):
+		since := sim.Time(1)
+		if s := r.byID[row.Step]; s != nil {
+			since = max(s.began, since)
+		}
+		return t.Shortfall(m.Labels["namespace"], m.Labels["workload"], since)
 	case f.Value != nil && f.Value.Operator == "<=" && m.Metric == measures.Unavailability:
 		return t.Shortfall(m.Labels["namespace"], m.Labels["workload"], 0)
 	}

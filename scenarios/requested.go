@@ -54,12 +54,10 @@ func (q *requested) begin(r *run) {
 }
 
 // values returns the measured values of the metrics that have no series, by name.
-func (q *requested) values(r *run, report *reports.Report) map[string]float64 {
+func (q *requested) values(r *run, end *verdict.Result, report *reports.Report) map[string]float64 {
 	var all []comparison.Measure
-	if measuresAnyOf(r.plan.scenario, catalogue.Jobs) {
-		if outcome := r.jobs.Outcome(r.simulation.Now()); len(outcome.Records) > 0 {
-			all = jobs.Measure(outcome)
-		}
+	if measuresAnyOf(r.plan.scenario, catalogue.Jobs) && len(end.Jobs.Records) > 0 {
+		all = jobs.Measure(end.Jobs)
 	}
 	if q.usage != nil && r.started {
 		summary := q.usage.Finish(r.simulation.Now())
@@ -80,13 +78,13 @@ func (q *requested) values(r *run, report *reports.Report) map[string]float64 {
 
 // reportMeasures puts the scenario's measures before those of a benchmark. The report must have its figures.
 func reportMeasures(r *run, end *verdict.Result, report *reports.Report) {
-	end.Values = r.requested.values(r, report)
+	end.Values, r.measured = r.requested.values(r, end, report), map[string]reports.Measure{}
 	for i := range r.plan.scenario.Spec.Measure {
 		row := end.Measure(&r.plan.scenario.Spec.Measure[i])
 		if row.Verdict == reports.Held && row.Value == nil {
 			text := row.Title() + " was not measured: " + row.Message
 			report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotMeasured, Subject: row.Metric, Message: text})
 		}
-		report.Measures = slices.Insert(report.Measures, i, row)
+		report.Measures, r.measured[row.ID] = slices.Insert(report.Measures, i, row), row
 	}
 }

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -15,7 +14,6 @@ import (
 
 // report sums the run up. It is the table of contents of the result.
 func (r *run) report() *reports.Report {
-	r.closeSegments()
 	s, end := r.plan.scenario, r.result()
 	report := &reports.Report{
 		Version:  reports.Version,
@@ -23,7 +21,7 @@ func (r *run) report() *reports.Report {
 		Seed:     r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.options.repeat(r.plan.scenario),
 		SimulatedSeconds: r.simulation.Now().Duration().Seconds(), Steps: r.simulation.Steps(),
 		Cluster:      r.clusterFigures(),
-		Timeline:     r.timeline(),
+		Timeline:     r.timeline(end),
 		Expectations: r.judge.Finish(r.ending),
 		Requests:     end.Requests(),
 		Store:        end.StoreFigures(),
@@ -39,6 +37,9 @@ func (r *run) report() *reports.Report {
 	if r.store == nil {
 		report.History, report.Starts = r.history.Report(r.simulation.Now(), r.origin), end.Starts()
 		report.JobHistory = jobHistory(r)
+	}
+	if r.options.Pods {
+		report.Pods = end.PodRows()
 	}
 	if r.store == nil && r.started {
 		report.APISilence = r.silence.Report(r.simulation.Now(), r.cluster.Topology().ControllerManager.LeaderElection.RetryPeriod)
@@ -61,7 +62,7 @@ func (r *run) report() *reports.Report {
 	}
 	r.panel.addFigures(r, report)
 	reportMeasures(r, end, report)
-	reportSplits(r, report)
+	reportSplits(r, end, report)
 	r.panel.ask(r, report)
 	if r.store == nil { // The checks of a run on the store alone never pause.
 		report.SetChecks(coverage.Figures(r.cluster.Coverage(), r.simulation.Now().Duration()))
@@ -81,23 +82,16 @@ func (r *run) report() *reports.Report {
 
 // result returns the state in which the run has ended.
 func (r *run) result() *verdict.Result {
+	_, hasFailed := r.judge.FirstFailure()
 	end := &verdict.Result{
-		Cluster: r.cluster, Stored: r.stored(), Startup: r.startup, Missing: r.missing, Convergence: map[string]*float64{},
-		At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, Ledger: r.ledger, Elapsed: map[string]float64{},
-		CutOff: isCutOff(r),
-	}
-	for id, s := range r.byID { //sim:unordered fills a map
-		end.Convergence[id] = cmp.Or(s.convergence, s.lateConvergence)
+		Records: r.records, Stored: r.stored(), At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, CutOff: isCutOff(r),
+		EndedEarly: r.ending.Broken || r.options.Duration > 0 || hasFailed,
 	}
 	for _, s := range r.steps {
-		if s.disturbs() {
-			end.Disturbing = append(end.Disturbing, s.ID)
-		}
-		if end.CutOff && s.convergesAfterFault(r.steps) {
-			end.Convergence[s.ID] = nil
-		} else if s.hasEnded {
-			end.Elapsed[s.ID] = r.simulation.Now().Sub(s.settleFrom).Seconds()
-		}
+		end.Steps = append(end.Steps, settlingOf(r, s))
+	}
+	if r.jobs != nil && len(r.plan.scenario.Spec.Measure) > 0 {
+		end.Jobs = r.jobs.Outcome(r.simulation.Now())
 	}
 	return end
 }
@@ -137,7 +131,7 @@ func (r *run) clusterFigures() reports.Cluster {
 }
 
 // timeline is the boot and the steps. Boot has the time before step time 0.
-func (r *run) timeline() []reports.Step {
+func (r *run) timeline(result *verdict.Result) []reports.Step {
 	boot := reports.Step{ID: "boot", What: "the cluster starts: the API answers, all nodes are ready", Verdict: reports.Held}
 	if r.store != nil {
 		boot.What = "the store starts: a member leads and answers"
@@ -154,8 +148,10 @@ func (r *run) timeline() []reports.Step {
 		boot.Problem = r.problemAtEnd(reports.CodeStepUnfinished)
 	}
 	rows := []reports.Step{boot}
-	for _, s := range r.steps {
-		rows = append(rows, r.row(s))
+	for i, s := range r.steps {
+		row := r.row(s)
+		result.SetConvergences(&row, &result.Steps[i])
+		rows = append(rows, row)
 	}
 	return rows
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/saturation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
@@ -48,13 +49,14 @@ type run struct {
 	settling   *convergence.Tracker
 	limit      sim.Time // the end that the scenario's timeout sets
 	phases     *measures.Phases
-	startup    *measures.Startup
-	missing    *measures.Missing
+	records    *verdict.Records
 	history    *measures.History
 	silence    health.Silence
 	stepTotals *stepTotals
 	ledger     *ledger.Ledger
 	requested  requested
+	// measured has the rows of the scenario's measures in the last report, by their IDs.
+	measured   map[string]reports.Measure
 	saturation *saturation.Monitor
 	// store is the work of a run on the store alone, nil in others.
 	store *storeLoad
@@ -86,8 +88,6 @@ type run struct {
 	lifts int
 	// lastFault is when a fault last acted or was lifted.
 	lastFault sim.Time
-	// segments are the steps whose convergence is still open.
-	segments []*step
 
 	panel
 	namedSecrets secretWriter
@@ -227,20 +227,20 @@ func hash(s *Scenario) uint64 { return sim.HashString(string(s.Source)) }
 
 // observeComponents subscribes to what reports need and the store's commits do not show.
 func (r *run) observeComponents(t *cluster.Topology) {
-	r.history, r.startup = measures.NewHistory(r.simulation.Now()), measures.NewStartup(r.simulation.Start())
+	r.history = measures.NewHistory(r.simulation.Now())
 	t.OnResponse = func(code int) {
 		r.history.Response(r.simulation.Now(), code)
 		r.silence.Answered(r.simulation.Now())
 	}
-	t.OnSchedulingAttempt = func(pod string) { r.startup.SchedulingAttempt(types.UID(pod), r.simulation.Now()) }
+	t.OnSchedulingAttempt = func(pod string) { r.records.Pods.SchedulingAttempt(types.UID(pod), r.simulation.Now()) }
 }
 
 // observe subscribes everything that follows the state of the cluster to its changes.
 func (r *run) observe() error {
-	keepExamples(r)
 	r.ledger = ledger.New(r.simulation, r.cluster)
 	r.phases, r.saturation = measures.NewPhases(), saturation.Watch(r.cluster)
-	r.missing, r.stepTotals = measures.MissingOf(r.cluster), newStepTotals()
+	r.stepTotals = newStepTotals()
+	table := newPodTable(r.cluster)
 	r.history.Follow(r.cluster)
 	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
 	if slices.ContainsFunc(r.plan.scenario.Spec.Steps, func(s format.Step) bool { return s.Disturbance || s.GoTest != "" }) {
@@ -250,8 +250,12 @@ func (r *run) observe() error {
 	if from := r.plan.imported; from != nil {
 		r.settling.BeginWith(from.baseline)
 	}
+	r.settling.HasLifetime = r.hasLifetime
+	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Tracker: r.settling}
+	r.records.Follow(r.plan.scenario.Spec.Measure)
+	keepExamples(r)
 	r.panel = newPanel(r)
-	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.ledger, r.missing, r.cluster, r.requestsOf})
+	r.judge = expectations.New(r.simulation, source{r.cluster.Store(), r.ledger, r.cluster, r.requestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
 	r.judge.OnChange(r.endIfDone)
@@ -268,7 +272,7 @@ func (r *run) observe() error {
 		if !ok {
 			return fmt.Errorf("the cluster has no view of %s", name)
 		}
-		r.judge.AddView(name, source{view, r.ledger, r.missing, r.cluster, r.requestsOf})
+		r.judge.AddView(name, source{view, r.ledger, r.cluster, r.requestsOf})
 		view.OnChange(func(resource *api.Resource, key string) {
 			var room [1]expectations.Change
 			for _, change := range r.plan.appendChange(room[:0], resource, key) {
@@ -297,14 +301,11 @@ func (r *run) commit(c cluster.Commit) {
 	r.panel.show(&c)
 	r.namedSecrets.commit(&c)
 	r.enforceReplicaLimit(&c)
-	if r.plan.imported != nil && r.moved.begun && !r.started {
-		r.startup.Commit(&c) // Pods that are placed afresh begin during the boot.
-	}
+	r.records.Pods.Commit(&c)
 	r.moved.commit(&c)
 	if !r.started {
 		return
 	}
-	r.startup.Commit(&c)
 	r.countRefusals(&c)
 	if r.traffic != nil {
 		r.exhibits.NoteRemovals(&c)

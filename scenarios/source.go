@@ -26,7 +26,6 @@ type source struct {
 		List(r *api.Resource, namespace string, selector labels.Selector) []api.Object
 	}
 	ledger  *ledger.Ledger
-	missing *measures.Missing
 	cluster *cluster.Cluster
 	sent    func(step, since string) (*requests.Stats, bool)
 }
@@ -56,7 +55,8 @@ func (s source) Metric(name string, want map[string]string) (sum float64, found 
 		return verdict.NodeCost(s.cluster, want["pool"])
 	}
 	if name == measures.Unavailability {
-		return s.missing.Seconds(want)
+		missing := measures.Workloads{Labels: want}.Missing(health.Of(s.cluster))
+		return missing.Unavailability.Seconds(), missing.Found
 	}
 	s.cluster.Metrics().EachOf(name, func(series *metrics.Series) {
 		for k, v := range want { //sim:unordered all must match

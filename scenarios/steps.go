@@ -40,15 +40,9 @@ type step struct {
 	// faultEnded is when the last of the step's faults ended.
 	faultEnded *float64
 	// injected are the faults of the step, and later is what they did after it had ended.
-	injected             []*fault.Injected
-	later                []string
-	settleFrom           sim.Time
-	settling             sim.Interval // of convergence or lateConvergence
-	convergence          *float64
-	convergenceUndecided bool
-	// settlesLater says that the next step began first. lateConvergence then includes the time of the later steps.
-	settlesLater    bool
-	lateConvergence *float64
+	injected []*fault.Injected
+	later    []string
+	settling settling
 	// acts are the times at which the step has disturbed the cluster.
 	acts []act
 	// progress is that of the kubectl command that the step runs.
@@ -145,16 +139,18 @@ func (r *run) stepBegins(s *step) {
 	r.current = s
 	r.logStep(s, sim.LogEntry{Text: "begins: " + s.operation.String(), IsStart: true})
 	if s.disturbs() {
-		r.closeSegments()
 		r.stepTotals.begin(r, s.ID)
 		if _, isFault := s.operation.(injections); !isFault { // Faults tell when they act.
 			s.acts = []act{r.newAct(s)}
 		}
 	}
+	beginSettling(r, s)
 	r.countSince(s.ID)
 	r.beginDisturbance(s)
 	r.judge.StepBegan(s.ID)
+	r.records.StepBegan(s.ID)
 	if s.BeginsGroup != "" {
+		r.records.StepBegan(s.BeginsGroup)
 		r.judge.StepBegan(s.BeginsGroup)
 	}
 }
@@ -162,13 +158,12 @@ func (r *run) stepBegins(s *step) {
 func (r *run) stepEnds(s *step) {
 	s.ended, s.hasEnded = r.simulation.Now(), true
 	r.logStep(s, sim.LogEntry{Text: "is done"})
-	if s.disturbs() {
-		s.settleFrom, s.convergenceUndecided = s.ended, true
-		r.segments = append(r.segments, s)
-	}
+	endSettling(r, s)
 	r.endDisturbance(s)
 	r.judge.StepEnded(s.ID)
+	r.records.StepEnded(s.ID)
 	if s.EndsGroup != "" {
+		r.records.StepEnded(s.EndsGroup)
 		r.judge.StepEnded(s.EndsGroup)
 	}
 	if r.options.StepEnded != nil {
@@ -186,41 +181,11 @@ func (r *run) logStep(s *step, e sim.LogEntry) {
 	}
 }
 
-// faultEnds lets a fault's convergence count from its end, unless the next step has begun.
+// faultEnds records that one of a step's faults is over.
 func (r *run) faultEnds(s *step) {
 	r.lastFault = r.simulation.Now()
 	s.faultEnded = r.seconds(r.simulation.Now())
 	r.endDisturbance(s)
-	if s.convergenceUndecided {
-		s.settleFrom = r.simulation.Now()
-	}
-}
-
-// convergesAfterFault reports whether the step's convergence will count from the end of a fault that still lasts.
-func (s *step) convergesAfterFault(all []*step) bool {
-	follows := func(next *step) bool { return next != s && next.disturbs() && next.hasBegan && next.began >= s.ended }
-	return s.holds > 0 && !slices.ContainsFunc(all, follows)
-}
-
-// closeSegments decides how long it took to settle after the steps whose time is over now.
-func (r *run) closeSegments() {
-	since, settled := r.settling.Since()
-	settled = settled && r.store == nil // A store alone has no desired state.
-	for _, s := range r.segments {
-		s.convergenceUndecided = false
-		if settled {
-			seconds := max(since.Duration()-s.settleFrom.Duration(), 0).Seconds()
-			s.convergence, s.settling = &seconds, settlingOf(r, s)
-		}
-		s.settlesLater = !settled
-	}
-	r.segments = nil
-	for _, s := range r.steps {
-		if settled && s.settlesLater {
-			s.settlesLater, s.lateConvergence = false, new(max(since.Duration()-s.settleFrom.Duration(), 0).Seconds())
-			s.settling = settlingOf(r, s)
-		}
-	}
 }
 
 // row is the step's line in the report.
@@ -228,7 +193,10 @@ func (r *run) row(s *step) reports.Step {
 	if s.failedRow != nil {
 		return *s.failedRow
 	}
-	row := reports.Step{ID: s.ID, Unnamed: s.Name == "", What: s.operation.String(), Verdict: reports.Held, Output: strings.Join(append([]string{s.output}, s.later...), "\n"), Error: s.failure, Tolerated: s.allowed, Convergence: s.convergence}
+	row := reports.Step{
+		ID: s.ID, Unnamed: s.Name == "", What: s.operation.String(), Verdict: reports.Held,
+		Output: strings.Join(append([]string{s.output}, s.later...), "\n"), Error: s.failure, Tolerated: s.allowed,
+	}
 	_, row.Waits = s.operation.(condition)
 	row.Unit = s.Unit
 	if _, isChaos := s.Do.(Chaos); isChaos {

@@ -3,15 +3,18 @@ package scenarios
 import (
 	"slices"
 
-	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // stepTotals attributes the growth of each total to the step during which it happened.
 type stepTotals struct {
 	steps  []string
+	began  []sim.Time
 	totals []reports.Total
 	index  map[string]int
 	// now has the current value of each total, and seen the part that is already attributed.
@@ -21,13 +24,13 @@ type stepTotals struct {
 type amount struct{ count, nanos int64 }
 
 func newStepTotals() *stepTotals {
-	return &stepTotals{steps: []string{"boot"}, index: map[string]int{}}
+	return &stepTotals{steps: []string{"boot"}, began: []sim.Time{0}, index: map[string]int{}}
 }
 
 // begin attributes further growth to a new step.
 func (c *stepTotals) begin(r *run, step string) {
 	c.end(r)
-	c.steps = append(c.steps, step)
+	c.steps, c.began = append(c.steps, step), append(c.began, r.simulation.Now())
 }
 
 // end attributes the growth so far to the current step.
@@ -64,28 +67,39 @@ func (c *stepTotals) report(r *run) *reports.StepTotals {
 	for i, t := range totals {
 		totals[i].Count, totals[i].Nanos = slices.Clone(t.Count), slices.Clone(t.Nanos)
 	}
-	return &reports.StepTotals{Steps: slices.Clone(c.steps), Totals: totals}
+	return &reports.StepTotals{Steps: slices.Clone(c.steps), Totals: append(c.ofPods(r.records.AllPods()), totals...)}
+}
+
+// ofPods attributes each wait of a pod to the step during which it ended.
+func (c *stepTotals) ofPods(q pods.Query) (all []reports.Total) {
+	add := func(name string, l *pods.Latency) {
+		t := reports.Total{Name: name, Count: make(reports.Numbers, len(c.steps)), Nanos: make(reports.Numbers, len(c.steps))}
+		for w := range q.Waits(l) {
+			next, _ := slices.BinarySearch(c.began, w.To+1)
+			t.Count[next-1]++
+			t.Nanos[next-1] += w.Time.Nanoseconds()
+		}
+		if count, _ := t.Sum(); count > 0 {
+			all = append(all, t)
+		}
+	}
+	for _, l := range pods.Latencies {
+		add(l.Name, l)
+	}
+	for _, stage := range pods.Stages {
+		add(reports.StageName(stage.Name), stage)
+	}
+	add(verdict.PodStartupObjective, pods.StatelessStartup)
+	return all
 }
 
 // eachTotal visits what has been measured so far. Several amounts may have the same name.
 func (r *run) eachTotal(visit func(name string, count, nanos int64)) {
-	distribution := func(name string, h *metrics.Histogram) {
-		if h.Count() > 0 {
-			visit(name, h.Count(), h.Sum())
-		}
-	}
-	for _, name := range measures.StartupNames {
-		distribution(name, r.startup.Of(name))
-	}
-	for i, name := range measures.StageNames {
-		distribution(reports.StageName(name), r.startup.Stage(i))
-	}
 	latency := func(name, metric string, labelPairs ...string) {
 		if count, nanos := r.ledger.Total(metric, labelPairs...); count > 0 {
 			visit(name, count, nanos)
 		}
 	}
-	distribution(verdict.PodStartupObjective, r.startup.SLI())
 	latency(verdict.APICallObjective, verdict.APICallMetric)
 	latency(verdict.NetworkProgrammingObjective, verdict.NetworkProgrammingMetric)
 	for _, l := range verdict.ComponentLatencies {
@@ -97,5 +111,5 @@ func (r *run) eachTotal(visit func(name string, count, nanos int64)) {
 	for _, row := range r.ledger.Costs() {
 		visit(reports.CPUName(row.Name), row.Count, row.CPU.Nanoseconds())
 	}
-	visit(reports.Unavailability, 0, r.missing.SoFar().Nanoseconds())
+	visit(reports.Unavailability, 0, measures.Workloads{}.Missing(health.Of(r.cluster)).Nanoseconds())
 }

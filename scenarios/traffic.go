@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/traffic"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -87,14 +88,17 @@ func newTrafficJudge(r *run) *traffic.Judge {
 	if len(j.Clients) == 0 {
 		return j
 	}
+	end := &verdict.Result{Records: r.records}
 	for _, a := range r.disturbances(0) {
 		s := a.step
 		described := traffic.Act{
 			Step: s.ID, Title: s.title(), At: a.at, StoppedReceivers: a.stoppedReceivers, Scheduled: len(s.schedules()) > 0,
 			Exempt: s.MayFail || r.plan.isExpected(s) || a.fault != nil && a.fault.ChangedNothing(),
 		}
-		if isLast := s.acts[len(s.acts)-1].at == a.at; isLast && s.convergence != nil {
-			described.Convergence = s.settleFrom.Sub(a.at) + time.Duration(*s.convergence*float64(time.Second))
+		if isLast := s.acts[len(s.acts)-1].at == a.at; isLast {
+			if after, _ := end.Convergences(new(settlingOf(r, s))); after != nil && !after.AtLeast {
+				described.Convergence = after.To.Sub(a.at)
+			}
 		}
 		j.Acts = append(j.Acts, described)
 	}

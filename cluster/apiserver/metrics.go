@@ -65,39 +65,9 @@ func newServerMetrics(r *metrics.Registry, onResponse func(code int)) serverMetr
 	return m
 }
 
-// verbOf returns the value of the verb label.
-func verbOf(v api.Verb) string {
-	switch v {
-	case api.VerbGet:
-		return "GET"
-	case api.VerbList:
-		return "LIST"
-	case api.VerbWatch:
-		return "WATCH"
-	case api.VerbCreate:
-		return "POST"
-	case api.VerbUpdate:
-		return "PUT"
-	case api.VerbPatch:
-		return "PATCH"
-	}
-	return "DELETE" // Also for deletecollection.
-}
-
-// scopeOf returns the value of the scope label: resource, namespace or cluster.
-func scopeOf(r *api.Request) string {
-	switch {
-	case r.Name != "" || r.Verb == api.VerbCreate:
-		return "resource"
-	case r.Namespace != "":
-		return "namespace"
-	}
-	return "cluster"
-}
-
 // observe records a completed request. waited is the time spent in flow control and in webhooks, which the SLI excludes.
 func (m *serverMetrics) observe(r *api.Request, path sim.Path, took, waited time.Duration, err error) {
-	k := requestKey{durationKey{r.Verb, r.Resource, r.Subresource, scopeOf(r)}, r.UserAgent, codeOf(r, err)}
+	k := requestKey{durationKey{r.Verb, r.Resource, r.Subresource, r.Scope()}, r.UserAgent, codeOf(r, err)}
 	s := &recentSeries{}
 	if r.Resource.IsStored() {
 		s = &m.recent.At(r.Resource)[r.Verb]
@@ -124,7 +94,7 @@ const verbs = int(api.VerbDeleteCollection) + 1
 func (m *serverMetrics) durationsOf(k durationKey) durations {
 	d, ok := m.durations[k]
 	if !ok {
-		labels := []string{"verb", verbOf(k.verb), "resource", k.resource.Name, "group", k.resource.Group,
+		labels := []string{"verb", k.verb.Label(), "resource", k.resource.Name, "group", k.resource.Group,
 			"subresource", k.subresource, "scope", k.scope}
 		d = durations{
 			whole: m.registry.Histogram("apiserver_request_duration_seconds", labels...),
@@ -138,7 +108,7 @@ func (m *serverMetrics) durationsOf(k durationKey) durations {
 func (m *serverMetrics) requestsOf(k requestKey) *metrics.Counter {
 	c := m.requests[k]
 	if c == nil {
-		c = m.registry.Counter("apiserver_request_total", "verb", verbOf(k.verb), "resource", k.resource.Name,
+		c = m.registry.Counter("apiserver_request_total", "verb", k.verb.Label(), "resource", k.resource.Name,
 			"group", k.resource.Group, "subresource", k.subresource, "scope", k.scope, "client", k.client, "code", strconv.Itoa(k.code))
 		m.requests[k] = c
 	}
@@ -147,7 +117,7 @@ func (m *serverMetrics) requestsOf(k requestKey) *metrics.Counter {
 
 // listed records how long a WatchList took to send its initial events. name is that of the only object that it selects, or empty.
 func (m *serverMetrics) listed(r *api.Request, name string, took time.Duration) {
-	scope := scopeOf(r)
+	scope := r.Scope()
 	if name != "" {
 		scope = "resource"
 	}

@@ -445,7 +445,7 @@ func (w *watching) stop(err error) {
 	}
 	w.closed = true
 	s, r := w.server, w.request
-	series := requestKey{durationKey{r.Verb, r.Resource, "", scopeOf(r)}, r.UserAgent, codeOf(r, err)}
+	series := requestKey{durationKey{r.Verb, r.Resource, "", r.Scope()}, r.UserAgent, codeOf(r, err)}
 	for range w.requests() {
 		s.metrics.count(s.metrics.requestsOf(series), series.code)
 	}

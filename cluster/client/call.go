@@ -43,6 +43,10 @@ type call struct {
 	cause    sim.Cause
 	path     sim.Path // of the last attempt when it was sent
 
+	// sent is the time of the first attempt. older and newer are the neighbours in the list of Unanswered.
+	sent         sim.Monotonic
+	older, newer *call
+
 	response *api.Response // while it is being decoded
 	skipped  bool          // whether the request was left out in a steady period
 }
@@ -150,6 +154,9 @@ func (s *call) send(now sim.Monotonic) {
 			return
 		}
 	}
+	if s.attempts == 0 {
+		c.unanswered.add(s, now)
+	}
 	s.attempts++
 	s.path = c.process.Path()
 	c.conn.Call(c.unary, s.request, s.size, timeout, s.reply)
@@ -207,6 +214,9 @@ func retryDue(_ uint64, ref any) {
 }
 
 func (s *call) finish(response *api.Response, err error) {
+	if s.attempts > 0 {
+		s.client.unanswered.remove(s, err)
+	}
 	if !s.skipped {
 		response = s.conclude(response, err)
 	}

@@ -50,6 +50,7 @@ type Client struct {
 	incarnation uint32
 	heartbeats  *Heartbeats
 	pulse       pulse
+	unanswered  *Unanswered
 }
 
 // kinds are the client's events.
@@ -85,7 +86,7 @@ func New(p *host.Process, c Config) *Client {
 		faults:  faultsOf(p),
 		between: betweenWrites.In(p),
 
-		incarnation: p.Incarnation(), heartbeats: HeartbeatsOf(p.Process),
+		incarnation: p.Incarnation(), heartbeats: HeartbeatsOf(p.Process), unanswered: UnansweredOf(p.Process),
 	}
 }
 

@@ -35,6 +35,8 @@ type Histogram struct {
 	many   *hdrhistogram.Histogram
 
 	examples *examples // nil unless the registry keeps them
+	// copies get each value too; see Registry.Copy.
+	copies []*Histogram
 }
 
 func newHistogram(l *layout) *Histogram {
@@ -58,6 +60,9 @@ func (h *Histogram) ObserveTimes(d time.Duration, times int64) {
 	if times <= 0 {
 		return
 	}
+	for _, other := range h.copies {
+		other.ObserveTimes(d, times)
+	}
 	v := int64(d)
 	h.buckets[h.layout.bucket(v)] += times
 	h.count += times
@@ -75,6 +80,9 @@ func (h *Histogram) ObserveCount(n int64) { h.record(n) }
 func (h *Histogram) record(v int64) {
 	if v < 0 {
 		panic(fmt.Sprintf("metrics: negative observation %d", v))
+	}
+	for _, other := range h.copies {
+		other.record(v)
 	}
 	h.buckets[h.layout.bucket(v)]++
 	h.count++
@@ -140,7 +148,7 @@ func (h *Histogram) Quantile(q float64) int64 {
 	if h.count == 0 {
 		return 0
 	}
-	rank := nearestRank(h.count, q)
+	rank := NearestRank(h.count, q)
 	if h.many != nil {
 		if rank == h.count {
 			return h.max
@@ -179,9 +187,9 @@ func (h *Histogram) Each(visit func(upperBound float64, cumulative int64)) {
 // IsDuration reports whether the values are nanoseconds.
 func (h *Histogram) IsDuration() bool { return h.layout.duration }
 
-// nearestRank returns ceil(n*q), but at least 1. It rounds q to nine decimals and uses integers, because in
+// NearestRank returns ceil(n*q), but at least 1. It rounds q to nine decimals and uses integers, because in
 // floating-point arithmetic 100*0.07 is more than 7.
-func nearestRank(n int64, q float64) int64 {
+func NearestRank(n int64, q float64) int64 {
 	const scale = 1_000_000_000
 	parts := int64(math.Round(float64(min(max(q, 0), 1) * scale)))
 	whole, rest := n/scale*parts, n%scale*parts

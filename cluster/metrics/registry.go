@@ -15,7 +15,9 @@ import (
 type Registry struct {
 	families map[string]*family
 	// pathOf has the metrics that keep examples.
-	pathOf   map[string]func() sim.Path
+	pathOf map[string]func() sim.Path
+	// copiesOf has the registries that copy a metric.
+	copiesOf map[string][]*Registry
 	constant []Label // labels added to every series created through this view
 }
 
@@ -95,13 +97,13 @@ func (s *Series) String() string {
 
 // NewRegistry returns an empty registry.
 func NewRegistry() *Registry {
-	return &Registry{families: map[string]*family{}, pathOf: map[string]func() sim.Path{}}
+	return &Registry{families: map[string]*family{}, pathOf: map[string]func() sim.Path{}, copiesOf: map[string][]*Registry{}}
 }
 
 // With returns a view of the registry that adds labels to every series created through it, like the labels job and
 // instance in Prometheus.
 func (r *Registry) With(labelPairs ...string) *Registry {
-	return &Registry{families: r.families, pathOf: r.pathOf, constant: r.labels(labelPairs)}
+	return &Registry{families: r.families, pathOf: r.pathOf, copiesOf: r.copiesOf, constant: r.labels(labelPairs)}
 }
 
 // Counter returns the counter with a name and labels ("name", "value", ...). It creates the counter on first use.
@@ -129,6 +131,7 @@ func (r *Registry) Histogram(name string, labelPairs ...string) *Histogram {
 	if s.Histogram == nil {
 		s.Histogram = newHistogram(layoutOf(name))
 		s.Histogram.keepExamples(r.pathOf[name])
+		r.connectCopies(s)
 	}
 	return s.Histogram
 }
@@ -157,6 +160,7 @@ func (r *Registry) Reset(name string) {
 		if s.Histogram != nil {
 			*s.Histogram = *newHistogram(s.Histogram.layout)
 			s.Histogram.keepExamples(r.pathOf[name])
+			r.connectCopies(s)
 		}
 	})
 }

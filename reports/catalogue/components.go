@@ -74,14 +74,14 @@ var ofComponents = []Metric{
 	counter("scheduler_pod_scheduled_after_flush_total", "pods that were scheduled only by the periodic retry after 5 minutes").
 		by("instance"),
 	histogram("scheduler_pod_scheduling_attempts", "attempts until a pod was scheduled").by("instance"),
-	latency("scheduler_pod_scheduling_sli_duration_seconds", "scheduling time of pods").by("attempts instance").
+	latency("scheduler_pod_scheduling_sli_duration_seconds", "time from the first scheduling attempt").by("attempts instance").
 		means("time from a pod's first attempt until it is scheduled"),
 	counter("scheduler_preemption_attempts_total", "attempts to preempt pods").by("instance"),
 	histogram("scheduler_preemption_victims", "pods preempted at a time").by("instance"),
 	counter("scheduler_queue_incoming_pods_total", "pods added to the scheduler's queues").by("event instance queue"),
 	counter("scheduler_schedule_attempts_total", "attempts to schedule a pod").by("instance profile result"),
 	latency("scheduler_scheduling_algorithm_duration_seconds", "time to choose a node").by("instance"),
-	latency("scheduler_scheduling_attempt_duration_seconds", "simulated scheduling latency").by("instance profile result").
+	latency("scheduler_scheduling_attempt_duration_seconds", "duration of a scheduling attempt").by("instance profile result").
 		means("how long an attempt took, with binding"),
 	count("scheduler_unschedulable_pods", "pods that a plugin keeps from being scheduled", "").by("instance plugin profile"),
 }

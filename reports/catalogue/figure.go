@@ -16,6 +16,8 @@ type Figure struct {
 	Step string
 	// Labels select series.
 	Labels map[string]string
+	// From, Until and Selector are the scope of a measure, as the scenario writes them.
+	From, Until, Selector string
 	// Percentile is 0 if there is none.
 	Percentile float64
 }
@@ -28,6 +30,7 @@ var figureName = regexp.MustCompile(`^([\w-]+?)(?:_(p[\d.]+|max))?(?:\{(.*)\})?(
 //	pod_startup p90
 //	pod_startup_p90
 //	convergence_seconds{fault=rollout}
+//	create_to_schedule_p99{from=ready,selector="app=web"}
 //	apiserver_request_duration_seconds_max{verb=LIST,resource=pods}
 //
 // It returns false if the text is not of that form, or if the table lacks the metric. It does not check labels and percentiles.
@@ -56,24 +59,43 @@ func (f *Figure) readPercentile(text string) bool {
 	return err == nil && f.Percentile > 0 && f.Percentile <= 100
 }
 
+// selectionPair matches the first pair of a selection. A value in quotes may contain commas.
+var selectionPair = regexp.MustCompile(`^\s*(\w+)=("(?:[^"\\]|\\.)*"|[^,]*)\s*(?:,|$)`)
+
 func (f *Figure) readSelection(text string) bool {
-	if text == "" {
-		return true
-	}
-	if name, step, _ := strings.Cut(text, "="); f.Metric == Convergence && (name == "fault" || name == "step") {
-		f.Step = unquoted(step)
-		return f.Step != ""
-	}
-	f.Labels = map[string]string{}
-	for pair := range strings.SplitSeq(text, ",") {
-		name, value, found := strings.Cut(strings.TrimSpace(pair), "=")
-		if _, again := f.Labels[name]; again || !found {
+	pairs := map[string]string{}
+	for text != "" {
+		pair := selectionPair.FindStringSubmatch(text)
+		if pair == nil {
 			return false
 		}
-		f.Labels[name] = unquoted(value)
+		if _, again := pairs[pair[1]]; again {
+			return false
+		}
+		pairs[pair[1]], text = unquoted(strings.TrimSpace(pair[2])), text[len(pair[0]):]
 	}
-	return true
+	complete := true
+	take := func(name string, field *string) {
+		if value, found := pairs[name]; found {
+			*field, complete = value, complete && value != ""
+			delete(pairs, name)
+		}
+	}
+	if f.IsConvergence() {
+		take("step", &f.Step)
+		take("fault", &f.Step)
+	}
+	take("from", &f.From)
+	take("until", &f.Until)
+	take("selector", &f.Selector)
+	if len(pairs) > 0 {
+		f.Labels = pairs
+	}
+	return complete
 }
+
+// IsConvergence reports whether the figure is the convergence after a step or a repair.
+func (f Figure) IsConvergence() bool { return f.Metric == Convergence || f.Metric == RepairConvergence }
 
 func unquoted(text string) string {
 	if plain, err := strconv.Unquote(text); err == nil {
@@ -84,14 +106,19 @@ func unquoted(text string) string {
 
 // String returns the name under which reports have the figure.
 func (f Figure) String() string {
-	text := f.Metric
-	if f.Step != "" {
-		text += fmt.Sprintf("{fault=%q}", f.Step)
+	var pairs []string
+	for _, p := range [][2]string{{"fault", f.Step}, {"from", f.From}, {"until", f.Until}, {"selector", f.Selector}} {
+		if p[1] != "" {
+			pairs = append(pairs, fmt.Sprintf("%s=%q", p[0], p[1]))
+		}
 	}
 	if len(f.Labels) > 0 {
-		text += "{" + f.Selection() + "}"
+		pairs = append(pairs, f.Selection())
 	}
-	return text + f.percentileSuffix()
+	if len(pairs) == 0 {
+		return f.Metric + f.percentileSuffix()
+	}
+	return f.Metric + "{" + strings.Join(pairs, ",") + "}" + f.percentileSuffix()
 }
 
 // Selection returns the labels as in resource=pods,verb=LIST.
@@ -116,14 +143,28 @@ func (f Figure) Title() string {
 	switch {
 	case !found:
 		return f.String()
+	case f.Step != "" && f.Metric == RepairConvergence:
+		m.Title = "convergence after the repair of " + f.Step
 	case f.Step != "":
-		return m.Title + " after " + f.Step
-	case f.Metric == Convergence:
-		return "longest " + m.Title
-	case len(f.Labels) > 0:
-		return m.Title + " (" + f.Selection() + ")" + f.percentileSuffix()
+		m.Title += " after " + f.Step
+	case f.IsConvergence():
+		m.Title = "longest " + m.Title
 	}
-	return m.Title + f.percentileSuffix()
+	return m.Title + f.ScopeSuffix() + f.percentileSuffix()
+}
+
+// ScopeSuffix returns the labels and the scope for people, in parentheses and after a space. It is empty if there are none.
+func (f Figure) ScopeSuffix() string {
+	var parts []string
+	for _, p := range [][2]string{{"", f.Selection()}, {"pods with ", f.Selector}, {"from step ", f.From}, {"until step ", f.Until}} {
+		if p[1] != "" {
+			parts = append(parts, p[0]+p[1])
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(parts, ", ") + ")"
 }
 
 // TitleOf returns the Title of a figure's name, or the name itself if it is not that of a figure.

@@ -2,34 +2,48 @@ package catalogue
 
 // Names of metrics that several packages treat specially.
 const (
-	Convergence      = "convergence_seconds"
-	Throughput       = "SchedulingThroughput"
-	Unavailability   = "unavailability_seconds"
-	NodeCost         = "node_cost_dollars"
-	NodeChurn        = "node_churn"
-	LostRequests     = "lost_requests"
-	PodStartup       = "pod_startup"
-	CreateToSchedule = "create_to_schedule"
+	Convergence       = "convergence_seconds"
+	RepairConvergence = "repair_convergence_seconds"
+	Shortfall         = "shortfall_seconds"
+	Throughput        = "SchedulingThroughput"
+	Unavailability    = "unavailability_seconds"
+	NodeCost          = "node_cost_dollars"
+	NodeChurn         = "node_churn"
+	LostRequests      = "lost_requests"
+	PodStartup        = "pod_startup"
+	CreateToSchedule  = "create_to_schedule"
+	// PodStartupObjective is the name of an objective.
+	PodStartupObjective = "pod-startup-latency"
 )
 
+// ofWorkloads are the labels that choose workloads.
+const ofWorkloads = "kind namespace workload"
+
 var ofRuns = []Metric{
-	amount(Convergence, "convergence", Seconds, 2).matters(LeastConvergence).
+	amount(Convergence, "convergence", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
 		means("time from the end of a step (fault: STEP) until all objects stay in their desired state; without a step, the longest"),
-	amount(Throughput, "scheduling throughput", "pods/s", 1).better(Higher).
+	amount(RepairConvergence, "convergence after a repair", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
+		means("the same from the end of a step's fault (fault: STEP); without a step, the longest"),
+	amount(Throughput, "scheduling throughput", "pods/s", 1).by(ofWorkloads).better(Higher).
 		means("pods bound per second, as scheduler_perf counts them; without a percentile, the average"),
-	latency(CreateToSchedule, "wait for a node").means("time from a pod's creation until it is bound"),
-	latency("schedule_to_run", "time from binding to running containers"),
-	latency("run_to_watch", "time from running containers to a running pod").
+	latency(CreateToSchedule, "scheduling latency").by(ofWorkloads).means("time from a pod's creation until it is bound"),
+	amount("pending_seconds_mean", "mean scheduling latency", Seconds, 3).by(ofWorkloads).matters(leastPending),
+	amount("pending_seconds_p50", "scheduling latency p50", Seconds, 3).by(ofWorkloads).matters(leastPending),
+	amount("pending_seconds_p90", "scheduling latency p90", Seconds, 3).by(ofWorkloads).matters(leastPending),
+	amount("pending_seconds_p99", "scheduling latency p99", Seconds, 3).by(ofWorkloads).matters(leastPending),
+	latency("schedule_to_run", "time from binding to running containers").by(ofWorkloads),
+	latency("run_to_watch", "time from running containers to a running pod").by(ofWorkloads).
 		means("time from the start of a pod's containers until the API shows it as running"),
-	latency("schedule_to_watch", "time from binding to a running pod").means("time from a pod's binding until the API shows it as running"),
-	latency(PodStartup, "start-up time of pods").means("time from a pod's creation until the API shows it as running"),
+	latency("schedule_to_watch", "time from binding to a running pod").by(ofWorkloads).
+		means("time from a pod's binding until the API shows it as running"),
+	latency(PodStartup, "start-up time of pods").by(ofWorkloads).means("time from a pod's creation until the API shows it as running"),
 	count(LostRequests, "lost requests", "requests").means("requests of all steps that failed or could not be sent"),
 	count(NodeChurn, "nodes launched or terminated", "nodes"),
 }
 
 // ofFauxkube are the series that no component of Kubernetes has.
 var ofFauxkube = []Metric{
-	amount(Unavailability, "unavailability", "replica-seconds", 1).by("kind namespace workload").matters(LeastConvergence).
+	amount(Unavailability, "unavailability", "replica-seconds", 1).by(ofWorkloads).matters(LeastConvergence).
 		means("missing replicas times the seconds for which they were missing; see help measures"),
 	amount(NodeCost, "cost of nodes", "$", 3).by("pool").means("with a node autoscaler: what the workers have cost since the first step"),
 	counter("nodes_launched_total", "launched nodes").by("pool zone").means("machines of autoscaled pools that were launched"),
@@ -54,11 +68,6 @@ var ofPlacement = []Metric{
 	share("packing_density", "packing density", "% of nodes in use", 2).better(Higher).means("what pods request, of the nodes in use"),
 	share("fragmentation", "fragmentation", "% of capacity", 2).means("free capacity that a typical pod cannot use"),
 	share("imbalance", "imbalance between nodes", "points of deviation", 2).means("the standard deviation of the nodes' allocation"),
-	amount("pending_seconds_mean", "mean pending time", Seconds, 3).matters(leastPending).
-		means("how long pods waited for a node; those that got none waited until the end"),
-	amount("pending_seconds_p50", "pending p50", Seconds, 3).matters(leastPending),
-	amount("pending_seconds_p90", "pending p90", Seconds, 3).matters(leastPending),
-	amount("pending_seconds_p99", "pending p99", Seconds, 3).matters(leastPending),
 	count("unschedulable", "pods without a node at the end", "pods"),
 	count("preemptions", "preempted pods", "pods"),
 	share("node_concentration", "replicas on a workload's fullest node", "%", 1).means("the mean over workloads, at the end"),
@@ -95,7 +104,7 @@ var ofJobs = []Metric{
 
 var objectives = []Metric{
 	latency("api-call-latency", "latency of the slowest kind of API call"),
-	latency("pod-startup-latency", "start-up time of stateless pods without pulls"),
+	latency(PodStartupObjective, "start-up time of stateless pods without pulls").by(ofWorkloads),
 	latency("network-programming-latency", "network programming time"),
 }
 
@@ -106,6 +115,8 @@ var ofComparisons = []Metric{
 	count("never_placed", "pods that never got a node", "pods").better(Neither),
 	count("work_undone", "pods never placed, rejected or lost, and unfinished Jobs", "pods or Jobs").better(Neither),
 	count("evicted_pods", "evicted pods", "pods").means("on an imported cluster, or with autoscalers"),
+	amount(Shortfall, "shortfall of replicas", "replica-seconds", 1).matters(LeastConvergence).
+		means("with autoscalers: like unavailability, but replicas that start for the first time count too"),
 	count("not_replaced", "pods that could not be replaced", "pods").means("with --place one-by-one"),
 	count("pending_pods", "pods without a node", "pods").better(Neither).means("a curve over time"),
 	{Name: "nodes", Title: "nodes", Difference: "nodes", Digits: 1, What: "a curve over time, with autoscalers"},

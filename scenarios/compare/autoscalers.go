@@ -29,7 +29,7 @@ const lostRequests = catalogue.LostRequests
 
 // autoscalerMetrics are totals over the whole run. The first decides unless the scenario or the user names another.
 var autoscalerMetrics = slices.Concat(
-	listed(catalogue.NodeCost, "failed_checks", "unschedulable", lostRequests, catalogue.Unavailability),
+	listed(catalogue.NodeCost, "failed_checks", "unschedulable", lostRequests, catalogue.Unavailability, catalogue.Shortfall),
 	listed("evicted_pods", catalogue.NodeChurn), []comparison.Metric{withDigits("pending_seconds_mean", 1)},
 	overTime("nodes"), []comparison.Metric{neverPlacedMetric, undoneMetric},
 )
@@ -237,13 +237,12 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 	run.Measures = slices.Concat(nodes, run.Measures, []comparison.Measure{
 		{Metric: "node_cost_dollars", Value: a.CostDollars},
 		{Metric: "unschedulable", Value: float64(u.Unscheduled)},
-		{Metric: "unavailability_seconds", Value: a.UnavailabilitySeconds},
+		unavailability(report),
+		{Metric: catalogue.Shortfall, Value: a.ShortfallSeconds},
 		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
 		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
-		{Metric: "pending_seconds_mean", Value: placement.Mean(u.Waits).Seconds()},
-		placed.neverPlaced(int(u.Unscheduled)),
-		placed.undone(int(u.Unscheduled)),
-	})
+		schedulingLatency(e.Pods())[0], // The mean.
+	}, placed.undone(e.Pods()))
 	addJobs(&run, outcome())
 	s.addFigures(&run, report)
 	if s.onTwins() {

@@ -20,7 +20,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/scenarios/usage"
-	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 
@@ -421,7 +420,7 @@ func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, wa
 	}
 	if report.Timeline[0].Verdict == reports.Held {
 		u := usage.Finish(execution.Simulation().Now())
-		run.Measures = append(clusterMeasures(report, u), placed.neverPlaced(int(u.Unscheduled)), placed.undone(int(u.Unscheduled)))
+		run.Measures = slices.Concat(clusterMeasures(report, u), schedulingLatency(execution.Pods()), placed.undone(execution.Pods()))
 		if twin := s.twins[c.Scenario]; twin != nil {
 			run.Measures = twin.measures(run.Measures, execution.Cluster(), report, placed)
 		}
@@ -459,7 +458,7 @@ func (s *Clusters) follow(ctx context.Context, e *scenarios.Execution, twin *imp
 		twin.shuffle(e.Simulation())
 		prices = twin.prices
 	}
-	u, placed := placement.Follow(e.Cluster(), prices), &placements{profiles: map[string]bool{}, waiting: map[string]sim.Time{}}
+	u, placed := placement.Follow(e.Cluster(), prices), &placements{profiles: map[string]bool{}}
 	e.Cluster().Store().OnCommit(placed.commit)
 	if e.RunUntil(ctx, scenarios.At(0)) == nil { // Otherwise the report says why the cluster did not boot.
 		u.Begin(e.Simulation().Now())

@@ -109,23 +109,28 @@ func measureOf(s *scenarios.Scenario, of catalogue.Figure) *format.Measure {
 	return nil
 }
 
-func unbounded(of catalogue.Figure) format.Measure {
-	return format.Measure{Metric: of.Metric, Fault: of.Step, Labels: of.Labels, Percentile: of.Percentile}
+// unbounded returns the measure of a figure. It returns an error if from or until is invalid.
+func unbounded(of catalogue.Figure) (format.Measure, error) {
+	from, fromErr := format.ParseAfter(of.From)
+	until, untilErr := format.ParseAfter(of.Until)
+	return format.Measure{
+		Metric: of.Metric, Fault: of.Step, Labels: of.Labels, Percentile: of.Percentile, From: from, Until: until, Selector: of.Selector,
+	}, cmp.Or(fromErr, untilErr)
 }
 
 // checkFigure finds what keeps a scenario from measuring a figure.
 func checkFigure(s *scenarios.Scenario, of catalogue.Figure) error {
-	row := catalogue.Get(of.Metric)
-	isStep := func(step format.Step) bool { return step.Name == of.Step } //wording:allow Users choose the step by its name.
-	switch {
-	case measureOf(s, of) != nil:
-		return nil
-	case of.Step != "" && !slices.ContainsFunc(s.Spec.Steps, isStep):
-		return fmt.Errorf("no step is called %q", of.Step)
-	case of.Percentile != 0 && row.Kind != catalogue.Distribution && row.Name != catalogue.Throughput:
-		return fmt.Errorf("%s is a single number, and has no percentile", row.Name)
+	m, err := unbounded(of)
+	if err != nil || measureOf(s, of) != nil {
+		return err
 	}
-	return verdict.CheckMeasure(new(unbounded(of)))
+	for _, name := range []string{m.Fault, m.From.Step, m.Until.Step} {
+		isStep := func(step format.Step) bool { return step.Name == name } //wording:allow Users choose the step by its name.
+		if name != "" && !slices.ContainsFunc(s.Spec.Steps, isStep) {
+			return fmt.Errorf("no step is called %q", name)
+		}
+	}
+	return verdict.CheckMeasure(&m)
 }
 
 // metricOfFigure takes the direction from the catalogue. If that has none, a bound of the scenario may tell it.
@@ -150,7 +155,8 @@ func (f *figures) measuredIn(s *scenarios.Scenario) *scenarios.Scenario {
 	s = s.Complete()
 	for _, x := range f.all {
 		if (x.asked || x.metric.Name == catalogue.Convergence) && measureOf(s, x.of) == nil {
-			s.Spec.Measure = append(s.Spec.Measure, unbounded(x.of))
+			m, _ := unbounded(x.of) // checkFigure has accepted it.
+			s.Spec.Measure = append(s.Spec.Measure, m)
 		}
 	}
 	return s.Complete()
@@ -173,7 +179,7 @@ func (f *figures) addTo(usual []comparison.Metric) []comparison.Metric {
 // read gives a run the values that its report has. It drops the note that convergence was not measured, unless the user has named it.
 func (f *figures) read(run *comparison.Run, r *reports.Report) {
 	for _, x := range f.all {
-		if row := rowOf(r, x.of); row != nil && row.Value != nil {
+		if row := rowOf(r, x.of); row != nil && row.Value != nil && !(row.AtLeast && x.of.IsConvergence()) {
 			run.Measures = append(run.Measures, comparison.Measure{Metric: x.metric.Name, Value: *row.Value})
 		} else if !x.asked && x.metric.Name == catalogue.Convergence {
 			run.Notes = slices.DeleteFunc(run.Notes, func(n reports.Note) bool {
@@ -208,7 +214,7 @@ func (f *figures) timeOf(metric string) (of catalogue.Figure, found bool) {
 		return of, found
 	}
 	row := catalogue.Get(x.of.Metric)
-	return x.of, row.Name == catalogue.Convergence || row.Kind == catalogue.Distribution && row.Unit == catalogue.Seconds
+	return x.of, x.of.IsConvergence() || row.Kind == catalogue.Distribution && row.Unit == catalogue.Seconds
 }
 
 // splitOf returns the split of a time, or else that of the median or of the slowest sample, whichever is nearer. It may return nil.

@@ -1,12 +1,16 @@
 package compare
 
 import (
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
+	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/usage"
 )
 
@@ -111,7 +115,7 @@ func latency(name string) comparison.Metric {
 // clusterMeasures are a run's values.
 func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measure {
 	all := slices.Concat(placement.Measures(&u), failedChecks(r), []comparison.Measure{
-		{Metric: catalogue.Unavailability, Value: u.Unavailability}, {Metric: "failed", Value: float64(u.Unscheduled)},
+		unavailability(r), {Metric: "failed", Value: float64(u.Unscheduled)},
 	})
 	addAt := func(metric string, at, value float64) {
 		all = append(all, comparison.Measure{Metric: metric, At: &at, Value: value})
@@ -128,6 +132,29 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 		addAt("nodes_used", s.After.Seconds(), float64(s.NodesInUse))
 		addAt("allocation", s.After.Seconds(), s.Allocation)
 		addAt("pending_pods", s.After.Seconds(), float64(s.Pending))
+	}
+	return all
+}
+
+// unavailability returns the figure that the report has.
+func unavailability(r *reports.Report) comparison.Measure {
+	_, nanos := r.StepTotals.Total(reports.Unavailability).Sum()
+	return comparison.Measure{Metric: catalogue.Unavailability, Value: time.Duration(nanos).Seconds()}
+}
+
+// schedulingLatency returns the mean and the percentiles. They are 0 if no pod was to be scheduled.
+func schedulingLatency(q pods.Query) (all []comparison.Measure) {
+	sample := q.Sample(pods.Scheduling)
+	for _, name := range slices.Sorted(maps.Keys(verdict.SchedulingStatistics)) {
+		m := comparison.Measure{Metric: name}
+		switch percentile := verdict.SchedulingStatistics[name]; {
+		case sample.Count() == 0:
+		case percentile == 0:
+			m.Value = sample.Mean().Seconds()
+		default:
+			m.Value = time.Duration(sample.Quantile(percentile / 100)).Seconds()
+		}
+		all = append(all, m)
 	}
 	return all
 }

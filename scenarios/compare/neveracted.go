@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
-	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/sim"
@@ -28,14 +26,9 @@ const maxAblations = 8
 type placements struct {
 	profiles map[string]bool
 	// sum is a sum of hashes, so that it does not depend on the order of the bindings.
-	sum uint64
-	// waiting has the time at which each pod without a node was created. abandoned counts those that were deleted after minWait or more.
-	waiting   map[string]sim.Time
-	abandoned int
-	evicted   int
-	lost      losses
-	// waits are how long the pods that got a node have waited for it.
-	waits []time.Duration
+	sum     uint64
+	evicted int
+	lost    losses
 	// claimsWaited is true if the scheduler found no node for a pod with ResourceClaims.
 	claimsWaited bool
 }
@@ -50,43 +43,11 @@ func waitsWithClaims(pod *corev1.Pod) bool {
 		slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Reason == corev1.PodReasonUnschedulable })
 }
 
-// minWait is how long a pod must have waited for a node for its deletion to count. Without it, a pod that a controller deletes right after
-// its creation would count against a scheduler by chance.
-const minWait = time.Second
-
-// neverPlaced returns the number of pods that never got a node, given the number of those that still wait.
-func (p *placements) neverPlaced(waiting int) comparison.Measure {
-	return comparison.Measure{Metric: neverPlacedMetric.Name, Value: float64(waiting + p.abandoned)}
-}
-
-// countWaiting follows a change of a pod. pod is nil if it was deleted.
-func (p *placements) countWaiting(key string, pod *corev1.Pod, at sim.Time) {
-	since, waits := p.waiting[key]
-	switch {
-	case pod == nil || pod.Spec.NodeName != "":
-		if pod == nil && waits && at.Duration()-since.Duration() >= minWait {
-			p.abandoned++
-		}
-		if pod != nil && waits {
-			p.waits = append(p.waits, at.Duration()-since.Duration())
-		}
-		delete(p.waiting, key)
-	case !waits:
-		p.waiting[key] = at
-	}
-}
-
 func (p *placements) commit(c cluster.Commit) {
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		p.lost.observe(change)
 		pod, _ := change.New.(*corev1.Pod)
-		if change.Resource == api.Pods {
-			if pod == nil && change.Old.GetAnnotations()[jobinfo.AnnotationJob] != "" {
-				delete(p.waiting, change.Key) // A replayed job starts again, and counts as a Job if it never finishes.
-			}
-			p.countWaiting(change.Key, pod, c.At)
-		}
 		if change.Resource != api.Pods || pod == nil {
 			continue
 		}

@@ -52,10 +52,7 @@ func (c *imported) measures(all []comparison.Measure, ended *cluster.Cluster, r 
 		}
 	}
 	if c.ownPods {
-		waits := slices.Sorted(slices.Values(placed.waits)) // A pod that fits nowhere would only show how long the run lasted.
-		final, metrics := append(c.packing(ended),
-			comparison.Measure{Metric: "pending_seconds_mean", Value: placement.Mean(waits).Seconds()},
-			comparison.Measure{Metric: "pending_seconds_p99", Value: placement.Percentile(waits, 99).Seconds()}), metricsOfTwins(true)
+		final, metrics := c.packing(ended), metricsOfTwins(true)
 		all = append(final, slices.DeleteFunc(all, func(m comparison.Measure) bool {
 			replaced := slices.ContainsFunc(final, func(other comparison.Measure) bool { return other.Metric == m.Metric })
 			return replaced || find(metrics, m.Metric) == nil && !slices.Contains(failedChecks(r), m)

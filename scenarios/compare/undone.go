@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/rejections"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 )
 
 // undoneMetric guards the other metrics of whole clusters, because work that is not done costs nothing.
@@ -77,11 +79,28 @@ func endsEarly(pod *corev1.Pod) bool {
 	return target != nil && target.Status == corev1.ConditionTrue || pod.Status.Phase == corev1.PodFailed && pod.DeletionTimestamp == nil
 }
 
-// undone returns the value of undoneMetric, given the number of pods that still wait.
-func (p *placements) undone(waiting int) comparison.Measure {
-	lost := p.lost.pods
+// minWait is how long a pod must have waited for a node for its deletion to count. Without it, a pod that a controller deletes right after
+// its creation would count against a scheduler by chance.
+const minWait = time.Second
+
+// neverPlaced counts the pods that never got a node. A replayed job whose pods are deleted starts again, and counts as a Job if it
+// never finishes.
+func neverPlaced(q pods.Query) (n int) {
+	for w := range q.Waits(pods.Scheduling) {
+		if w.Unfinished && (w.Pod.Gone == pods.Never || w.Time >= minWait && !w.Pod.OfReplayedJob) {
+			n++
+		}
+	}
+	return n
+}
+
+// undone returns the values of neverPlacedMetric and undoneMetric.
+func (p *placements) undone(q pods.Query) []comparison.Measure {
+	unplaced, lost := neverPlaced(q), p.lost.pods
 	for _, n := range p.lost.owed { //sim:unordered a sum of whole numbers
 		lost += n
 	}
-	return comparison.Measure{Metric: undoneMetric.Name, Value: p.neverPlaced(waiting).Value + float64(lost)}
+	return []comparison.Measure{
+		{Metric: neverPlacedMetric.Name, Value: float64(unplaced)}, {Metric: undoneMetric.Name, Value: float64(unplaced + lost)},
+	}
 }

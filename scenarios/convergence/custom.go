@@ -39,7 +39,7 @@ func (t *Tracker) customReason(o api.Object) cause {
 func (t *Tracker) refreshKind(r *api.Resource) {
 	before := len(t.unsettled)
 	for _, o := range t.cluster.Store().List(r, "", nil) {
-		t.note(objectKey{r, api.KeyOf(o)}, o)
+		t.note(objectKey{r, api.KeyOf(o)}, o, false)
 	}
 	t.compare(before)
 }

@@ -33,6 +33,8 @@ import (
 type Tracker struct {
 	// FindsOrphans says that the run reports Orphans, and must therefore wait for the garbage collector.
 	FindsOrphans bool
+	// HasLifetime reports whether the scenario is going to delete a new object when its lifetime is over. It may be nil.
+	HasLifetime func(api.Object) bool
 
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
@@ -41,7 +43,6 @@ type Tracker struct {
 	// lastSettled is when an object that is not of turnover last became as desired.
 	lastSettled sim.Time
 	since       sim.Time
-	path        sim.Path // at since
 	changed     func()
 	refreshing  bool
 	watched     map[string]bool
@@ -67,6 +68,16 @@ type Tracker struct {
 	baseline *baseline.Baseline
 	// readiness judges custom objects.
 	readiness reasons.Readiness
+
+	// timelines begins with that of the whole cluster. disturbances and faults are the times at which the scenario has acted, in order.
+	timelines            []*Timeline
+	disturbances, faults []sim.Time
+	// expiring has the objects with a lifetime, and what they control.
+	expiring map[types.UID]bool
+	// dependents counts the pods and workloads of each controller that have not ended and are not being deleted.
+	dependents map[types.UID]int
+	// evicting has the nodes with taints that evict pods, by name. The values have only these taints.
+	evicting map[string]*corev1.Node
 }
 
 type objectKey struct {
@@ -81,6 +92,9 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 		turnover: map[types.UID]*shortLived{}, cronClaims: map[string]bool{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.mounts = mounts{}
+	t.expiring, t.dependents, t.evicting = map[types.UID]bool{}, map[types.UID]int{}, map[string]*corev1.Node{}
+	t.Follow(nil)
+	t.health.OnChange(t.followReplicas)
 	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
 	c.OnHandled(t.refreshKind)
@@ -112,15 +126,23 @@ func (t *Tracker) Since() (sim.Time, bool) { return t.since, len(t.unsettled) ==
 // Commit takes over a commit.
 func (t *Tracker) Commit(c *cluster.Commit) {
 	before := len(t.unsettled)
+	if c.IsByAdministrator() {
+		t.Disturb()
+	}
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		t.followTurnover(change)
+		t.followOwners(change)
 		k := objectKey{change.Resource, change.Key}
 		if change.Resource.ReadyWhen != "" || change.Resource.Custom || change.New != nil && change.New.GetDeletionTimestamp() != nil || t.isUnsettled(k) {
-			t.note(k, change.New)
+			t.note(k, change.New, change.Old == nil)
 		}
 		if change.Resource.HasPodTemplate() {
 			t.workloadChanged = c.At
+		}
+		if change.Resource == api.Nodes {
+			node, _ := change.New.(*corev1.Node)
+			t.followTaints(change.Key, node)
 		}
 		t.follow(change)
 		t.collection.follow(change, c.At)
@@ -156,8 +178,10 @@ func (t *Tracker) isUnsettled(k objectKey) bool {
 	return is
 }
 
-func (t *Tracker) note(k objectKey, o api.Object) {
-	if o != nil && !t.Desired(o) {
+func (t *Tracker) note(k objectKey, o api.Object, isNew bool) {
+	desired := o == nil || t.Desired(o)
+	t.setLagging(k, o, o != nil && t.lags(k, o, desired), isLoss(o, isNew))
+	if !desired {
 		t.unsettled[k] = t.turnover[o.GetUID()] != nil
 	} else if ofTurnover, was := t.unsettled[k]; was {
 		if delete(t.unsettled, k); !ofTurnover {
@@ -166,13 +190,11 @@ func (t *Tracker) note(k objectKey, o api.Object) {
 	}
 }
 
-// Path returns the critical path of the moment that Since returns.
-func (t *Tracker) Path() sim.Path { return t.path }
-
 func (t *Tracker) compare(before int) {
+	t.advanceTimelines()
 	now := len(t.unsettled)
 	if (before == 0) != (now == 0) {
-		t.since, t.path = t.simulation.Now(), t.simulation.Path()
+		t.since = t.simulation.Now()
 	}
 	if (before == 0) != (now == 0) && t.changed != nil {
 		t.changed()
@@ -184,7 +206,7 @@ func (t *Tracker) Refresh() {
 	before := len(t.unsettled)
 	for _, r := range []*api.Resource{api.Nodes, api.Pods, api.DaemonSets} {
 		for _, o := range t.cluster.Store().List(r, "", nil) {
-			t.note(objectKey{r, api.KeyOf(o)}, o)
+			t.note(objectKey{r, api.KeyOf(o)}, o, false)
 		}
 	}
 	t.compare(before)

@@ -34,6 +34,8 @@ type World struct {
 type Observer interface {
 	// Acts is called just before a fault acts. The function that it returns is called if the fault could be injected.
 	Acts() (acted func(*Injected))
+	// Lifts is called just before a fault that lasts is lifted.
+	Lifts(*Injected)
 }
 
 func (w *World) acts() (acted func(*Injected)) {
@@ -90,6 +92,8 @@ type Injected struct {
 	harm Harm
 	// now is nil unless Inject has made the value.
 	now func() sim.Time
+	// observer may be nil.
+	observer Observer
 
 	lifts    []func()
 	evidence []evidence
@@ -120,6 +124,9 @@ func (i *Injected) Lift() {
 	if i.Lasts() && i.now != nil {
 		i.harm.Lifted = i.now()
 	}
+	if i.Lasts() && i.observer != nil {
+		i.observer.Lifts(i)
+	}
 	for _, lift := range i.lifts {
 		lift()
 	}
@@ -135,6 +142,7 @@ func (f *Fault) Inject(t *sim.Task, w *World, id, namespace string) (*Injected, 
 	}
 	i := &injection{World: w, task: t, id: id, namespace: namespace, draws: newDraws(w.Simulation.Seed(), id), fault: f}
 	i.done.harm, i.done.now = Harm{Name: f.name(), Aspects: f.aspects(), Delay: f.delay()}, w.Simulation.Now
+	i.done.observer = w.Observer
 	if f.inert != "" {
 		i.hit(f.name()+" does nothing", idle(f.inert), nil)
 		return &i.done, nil

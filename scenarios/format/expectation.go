@@ -54,9 +54,12 @@ func (o *OutsideFaults) RecoveryTime() time.Duration {
 type Measure struct {
 	Objective  string            `json:"objective,omitempty" jsonschema_description:"Instead of metric: a service level objective of SIG Scalability, with its usual limit. One of api-call-latency, pod-startup-latency and network-programming-latency."`
 	Metric     string            `json:"metric,omitempty" jsonschema_description:"The name of a metric. See fauxkube list metrics."`
-	Labels     map[string]string `json:"labels,omitempty" jsonschema_description:"Use only the series of the metric that have these labels."`
+	Labels     map[string]string `json:"labels,omitempty" jsonschema_description:"Use only the series of the metric that have these labels. The latencies of pods, convergence and unavailability have the labels kind, namespace and workload."`
+	Selector   string            `json:"selector,omitempty" jsonschema_description:"With the latencies of pods, convergence and unavailability: a label selector for the pods that count, such as app=web."`
+	From       After             `json:"from,omitempty" jsonschema_description:"Start measuring when this step ends. A pod counts if it is created between from and until. Default: the start of the run."`
+	Until      After             `json:"until,omitempty" jsonschema_description:"Stop measuring when this step begins. Default: the end of the run."`
 	Percentile float64           `json:"percentile,omitempty" jsonschema:"minimum=0,maximum=100" jsonschema_description:"For a histogram: the percentile to limit, such as 99."`
-	Fault      string            `json:"fault,omitempty" jsonschema_description:"With the metric convergence_seconds: the step from whose end the time is measured. It need not be a fault. Without it, the longest convergence of all steps counts."`
+	Fault      string            `json:"fault,omitempty" jsonschema_description:"With convergence_seconds: the step from whose end the time is measured. It need not be a fault. With repair_convergence_seconds: the step whose fault is repaired. Without it, the longest convergence counts."`
 	Max        Bound             `json:"max,omitempty" jsonschema_description:"The highest value that is allowed: a duration or a number. Without max and min, the value is only shown."`
 	Min        Bound             `json:"min,omitempty" jsonschema_description:"The lowest value that is allowed: a duration or a number."`
 
@@ -84,7 +87,7 @@ func (s *Spec) setIDs() {
 	}
 	for i := range s.Measure {
 		m := &s.Measure[i]
-		m.ID = ids.give(m.Objective, "measure", m.Metric+fmt.Sprint(m.Percentile)+m.Fault)
+		m.ID = ids.give(m.Objective, "measure", m.Metric+fmt.Sprint(m.Percentile)+m.Fault+m.From.String()+m.Until.String()+m.Selector)
 	}
 }
 
@@ -138,5 +141,7 @@ func (d *decoder) validateMeasures(s *Scenario) {
 			d.fail(at, field+".metric", "want a metric's name")
 		}
 		d.stepExists(m.Fault, at, field+".fault")
+		d.stepExists(m.From.Step, at, field+".from")
+		d.stepExists(m.Until.Step, at, field+".until")
 	}
 }

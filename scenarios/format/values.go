@@ -125,6 +125,14 @@ func ParseSeeds(text string) (Seeds, error) {
 	return s, err
 }
 
+// ParseAfter parses a step's name with an optional pause, such as deploy+15s. An empty text gives the zero value.
+func ParseAfter(text string) (a After, err error) {
+	if text != "" {
+		err = a.scan(text)
+	}
+	return a, err
+}
+
 func (a *After) scan(text string) error {
 	step, pause, more := strings.Cut(text, "+")
 	a.Step = strings.TrimSpace(step)

@@ -195,7 +195,7 @@ func (h *History) Report(now, zero sim.Time) *reports.History {
 // report returns the lines from first up to end.
 func (h *History) report(now, zero sim.Time, first, end int) *reports.History {
 	h.advance(now)
-	r := &reports.History{From: span(zero, h.begin).Seconds(), Width: h.width.Duration().Seconds()}
+	r := &reports.History{From: h.begin.Sub(zero).Seconds(), Width: h.width.Duration().Seconds()}
 	for l := first; l < end; l++ {
 		low, high := h.low[l], h.high[l]
 		if l == lineRequests || l == lineErrors {

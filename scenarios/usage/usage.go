@@ -1,7 +1,6 @@
 package usage
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -19,15 +18,13 @@ import (
 // SampleInterval is how far the samples of a Usage are apart.
 const SampleInterval = 10 * time.Second
 
-// Usage follows what pods ask of the nodes that they are bound to, and how long they wait for one. It looks at requests,
+// Usage follows what pods ask of the nodes that they are bound to. It looks at requests,
 // since these are what a scheduler decides by. Control-plane nodes are left out; a node is in use while a pod is bound
 // to it that is neither static nor a DaemonSet's and has not ended.
 type Usage struct {
 	nodes map[string]*nodeUse
 	pods  map[string]*podUse
 	sum   sums
-	// missing is how many replicas of each workload are not available, by key.
-	missing map[string]int64
 	// types counts what pods have asked for, the typical pods of the fragmentation measure.
 	types map[amounts]int64
 
@@ -52,7 +49,6 @@ type nodeUse struct {
 }
 
 type podUse struct {
-	created    sim.Time
 	node       *nodeUse
 	request    amounts
 	pending    bool // has been without a node, and is
@@ -68,7 +64,7 @@ type sums struct {
 	capacity, used           amounts
 	capacityInUse, usedThere amounts
 	share, squares           int64 // of thousandths of nodes' scarce resource, and their squares
-	pending, missing         int64
+	pending                  int64
 }
 
 // UsageSample is the state at one instant after step time 0.
@@ -84,11 +80,7 @@ type UsageSummary struct {
 	Allocation, PackingDensity, Fragmentation, Imbalance float64
 	NodesInUse, CostPerHour, Watts                       float64
 	// Seconds is the length of that time.
-	Seconds float64
-	// Unavailability is the integral of the replicas that were desired and not available, in seconds.
-	Unavailability float64
-	// Waits are how long pods were without a node, sorted; those that never got one waited until the end.
-	Waits       []time.Duration
+	Seconds     float64
 	Preemptions int
 	Samples     []UsageSample
 	// Pods, and those without a node, at the end; and what was asked for on nodes then.
@@ -105,7 +97,7 @@ type totals struct {
 // NewUsage counts from nothing: it must see every commit.
 func NewUsage() *Usage {
 	return &Usage{
-		nodes: map[string]*nodeUse{}, pods: map[string]*podUse{}, missing: map[string]int64{}, types: map[amounts]int64{},
+		nodes: map[string]*nodeUse{}, pods: map[string]*podUse{}, types: map[amounts]int64{},
 		gpus: NewGPUs(), claimed: map[string][]deviceID{}, devices: map[deviceID]*deviceUse{},
 	}
 }
@@ -124,13 +116,11 @@ func (u *Usage) Commit(c cluster.Commit) {
 			u.setNode(change.Key, node)
 		case api.Pods:
 			pod, _ := change.New.(*corev1.Pod)
-			u.setPod(change.Key, pod, c.At)
+			u.setPod(change.Key, pod)
 		case api.ResourceSlices:
 			u.setSlice(change)
 		case api.ResourceClaims:
 			u.setClaim(change.Key)
-		case api.Deployments, api.StatefulSets:
-			u.setWorkload(change.Resource.Name+"/"+change.Key, change.New)
 		}
 	}
 }
@@ -148,17 +138,6 @@ func (u *Usage) setNode(name string, node *corev1.Node) {
 	if node == nil {
 		delete(u.nodes, name) // Its pods keep it until they are gone.
 	}
-}
-
-// setWorkload takes over what is new about a Deployment or StatefulSet; nil is one that is gone.
-func (u *Usage) setWorkload(key string, object api.Object) {
-	now := int64(0)
-	if object != nil {
-		replicas, _ := api.ReplicasOf(object)
-		now = max(0, int64(replicas.Desired)-int64(replicas.Available))
-	}
-	u.sum.missing += now - u.missing[key]
-	u.missing[key] = now
 }
 
 func isControlPlane(n *corev1.Node) bool {
@@ -208,16 +187,16 @@ func (n *nodeUse) share() int64 {
 }
 
 // setPod takes over what is new about a pod; nil is one that is gone.
-func (u *Usage) setPod(key string, pod *corev1.Pod, now sim.Time) {
+func (u *Usage) setPod(key string, pod *corev1.Pod) {
 	p := u.pods[key]
 	if pod == nil {
 		if p != nil {
-			u.forget(key, p, now)
+			u.forget(key, p)
 		}
 		return
 	}
 	if p == nil {
-		p = &podUse{created: now, background: IsBackground(pod), request: u.gpus.requestOf(pod)}
+		p = &podUse{background: IsBackground(pod), request: u.gpus.requestOf(pod)}
 		u.pods[key] = p
 		if !p.background {
 			u.types[p.request]++
@@ -229,7 +208,7 @@ func (u *Usage) setPod(key string, pod *corev1.Pod, now sim.Time) {
 	if pod.Spec.NodeName != "" && p.node == nil {
 		p.node = u.node(pod.Spec.NodeName)
 		u.recountGPUs(p, pod)
-		u.waited(p, now)
+		u.stopsWaiting(p)
 	}
 	if p.node != nil && p.counted == api.IsPodTerminal(pod) {
 		u.count(p, !p.counted)
@@ -253,11 +232,11 @@ func (u *Usage) recountGPUs(p *podUse, pod *corev1.Pod) {
 }
 
 // forget takes a pod away.
-func (u *Usage) forget(key string, p *podUse, now sim.Time) {
+func (u *Usage) forget(key string, p *podUse) {
 	if p.counted {
 		u.count(p, false)
 	}
-	u.waited(p, now)
+	u.stopsWaiting(p)
 	delete(u.pods, key)
 }
 
@@ -276,14 +255,12 @@ func (u *Usage) count(p *podUse, on bool) {
 	})
 }
 
-// waited ends a pod's time without a node, if it had one: pods may be made with a node.
-func (u *Usage) waited(p *podUse, until sim.Time) {
-	if !p.pending {
-		return
+// stopsWaiting ends a pod's time without a node, if it had one: pods may be made with a node.
+func (u *Usage) stopsWaiting(p *podUse) {
+	if p.pending {
+		p.pending = false
+		u.sum.pending--
 	}
-	p.pending = false
-	u.sum.pending--
-	u.result.Waits = append(u.result.Waits, until.Duration()-p.created.Duration())
 }
 
 // IsBackground reports whether a pod comes with its node: a static pod, one of a DaemonSet, or one of an installed scheduler.
@@ -316,7 +293,6 @@ func (u *Usage) advance(now sim.Time) {
 	t.balance += float64(u.sum.balance() * seconds)
 	t.nodes += float64(float64(u.sum.inUse) * seconds)
 	t.dollars += float64(float64(u.sum.microDollars) / 1e6 * seconds)
-	u.result.Unavailability += float64(float64(u.sum.missing) * seconds)
 	t.watts += float64(float64(u.sum.milliwatts) / 1e3 * seconds)
 	if u.sum.inUse > 0 {
 		t.inUseSeconds += seconds
@@ -388,22 +364,19 @@ func (n *nodeUse) free() amounts {
 func (u *Usage) Finish(now sim.Time) UsageSummary {
 	u.advance(now)
 	r, t := u.result, &u.totals
-	r.Waits = slices.Clone(r.Waits)
 	mean := func(total, seconds float64) float64 { return total / max(seconds, math.SmallestNonzeroFloat64) }
 	r.Seconds = t.seconds
 	r.Allocation, r.Imbalance = mean(t.allocation, t.seconds), mean(t.balance, t.seconds)
 	r.NodesInUse, r.CostPerHour, r.Watts = mean(t.nodes, t.seconds), mean(t.dollars, t.seconds), mean(t.watts, t.seconds)
 	r.PackingDensity, r.Fragmentation = mean(t.density, t.inUseSeconds), mean(t.fragmentation, t.samples)
-	for _, p := range u.pods { //sim:unordered counts, and what is sorted below
+	for _, p := range u.pods { //sim:unordered counts
 		if !p.background {
 			r.Pods++
 		}
 		if p.node == nil {
 			r.Unscheduled++
-			r.Waits = append(r.Waits, now.Duration()-p.created.Duration())
 		}
 	}
-	slices.SortFunc(r.Waits, cmp.Compare)
 	r.UsedCPUMilli, r.UsedBytes, r.UsedGPUMilli = u.sum.used.cpu, u.sum.used.memory, u.sum.used.gpu
 	return r
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -71,7 +70,6 @@ func TestUsageIsAMeanOverTime(t *testing.T) {
 	f.Begin(f.now)
 	f.pod(usagePod("web", "", 2000, 1))
 	f.pod(usagePod("huge", "", 64000, 1))
-	f.put(api.Deployments, "default/web", &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Replicas: api.Ptr(int32(3))}, Status: appsv1.DeploymentStatus{AvailableReplicas: 1}})
 	f.wait(50)
 	f.pod(usagePod("web", "a", 2000, 1))
 	f.wait(50)
@@ -82,12 +80,8 @@ func TestUsageIsAMeanOverTime(t *testing.T) {
 	near(t, "cost", u.CostPerHour, 1)
 	near(t, "watts", u.Watts, 10) // 20 W half of the time
 	near(t, "imbalance", u.Imbalance, 12.5)
-	near(t, "unavailability", u.Unavailability, 200)
 	if u.Pods != 2 || u.Unscheduled != 1 || u.UsedCPUMilli != 2000 || u.UsedBytes != 1<<30 {
 		t.Errorf("at the end: %+v", u)
-	}
-	if fmt.Sprint(u.Waits) != "[50s 1m40s]" {
-		t.Errorf("pods waited %v", u.Waits)
 	}
 	if len(u.Samples) != 10 || u.Samples[4].NodesInUse != 0 || u.Samples[5].NodesInUse != 1 || u.Samples[9].Pending != 1 {
 		t.Errorf("samples: %+v", u.Samples)

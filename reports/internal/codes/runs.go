@@ -23,6 +23,7 @@ var runs = []Row{
 	{Code: "go-checks-missing", Meaning: "a property test has saved the scenario, which lacks the test's checks in Go"},
 	{Code: "judged-in-part", Level: Detail, Meaning: "an expectation with `outsideFaults` was judged for only a part of its time"},
 	{Code: "measure-out-of-bounds", Kind: Finding, Meaning: "a measure is beyond one of its bounds"},
+	{Code: "measure-incomplete", Kind: Finding, Meaning: "a measure is only a lower bound, because something that counts never happened"},
 	{Code: "measure-missing", Kind: Finding, Meaning: "a measure has no value"},
 	{Code: "limit-exceeded", Kind: Finding, Meaning: "the run was stopped, because a workload grew beyond the limit of replicas"},
 	{Code: "checks-paused", Level: Detail, Meaning: "some checks did not judge the whole run"},

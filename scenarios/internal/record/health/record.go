@@ -90,6 +90,14 @@ func (r *Record) Workload(ref reports.Ref) *Workload { return r.workloads[ref] }
 // Replica returns the record of a pod that exists and has not ended, or nil.
 func (r *Record) Replica(pod *corev1.Pod) *Replica { return r.replicas[KubeletUID(pod)] }
 
+// ReplicasOn returns the pods of a node that have not ended.
+func (r *Record) ReplicasOn(node string) []*Replica {
+	if r.machines == nil || r.machines.byName[node] == nil {
+		return nil
+	}
+	return r.machines.byName[node].replicas
+}
+
 // Replicated returns the workloads that keep a number of replicas, including deleted ones.
 func (r *Record) Replicated() []*Workload { return r.replicated }
 
@@ -164,6 +172,9 @@ func (r *Record) setObject(w *Workload, o api.Object) {
 	}
 	w.Jobs, w.Object = w.Jobs.after(w.Object, o), o
 	desired := 0
+	if o != nil && api.PodTemplate(o) != nil {
+		w.PodLabels = api.PodTemplate(o).Labels
+	}
 	if o != nil && o.GetDeletionTimestamp() == nil {
 		replicas, keepsPods := api.ReplicasOf(o)
 		if desired = int(replicas.Desired); keepsPods && w.outage == nil {

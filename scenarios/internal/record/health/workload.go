@@ -28,6 +28,8 @@ type Workload struct {
 	// Resource and outage are nil for kinds that keep no number of replicas.
 	Resource *api.Resource
 	outage   *outage
+	// PodLabels are those of the last pod template. They stay after the workload is deleted.
+	PodLabels map[string]string
 }
 
 // Replica is a pod of a workload.
@@ -101,7 +103,15 @@ func (w *Workload) Outage(now sim.Time) (missing, short ReplicaTime) {
 		return 0, 0
 	}
 	passed := ReplicaTime(now.Sub(o.since) / time.Microsecond)
-	return o.missing + ReplicaTime(max(o.expected-w.Serving, 0))*passed, o.short + ReplicaTime(max(w.Desired-w.Serving, 0))*passed
+	return o.missing + ReplicaTime(w.Missing())*passed, o.short + ReplicaTime(max(w.Desired-w.Serving, 0))*passed
+}
+
+// Missing returns the number of replicas that have served, are still asked for, and cannot serve now.
+func (w *Workload) Missing() int {
+	if w.outage == nil {
+		return 0
+	}
+	return max(w.outage.expected-w.Serving, 0)
 }
 
 func (w *Workload) setCounts(now sim.Time, serving, desired int) {

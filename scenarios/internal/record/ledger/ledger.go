@@ -41,6 +41,7 @@ type Ledger struct {
 	skipped skippedRequests
 	idle    idleLatencies
 	flushes []sample
+	failed  map[CallKind][]failedCall
 	// withoutBookmarks is for how long bookmarks were left out.
 	withoutBookmarks time.Duration
 }
@@ -80,6 +81,7 @@ func (l *Ledger) Begin(names []string) {
 	})
 	l.idleWork = kubelet.SkippedWork(l.simulation)
 	l.followHeartbeats()
+	l.followUnanswered()
 }
 
 func kindOf(q cluster.RequestCount) cluster.RequestCount {

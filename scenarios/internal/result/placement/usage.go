@@ -1,13 +1,8 @@
-// Package placement measures the metrics of catalogue.Placement: how pods fill the nodes, how long they wait for one, and how close
-// together replicas are. Comparisons and the measures of a scenario get their values from here.
+// Package placement measures the metrics of catalogue.Placement: how pods fill the nodes, and how close together
+// replicas are. Comparisons and the measures of a scenario get their values from here.
 package placement
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-	"time"
-
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/comparison"
@@ -52,10 +47,6 @@ func Measures(u *usage.UsageSummary) (all []comparison.Measure) {
 	add("packing_density", u.PackingDensity)
 	add("fragmentation", u.Fragmentation)
 	add("imbalance", u.Imbalance)
-	add("pending_seconds_mean", Mean(u.Waits).Seconds())
-	for _, p := range []int{50, 90, 99} {
-		add(fmt.Sprintf("pending_seconds_p%d", p), Percentile(u.Waits, p).Seconds())
-	}
 	add("preemptions", float64(u.Preemptions))
 	add("pods", float64(u.Pods))
 	add("used_gpu_milli", float64(u.UsedGPUMilli))
@@ -67,32 +58,8 @@ func Measures(u *usage.UsageSummary) (all []comparison.Measure) {
 // Observed returns Measures and Concentration without the values for which the run had no pods, so that no bound holds for lack of them.
 func Observed(u *usage.UsageSummary, store *cluster.Store) []comparison.Measure {
 	all := Measures(u)
-	if len(u.Waits) == 0 {
-		all = slices.DeleteFunc(all, func(m comparison.Measure) bool { return strings.HasPrefix(m.Metric, "pending_seconds_") })
-	}
 	if shares := Concentration(store); shares[0].Value > 0 { // Every replicated workload has some share on its fullest node.
 		all = append(all, shares...)
 	}
 	return all
-}
-
-// Mean returns 0 if there are no times.
-func Mean(times []time.Duration) time.Duration {
-	if len(times) == 0 {
-		return 0
-	}
-	var sum time.Duration
-	for _, d := range times {
-		sum += d
-	}
-	return sum / time.Duration(len(times))
-}
-
-// Percentile goes by the nearest rank. It returns 0 if there are no times.
-func Percentile(sorted []time.Duration, percent int) time.Duration {
-	if len(sorted) == 0 {
-		return 0
-	}
-	rank := (len(sorted)*percent + 99) / 100
-	return sorted[max(rank, 1)-1]
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 	"github.com/fauxkube/fauxkube/sim"
@@ -21,9 +23,8 @@ type Figures struct {
 	// Origin is when the steps began.
 	Origin  sim.Time
 	Metrics *metrics.Registry
-	Startup *measures.Startup
-	// Convergence has the interval of each step's convergence, by the step's ID.
-	Convergence map[string]sim.Interval
+	// End is the state in which the run has ended. It has judged the measures.
+	End *verdict.Result
 	// Measures are those of the scenario.
 	Measures []format.Measure
 	// Benchmark has the examples of a benchmark's measures, by their IDs.
@@ -40,13 +41,20 @@ func (f *Figures) AddTo(report *reports.Report) {
 			report.Splits = append(report.Splits, about)
 		}
 	}
-	for i := range report.Timeline {
-		id := report.Timeline[i].ID
-		add(metrics.Example{Interval: f.Convergence[id]}, reports.Split{Metric: measures.Convergence, Step: id})
+	for i := range f.End.Steps {
+		step := &f.End.Steps[i]
+		after, repair := f.End.Convergences(step)
+		if after != nil {
+			add(metrics.Example{Interval: after.Interval}, reports.Split{Metric: measures.Convergence, Step: step.IDs[0]})
+		}
+		if repair != nil {
+			add(metrics.Example{Interval: repair.Interval}, reports.Split{Metric: catalogue.RepairConvergence, Step: step.IDs[0]})
+		}
 	}
 	for _, l := range report.Latencies {
-		add(f.latency(l, l.P50), reports.Split{Metric: l.Name, Labels: l.Labels, Percentile: 50})
-		add(f.latency(l, l.Max), reports.Split{Metric: l.Name, Labels: l.Labels, Percentile: 100})
+		median, slowest := f.latency(l)
+		add(median, reports.Split{Metric: l.Name, Labels: l.Labels, Percentile: 50})
+		add(slowest, reports.Split{Metric: l.Name, Labels: l.Labels, Percentile: 100})
 	}
 	for i := range report.Measures {
 		if m := &report.Measures[i]; m.Value != nil {
@@ -55,25 +63,21 @@ func (f *Figures) AddTo(report *reports.Report) {
 	}
 }
 
-func (f *Figures) latency(l reports.Latency, milliseconds float64) metrics.Example {
+func (f *Figures) latency(l reports.Latency) (median, slowest metrics.Example) {
+	if ofPods := pods.LatencyNamed(l.Name); ofPods != nil {
+		s := f.End.AllPods().Sample(ofPods)
+		return s.Example(.5), s.Example(1)
+	}
 	var pairs []string
 	if label, value, found := strings.Cut(l.Labels, "="); found {
 		pairs = []string{label, value}
 	}
-	return f.sample(l.Name, pairs, milliseconds/1000)
+	return f.sample(l.Name, pairs, l.P50/1000), f.sample(l.Name, pairs, l.Max/1000)
 }
 
-// sample returns the example of a metric that has a value.
+// sample returns the example of a component's metric that has a value.
 func (f *Figures) sample(metric string, labelPairs []string, seconds float64) metrics.Example {
-	if h := f.Startup.Of(metric); h != nil {
-		return sampleOf(h, seconds)
-	}
 	x, _ := f.Metrics.Example(metric, duration(seconds), labelPairs...)
-	return ifNear(x, seconds)
-}
-
-func sampleOf(h *metrics.Histogram, seconds float64) metrics.Example {
-	x, _ := h.Example(duration(seconds))
 	return ifNear(x, seconds)
 }
 
@@ -92,7 +96,8 @@ func ifNear(x metrics.Example, seconds float64) metrics.Example {
 func (f *Figures) measure(row *reports.Measure) (metrics.Example, reports.Split) {
 	i := slices.IndexFunc(f.Measures, func(m format.Measure) bool { return m.ID == row.ID })
 	if slices.Contains(f.Throughputs, row.ID) {
-		return metrics.Example{Interval: f.Startup.Bindings()}, reports.Split{Metric: measures.Throughput, Measure: row.ID}
+		_, bindings, _ := f.End.AllPods().Throughput()
+		return metrics.Example{Interval: bindings}, reports.Split{Metric: measures.Throughput, Measure: row.ID}
 	}
 	if i < 0 {
 		return f.Benchmark[row.ID], reports.Split{Metric: row.Metric, Measure: row.ID}
@@ -102,21 +107,12 @@ func (f *Figures) measure(row *reports.Measure) (metrics.Example, reports.Split)
 	if m.Objective != "" {
 		about.Metric, about.Percentile = m.Objective, 99
 	}
-	switch {
-	case m.Metric == measures.Convergence:
-		return metrics.Example{Interval: f.Convergence[row.Step]}, about
-	case m.Metric == measures.Throughput:
-		return metrics.Example{Interval: f.Startup.Bindings()}, about
-	case m.Objective == verdict.PodStartupObjective:
-		return sampleOf(f.Startup.SLI(), value), about
-	case m.Objective == verdict.APICallObjective:
-		return f.sample(verdict.APICallMetric, nil, value), about
-	case m.Objective == verdict.NetworkProgrammingObjective:
-		return f.sample(verdict.NetworkProgrammingMetric, nil, value), about
+	if x, found := f.End.Example(m.ID); found {
+		return x, about
 	}
 	var pairs []string
 	for _, label := range slices.Sorted(maps.Keys(m.Labels)) {
 		pairs = append(pairs, label, m.Labels[label])
 	}
-	return f.sample(m.Metric, pairs, value), about
+	return f.sample(verdict.HistogramOf(m), pairs, value), about
 }

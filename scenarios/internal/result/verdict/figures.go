@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -9,31 +10,65 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
-	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/store"
 )
 
+// quantiles is a distribution of nanoseconds.
+type quantiles interface {
+	Count() int64
+	Quantile(q float64) int64
+}
+
 // Latencies are those of pods' starts and of scheduling, and what the SLOs and etcd's guidance speak of.
 func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Distribution) {
-	add := func(name, labels string, h *ledger.Distribution) {
-		if h.Count() > 0 {
-			rows = append(rows, reports.Latency{
-				Name: name, Labels: labels, Count: h.Count(), P50: ms(h.Quantile(.5)), P90: ms(h.Quantile(.9)), P99: ms(h.Quantile(.99)), Max: ms(h.Quantile(1)),
-			})
-			d := reports.Distribution{Name: name, Labels: labels}
-			for _, q := range reports.Quantiles() {
-				d.Micros = append(d.Micros, time.Duration(h.Quantile(q)).Microseconds())
-			}
-			distributions = append(distributions, d)
+	add := func(row reports.Latency, h quantiles) {
+		row.Count = h.Count()
+		row.P50, row.P90, row.P99, row.Max = ms(h.Quantile(.5)), ms(h.Quantile(.9)), ms(h.Quantile(.99)), ms(h.Quantile(1))
+		d := reports.Distribution{Name: row.Name, Labels: row.Labels}
+		for _, q := range reports.Quantiles() {
+			d.Micros = append(d.Micros, time.Duration(h.Quantile(q)).Microseconds())
+		}
+		rows, distributions = append(rows, row), append(distributions, d)
+	}
+	for _, l := range pods.Latencies {
+		if s := r.AllPods().Sample(l); s.Count() > 0 {
+			add(reports.Latency{Name: l.Name, Unfinished: int64(s.Unfinished), Mean: ms(s.Mean().Nanoseconds())}, s)
 		}
 	}
-	for _, name := range measures.StartupNames {
-		add(name, "", ledger.Of(r.Startup.Of(name)))
-	}
 	for _, l := range ComponentLatencies {
-		add(l.Name, l.Labels(), r.Ledger.Latency(l.Name, l.Pairs()...))
+		if h := r.Ledger.Latency(l.Name, l.Pairs()...); h.Count() > 0 {
+			leftOut, _ := r.leftOut(r.newScope(&format.Measure{}), l.Name)
+			add(reports.Latency{Name: l.Name, Labels: l.Labels(), LeftOut: leftOut}, h)
+		}
 	}
 	return rows, distributions
+}
+
+// PodRows returns the table of pods.
+func (r *Result) PodRows() []reports.Pod {
+	q := r.AllPods()
+	seconds := func(at sim.Time) *float64 {
+		if at == pods.Never {
+			return nil
+		}
+		return new(at.Sub(r.origin).Seconds())
+	}
+	rows, index := make([]reports.Pod, len(r.Pods.All())), map[*pods.Pod]int{}
+	for i, p := range r.Pods.All() {
+		index[p], rows[i] = i, reports.Pod{
+			Namespace: p.Namespace, Name: p.Name, Node: p.Node, Workload: p.Workload, Step: cmp.Or(p.Step, "boot"), Created: *seconds(p.Created),
+			Bound: seconds(p.Bound), Running: seconds(p.Running), Ready: seconds(p.Ready), Ended: seconds(p.Ended), Gone: seconds(p.Gone),
+		}
+	}
+	for w := range q.Waits(pods.Scheduling) {
+		rows[index[w.Pod]].SchedulingLatency = new(w.Time.Seconds())
+	}
+	for w := range q.Waits(pods.Startup) {
+		rows[index[w.Pod]].Startup = new(w.Time.Seconds())
+	}
+	return rows
 }
 
 // ComponentLatency is a latency that a component measures. Only the series that have the label's value count, if there is a label.
@@ -57,14 +92,11 @@ func (l ComponentLatency) Pairs() []string {
 
 const leaderChanges = "etcd_server_leader_changes_seen_total"
 
-// MetricsRead names the metrics from which a report with these measures is made.
-func MetricsRead(bounds []format.Measure) []string {
+// ReportedMetrics names the histograms that every report is made from.
+func ReportedMetrics() []string {
 	names := []string{NetworkProgrammingMetric}
 	for _, l := range ComponentLatencies {
 		names = append(names, l.Name)
-	}
-	for i := range bounds {
-		names = append(names, bounds[i].Metric)
 	}
 	return names
 }
@@ -84,9 +116,11 @@ var ComponentLatencies = []ComponentLatency{
 
 // Starts are the stages of the pods' starts.
 func (r *Result) Starts() (rows []reports.Stage) {
-	for i, name := range measures.StageNames {
-		if h := r.Startup.Stage(i); h.Count() > 0 {
-			rows = append(rows, reports.Stage{Name: name, Pods: h.Count(), Mean: ms(h.Sum() / h.Count()), P50: ms(h.Quantile(.5)), P99: ms(h.Quantile(.99))})
+	for _, stage := range pods.Stages {
+		if s := r.AllPods().Sample(stage); s.Count() > 0 {
+			rows = append(rows, reports.Stage{
+				Name: stage.Name, Pods: s.Count(), Mean: ms(s.Mean().Nanoseconds()), P50: ms(s.Quantile(.5)), P99: ms(s.Quantile(.99)),
+			})
 		}
 	}
 	return rows

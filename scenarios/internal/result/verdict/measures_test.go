@@ -11,24 +11,28 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // newResult returns the result of a cluster with these objects. Without objects, it has not booted and has measured nothing.
 func newResult(t *testing.T, objects ...api.Object) *Result {
 	run := judgetest.Run(t, objects...)
-	return &Result{
-		Cluster: run.Cluster,
-		Ledger:  ledger.New(run.Simulation, run.Cluster),
-		Startup: measures.NewStartup(time.Time{}),
-		Missing: measures.MissingOf(run.Cluster),
-		At:      api.Ptr(60.0),
+	table := pods.New(pods.Source{Path: run.Simulation.Path, OwnerOf: refs.Of})
+	table.Begin(0)
+	records := &Records{
+		Cluster: run.Cluster, Ledger: ledger.New(run.Simulation, run.Cluster), Pods: table,
+		Tracker: convergence.NewTracker(run.Simulation, run.Cluster, nil),
 	}
+	return &Result{Records: records, At: api.Ptr(60.0)}
 }
 
 func bound(value float64) format.Bound {
@@ -86,8 +90,8 @@ func TestBoundsIncludeTheirValue(t *testing.T) {
 		{value: 3, min: bound(2), max: bound(4), want: holds("3")},
 		{value: 5, min: bound(2), max: bound(4), want: breaks("5", "<=", "4")},
 	} {
-		r.Convergence = map[string]*float64{"crash": &c.value}
-		if got := judge(r, format.Measure{Metric: measures.Convergence, Fault: "crash", Min: c.min, Max: c.max}); got != c.want {
+		r.Values = map[string]float64{"nodes_used": c.value}
+		if got := judge(r, format.Measure{Metric: "nodes_used", Min: c.min, Max: c.max}); got != c.want {
 			t.Errorf("%v from %q to %q: got %+v, want %+v", c.value, c.min.Text, c.max.Text, got, c.want)
 		}
 	}
@@ -95,7 +99,7 @@ func TestBoundsIncludeTheirValue(t *testing.T) {
 
 func TestAMeasureWithoutAValueNeverHolds(t *testing.T) {
 	r := newResult(t)
-	r.Convergence = map[string]*float64{"crash": nil}
+	r.Steps = []Step{{IDs: []string{"crash"}, Changes: true, Unfinished: true}}
 	r.Cluster.Metrics().Counter("calls_total", "verb", "GET").Inc()
 	r.Cluster.Metrics().Histogram("empty_seconds")
 	r.Cluster.Metrics().Histogram("wait_seconds").Observe(time.Second)
@@ -129,8 +133,8 @@ func TestAMeasureWithoutAValueNeverHolds(t *testing.T) {
 func TestARunThatEndedEarlyStillBreaksABound(t *testing.T) {
 	r := newResult(t)
 	r.Broken = true
-	r.Convergence = map[string]*float64{"crash": api.Ptr(2.0)}
-	row := r.Measure(&format.Measure{ID: "quick", Metric: measures.Convergence, Fault: "crash", Max: bound(1)})
+	r.Values = map[string]float64{"nodes_used": 2}
+	row := r.Measure(&format.Measure{ID: "quick", Metric: "nodes_used", Max: bound(1)})
 	if row.ID != "quick" || row.Verdict != reports.Failed || *row.Problem.At != *r.At {
 		t.Errorf("got %+v with the problem %+v", row, row.Problem)
 	}
@@ -149,7 +153,6 @@ func TestLabelsAndPercentilesChooseTheValue(t *testing.T) {
 	for i := range 100 {
 		registry.Histogram("wait_seconds", "queue", "fast").Observe(time.Duration(i+1) * time.Second)
 	}
-	r.Startup.Of("pod_startup").Observe(2500 * time.Millisecond)
 	fast := map[string]string{"queue": "fast"}
 	for _, c := range []struct {
 		measure format.Measure
@@ -164,7 +167,6 @@ func TestLabelsAndPercentilesChooseTheValue(t *testing.T) {
 		{measure: format.Measure{Metric: "wait_seconds", Labels: fast, Percentile: 50}, want: "50"},
 		{measure: format.Measure{Metric: "wait_seconds", Labels: fast, Percentile: 100}, want: "100"},
 		{measure: format.Measure{Metric: "wait_seconds", Percentile: 100}, want: "3600"},
-		{measure: format.Measure{Metric: "pod_startup", Percentile: 99}, want: "2.5"},
 	} {
 		c.measure.Min = bound(0)
 		if got := judge(r, c.measure); got != holds(c.want) {
@@ -188,9 +190,14 @@ func TestThroughputHasAnAverageAndFourPercentiles(t *testing.T) {
 	r := newResult(t)
 	for second, pods := range []int{1, 2, 2, 8} { // The first second only begins the measurement.
 		for i := range pods {
-			pod := commits.Pod(fmt.Sprint(second, "-", i), func(p *corev1.Pod) { p.Spec.NodeName = "n" })
-			r.Startup.Commit(commits.Change(time.Duration(second)*time.Second, nil, pod))
+			name, at := fmt.Sprint(second, "-", i), time.Duration(second)*time.Second
+			created, bound := commits.Pod(name, nil), commits.Pod(name, func(p *corev1.Pod) { p.Spec.NodeName = "n" })
+			r.Pods.Commit(commits.Change(at, nil, created))
+			r.Pods.Commit(commits.Change(at, created, bound))
 		}
+	}
+	if err := r.Cluster.Simulation().Run(sim.Time(4 * time.Second)); err != nil {
+		t.Fatal(err)
 	}
 	for _, c := range []struct {
 		percentile float64
@@ -230,6 +237,7 @@ func TestUnavailabilityNeedsAWorkloadWithTheLabels(t *testing.T) {
 
 func TestImpossibleMeasuresAreRefusedBeforeTheRun(t *testing.T) {
 	const pending = "scheduler_pending_pods"
+	up, web := format.After{Step: "up"}, map[string]string{"workload": "web"}
 	for _, c := range []struct {
 		measure format.Measure
 		valid   bool
@@ -251,6 +259,18 @@ func TestImpossibleMeasuresAreRefusedBeforeTheRun(t *testing.T) {
 		{measure: format.Measure{Objective: APICallObjective, Percentile: 50}},
 		{measure: format.Measure{Objective: APICallObjective, Fault: "crash"}},
 		{measure: format.Measure{Objective: "unknown"}},
+		{measure: format.Measure{Objective: APICallObjective, From: up}, valid: true},
+		{measure: format.Measure{Objective: APICallObjective, Selector: "app=web"}},
+		{measure: format.Measure{Objective: PodStartupObjective, Labels: web, Until: up}, valid: true},
+		{measure: format.Measure{Metric: "create_to_schedule", Percentile: 99, From: up, Labels: web, Selector: "a in (b,c)"}, valid: true},
+		{measure: format.Measure{Metric: "create_to_schedule", Percentile: 99, Selector: "a b"}},
+		{measure: format.Measure{Metric: "pending_seconds_p99", Percentile: 99}},
+		{measure: format.Measure{Metric: measures.Convergence, From: up, Labels: web}, valid: true},
+		{measure: format.Measure{Metric: measures.Convergence, From: up, Fault: "crash"}},
+		{measure: format.Measure{Metric: measures.Unavailability, From: up, Selector: "app=web"}, valid: true},
+		{measure: format.Measure{Metric: "apiserver_request_total", Until: up}, valid: true},
+		{measure: format.Measure{Metric: pending, From: up}},
+		{measure: format.Measure{Metric: "nodes_used", From: up}},
 	} {
 		if err := CheckMeasure(&c.measure); (err == nil) != c.valid {
 			t.Errorf("%+v: got the error %v, want valid: %v", c.measure, err, c.valid)

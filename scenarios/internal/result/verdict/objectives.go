@@ -1,130 +1,131 @@
 package verdict
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
-	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/ledger"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 )
 
-// An objective is one of those that SIG Scalability has defined for Kubernetes (github.com/kubernetes/community,
-// sig-scalability/slos/slos.md): a 99th percentile over the run and its bound.
-type objective struct {
-	name string
-	// measure returns the value that is nearest to its bound, or beyond it, the bound, and what was measured. max, if not 0, is the bound of
-	// everything.
-	measure func(r *Result, max time.Duration) (value, bound time.Duration, what string, found bool)
-}
-
+// The objectives that SIG Scalability has defined for Kubernetes (github.com/kubernetes/community, sig-scalability/slos/slos.md).
 const (
 	APICallObjective            = "api-call-latency"
-	PodStartupObjective         = "pod-startup-latency"
+	PodStartupObjective         = catalogue.PodStartupObjective
 	NetworkProgrammingObjective = "network-programming-latency"
 )
+
+var objectiveNames = []string{APICallObjective, PodStartupObjective, NetworkProgrammingObjective}
 
 // ObjectivePercentile is the percentile that all objectives bound.
 const ObjectivePercentile = 99
 
-const NetworkProgrammingMetric = "kubeproxy_network_programming_duration_seconds"
+// The limits of the objectives. That of network programming is open in the definition. This is the one of ClusterLoader2
+// (CL2_NETWORK_PROGRAMMING_LATENCY_THRESHOLD).
+const (
+	singleCallLimit         = time.Second
+	listLimit               = 30 * time.Second
+	podStartupLimit         = 5 * time.Second
+	networkProgrammingLimit = 30 * time.Second
+)
 
-var objectives = []objective{
-	{APICallObjective, (*Result).apiCallLatency},
-	{PodStartupObjective, func(r *Result, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.Startup.SLI()
-		return h.Percentile(99), cmp.Or(max, 5*time.Second), "pods without volumes of their own, without pulls and init containers", h.Count() > 0
-	}},
-	// The bound is open in the definition. This is the one of ClusterLoader2 (CL2_NETWORK_PROGRAMMING_LATENCY_THRESHOLD).
-	{NetworkProgrammingObjective, func(r *Result, max time.Duration) (time.Duration, time.Duration, string, bool) {
-		h := r.Cluster.Metrics().Merged(NetworkProgrammingMetric)
-		return h.Percentile(99), cmp.Or(max, 30*time.Second), "changes of endpoints, until the rules of a node have them", h.Count() > 0
-	}},
-}
+// The histograms that objectives read. APICallMetric has the latencies of requests, without their wait for priority and fairness.
+const (
+	APICallMetric            = ledger.APICalls
+	NetworkProgrammingMetric = "kubeproxy_network_programming_duration_seconds"
+)
 
-func objectiveNames() (names []string) {
-	for _, o := range objectives {
-		names = append(names, o.name)
-	}
-	return names
-}
-
-// checkObjective finds what is wrong with an objective that a scenario asks for.
-func checkObjective(m *format.Measure) error {
-	if m.Metric != "" || len(m.Labels) > 0 || m.Percentile != 0 || m.Fault != "" || m.Min.Set {
-		return fmt.Errorf("objective says what is measured: with it, only max is possible")
-	}
-	if m.Max.Set && m.Max.Value <= 0 {
-		return fmt.Errorf("max is %s: want a positive duration", m.Max.Text)
-	}
-	if !slices.Contains(objectiveNames(), m.Objective) {
-		return fmt.Errorf("%q is not an objective of Kubernetes: want one of %s", m.Objective, strings.Join(objectiveNames(), ", "))
-	}
-	return nil
-}
-
-// objective compares an objective with its bound, or the scenario's.
-func (r *Result) objective(m *format.Measure) reports.Measure {
-	o := objectives[slices.Index(objectiveNames(), m.Objective)]
-	var limit time.Duration
+// limitOf returns the scenario's limit for an objective, or else the usual one.
+func limitOf(m *format.Measure, usual time.Duration) format.Bound {
 	if m.Max.Set {
-		limit = time.Duration(math.Round(m.Max.Value * float64(time.Second)))
+		usual = time.Duration(math.Round(m.Max.Value * float64(time.Second)))
 	}
-	value, bound, what, found := o.measure(r, limit)
-	row := reports.Measure{ID: m.ID, Metric: metricText(m), Bound: "at most " + bound.String(), Verdict: reports.Held}
-	if !found {
-		row.Verdict, row.Message = reports.Failed, "nothing was measured for "+o.name
-		row.Problem = r.problem(reports.CodeMeasureMissing)
-		if r.Broken || r.CutOff {
-			row.Verdict = reports.NotSeen
-		}
-		return row
-	}
-	seconds := value.Seconds()
-	row.Value = &seconds
-	if value > bound {
-		row.Verdict, row.Message = reports.Failed, fmt.Sprintf("%s is %v, more than %v: %s", row.Metric, value.Round(time.Millisecond), bound, what)
-		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), seconds, "<=", bound.Seconds())
-	}
-	return row
+	return format.Bound{Value: usual.Seconds(), Set: true, Text: usual.String()}
 }
 
-// APICallMetric has the latencies of requests, without their wait for priority and fairness.
-const APICallMetric = ledger.APICalls
+// objective reads an objective. The result has a limit even if there is an error.
+func (r *Result) objective(s *scope) (x reading, err error) {
+	usual := map[string]time.Duration{
+		APICallObjective: singleCallLimit, PodStartupObjective: podStartupLimit, NetworkProgrammingObjective: networkProgrammingLimit,
+	}[s.measure.Objective]
+	switch err = s.check(); {
+	case err != nil:
+	case s.measure.Objective == APICallObjective:
+		x, err = r.apiCallLatency(s)
+	case s.measure.Objective == PodStartupObjective:
+		x, err = r.podLatency(s, pods.StatelessStartup, ObjectivePercentile)
+	default:
+		h := r.distribution(s, NetworkProgrammingMetric)
+		if x = exactly(time.Duration(h.Quantile(ObjectivePercentile / 100.)).Seconds()); h.Count() == 0 {
+			err = errors.New("nothing was measured for " + NetworkProgrammingObjective)
+		}
+	}
+	if !x.limit.Set {
+		x.limit = limitOf(s.measure, usual)
+	}
+	return x, err
+}
 
-// apiCallLatency checks each verb and resource separately: 1s for a single object, 30s for lists. The objective does not
-// cover watches and the deletion of collections.
-func (r *Result) apiCallLatency(max time.Duration) (worst, bound time.Duration, what string, found bool) {
-	labels := []string{"verb", "group", "resource", "subresource", "scope"}
-	var seen []string
+// apiCallLatency returns the kind of call that is nearest to its limit, or furthest beyond it. The objective does not cover watches and
+// the deletion of collections. A call that got no answer counts with the time that it waited, and meets no limit.
+func (r *Result) apiCallLatency(s *scope) (worst reading, err error) {
+	const q = ObjectivePercentile / 100.
+	unanswered := r.Ledger.Unanswered(max(s.from, r.origin), s.until)
+	for _, kind := range r.callKinds(unanswered) {
+		verb, single := kind[0], kind[len(kind)-1] == "resource"
+		answered, waits := r.distribution(s, APICallMetric, kind.Pairs()...), unanswered[kind]
+		all := answered.With(waits)
+		if verb == "WATCH" || verb == "DELETE" && !single || all.Count() == 0 {
+			continue
+		}
+		x := exactly(time.Duration(all.Quantile(q)).Seconds())
+		if x.limit = limitOf(s.measure, listLimit); single {
+			x.limit = limitOf(s.measure, singleCallLimit)
+		}
+		name := strings.Join(strings.Fields(strings.Join(kind[:], " ")), " ")
+		if len(waits) > 0 {
+			x.most, x.unfinished = max(x.value, answered.Most(q, len(waits))), int64(len(waits))
+			x.remark = fmt.Sprintf("%s of %s got no answer (%s)", layout.Grouped(x.unfinished), layout.GroupedCount(all.Count(), "call"), name)
+		} else if x.value > x.limit.Value {
+			x.remark = "the slowest kind is " + name
+		}
+		if !worst.limit.Set || x.severity() > worst.severity() {
+			worst = x
+		}
+	}
+	if !worst.limit.Set {
+		return worst, errors.New("nothing was measured for " + APICallObjective)
+	}
+	return worst, nil
+}
+
+// severity is the value as a share of its limit. A value that is only not known to be within the limit comes just after one that is at it.
+func (x *reading) severity() float64 {
+	if x.most > x.limit.Value {
+		return max(x.value/x.limit.Value, math.Nextafter(1, 2))
+	}
+	return x.value / x.limit.Value
+}
+
+// callKinds returns the kinds of the calls that were answered or not, in order.
+func (r *Result) callKinds(unanswered map[ledger.CallKind][]time.Duration) []ledger.CallKind {
+	all := slices.Collect(maps.Keys(unanswered))
 	r.Cluster.Metrics().EachOf(APICallMetric, func(s *metrics.Series) {
-		var pairs, values []string
-		for _, label := range labels {
-			pairs, values = append(pairs, label, s.Label(label)), append(values, s.Label(label))
+		var kind ledger.CallKind
+		for i, label := range ledger.CallLabels {
+			kind[i] = s.Label(label)
 		}
-		verb, scope, key := s.Label("verb"), s.Label("scope"), strings.Join(values, " ")
-		single := scope == "resource"
-		if verb == "WATCH" || verb == "DELETE" && !single || slices.Contains(seen, key) {
-			return
-		}
-		seen = append(seen, key)
-		limit := cmp.Or(max, 30*time.Second)
-		if single {
-			limit = cmp.Or(max, time.Second)
-		}
-		calls := r.Ledger.Latency(APICallMetric, pairs...)
-		if calls.Count() == 0 {
-			return
-		}
-		latency := time.Duration(calls.Quantile(.99))
-		if !found || latency.Seconds()/limit.Seconds() > worst.Seconds()/bound.Seconds() {
-			worst, bound, what, found = latency, limit, strings.Join(strings.Fields(key), " "), true
-		}
+		all = append(all, kind)
 	})
-	return worst, bound, what, found
+	slices.SortFunc(all, func(a, b ledger.CallKind) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(all)
 }
