@@ -84,15 +84,12 @@ func (r row) baseName() string {
 
 // compare alternates between the program and the release, so that both meet the same load of the machine.
 func (r row) compare(program, release string) (a attempt, err error) {
-	own, base := r.work, r.work
-	if r.counted != nil {
-		own = r.counted
-	}
+	base := r.work
 	if r.plain != nil {
 		base, release = r.plain, program
 	}
 	for range 1 + r.repeats {
-		if err := own.improve(&a.program, program); err != nil {
+		if err := r.work.improve(&a.program, program); err != nil {
 			return attempt{}, err
 		}
 		if err := base.improve(&a.release, release); err != nil {

@@ -13,24 +13,14 @@ type question func(folder string) (args []string, err error)
 // effort is the content of the file of --workprofile.
 type effort struct{ KernelEvents, Writes int64 }
 
-// row returns a row that also shows the program's effort.
-func (q question) row(name string, limit float64) row {
-	return row{name: name, limit: limit, work: q.work(), counted: q.counted}
-}
-
-func (q question) work(flags ...string) work {
-	return func(program, folder string) (usage, error) {
-		args, err := q(folder)
-		if err != nil {
-			return usage{}, err
-		}
-		return execute(0, program, append(args, flags...)...)
+// run does the work, and also reads the program's effort.
+func (q question) run(program, folder string) (usage, error) {
+	args, err := q(folder)
+	if err != nil {
+		return usage{}, err
 	}
-}
-
-func (q question) counted(program, folder string) (usage, error) {
 	path := filepath.Join(folder, "effort.json")
-	u, err := q.work("--workprofile", path)(program, folder)
+	u, err := execute(0, program, append(args, "--workprofile", path)...)
 	if err != nil {
 		return usage{}, err
 	}
@@ -71,7 +61,5 @@ func nestedExpectation(name string, limit float64) row {
 			return []string{"run", filepath.Join(folder, file), "--seed", "1"}, shape{name: "nested"}.write(folder, largeScale)
 		}
 	}
-	r := runOf("expecting.yaml").row(name, limit)
-	r.plain = runOf("plain.yaml").work()
-	return r
+	return row{name: name, work: runOf("expecting.yaml").run, plain: runOf("plain.yaml").run, limit: limit}
 }

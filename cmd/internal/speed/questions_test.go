@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-func TestOnlyTheProgramIsAskedForItsEffort(t *testing.T) {
+func TestBothProgramsAreAskedForTheirEffort(t *testing.T) {
 	program := script(t, `for file; do :; done; echo '{"kernelEvents": 1234567, "writes": 890}' >"$file"`)
-	release := script(t, `case "$*" in *--workprofile*) exit 2; esac`)
-	a, err := question(wholeCluster).row("row", 1).compare(program, release)
-	if err != nil || !strings.HasSuffix(a.program.String(), "1,234,567 events, 890 writes") || a.release.effort != (effort{}) {
+	release := script(t, `for file; do :; done; echo '{"kernelEvents": 12, "writes": 3}' >"$file"`)
+	a, err := row{work: question(wholeCluster).run}.compare(program, release)
+	if err != nil || !strings.HasSuffix(a.program.String(), "1,234,567 events, 890 writes") || a.release.effort != (effort{12, 3}) {
 		t.Errorf("got %v and %v, %v", a.program, a.release, err)
 	}
 }

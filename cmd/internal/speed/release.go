@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	releaseName   = "db61bdc8"
-	releaseCommit = "db61bdc81ba2e884847b663f5fc750d7e0b3be43"
+	releaseName   = "e5638024"
+	releaseCommit = "e56380245faed8ea8546a0966057c2650f26bc39"
 	// releaseFile keeps the build for later calls.
 	releaseFile = "bin/tools/fauxkube-" + releaseName
 )

@@ -12,9 +12,6 @@ const inputs = "scenarios/speed/"
 // maxRatio is the most that the program's processor time may be, as a multiple of the release's.
 const maxRatio = 1.15
 
-// drillRatio is maxRatio for a drill, which may repeat trials for their causes.
-const drillRatio = 1.3
-
 // row is a piece of work that both programs do.
 type row struct {
 	name string
@@ -25,9 +22,7 @@ type row struct {
 	onRequest bool
 	// plain, if not nil, is what the same program does in place of the release.
 	plain work
-	// counted, if not nil, is what the program does in place of work. The release cannot report its effort.
-	counted work
-	// limit, if not 0, takes the place of maxRatio.
+	// limit takes the place of maxRatio in a row with plain.
 	limit float64
 }
 
@@ -38,14 +33,14 @@ var rows = []row{
 	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), repeats: 2},
 	{name: "pods-3k", work: withStages("pods-3k.yaml"), repeats: 4},
 	{name: "hunt", work: hunt},
-	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run, limit: drillRatio},
+	{name: "drill-50", work: drill{nodes: 50, shard: "1/5", leastTrials: 10}.run},
 	failing("failing-small", 20),
 	failing("failing-3k", 5),
 	nestedExpectation("nested-expectation", 5),
-	question(newImage).row("new-image", 0.3),
-	question(wholeDrill).row("drill-workloads", 0.75),
-	question(wholeCluster).row("whole-cluster", 0.73),
-	question(twinShard).row("twin-200", 1.08),
+	{name: "new-image", work: question(newImage).run},
+	{name: "drill-workloads", work: question(wholeDrill).run},
+	{name: "whole-cluster", work: question(wholeCluster).run},
+	{name: "twin-200", work: question(twinShard).run},
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
 	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},
