@@ -143,7 +143,7 @@ else
 	@echo "race detector: NOT RUN, because cgo is off: install a C compiler" | tee -a $(SKIPPED)
 endif
 
-# The released API, the linters, and the program's imports and size.
+# What `make api` checks, the linters, and the program's imports and size.
 lint: api build lint-packages
 	@packages=$$($(GO) list -deps ./cmd/fauxkube) || exit 1; \
 	if echo "$$packages" | grep -E '$(FORBIDDEN)'; then echo "cmd/fauxkube must not import these"; exit 1; fi
@@ -174,17 +174,14 @@ VULNDB ?= https://vuln.go.dev
 vulncheck:
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 -db '$(VULNDB)' -tags $(TAGS) ./cmd/fauxkube
 
-# Everything that was released is still there: the Go API, commands, flags and routes. See .ci/api/README.md.
+# The manual's Go code compiles, and the released commands, flags and routes are still there. See .ci/api/README.md.
 api:
-	$(GO) run ./cmd/internal/apicheck .ci/api/go
-	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest .ci/api/operatortest
+	$(GO) test -vet=off ./cmd/fauxkube/docs
 	$(GO) test -vet=off ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$'
 
-# Adds what is new to the lists, as files RELEASE.txt. It is frozen from then on.
+# Adds the new commands, flags and routes to the lists, as files RELEASE.txt. They must stay from then on.
 RELEASE ?= next
 api-append: api
-	$(GO) run ./cmd/internal/apicheck -append $(RELEASE).txt .ci/api/go
-	$(GO) run ./cmd/internal/apicheck -module scenarios/operatortest -append $(RELEASE).txt .ci/api/operatortest
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
 # Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release e5638024, and fails if a row is too slow.

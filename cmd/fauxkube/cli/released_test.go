@@ -36,12 +36,11 @@ func releasedList(t *testing.T, kind string) *released.List {
 
 func checkReleased(t *testing.T, list *released.List, features []string) {
 	t.Helper()
-	present := released.Present{Features: features}
 	if *appendReleased != "" {
-		if _, err := list.Append(*appendReleased, present); err != nil {
+		if _, err := list.Append(*appendReleased, features); err != nil {
 			t.Fatal(err)
 		}
-	} else if err := list.Check(present); err != nil {
+	} else if err := list.Check(features); err != nil {
 		t.Errorf("see .ci/api/README.md:\n%v", err)
 	}
 }
@@ -94,7 +93,7 @@ func TestChangedCommandsAreNoticed(t *testing.T) {
 			t.Fatal(err)
 		}
 		change(root, run)
-		err = releasedList(t, "commands").Check(released.Present{Features: commandFeatures("", root)})
+		err = releasedList(t, "commands").Check(commandFeatures("", root))
 		if !strings.Contains(fmt.Sprintln(err), "removed or changed: "+want+"\n") {
 			t.Errorf("no complaint about %q in: %v", want, err)
 		}

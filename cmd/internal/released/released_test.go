@@ -7,27 +7,29 @@ import (
 	"testing"
 )
 
-func TestExceptions(t *testing.T) {
-	for _, c := range []struct{ name, except, present, want string }{
-		{"none", "", "second", "f9a0d32.txt:1: released, but removed or changed: first"},
-		{"needed", "# The reason.\nfirst", "second", ""},
-		{"not needed", "first", "first second", "except.txt:1: an exception, but present: first"},
-		{"of a later release", "second", "first", "8ec1a8b.txt:1: released, but removed or changed: second"},
-		{"unknown", "third", "first second", "except.txt:1: only lines of f9a0d32.txt may be exceptions: third"},
+func TestOnlyNewFeaturesAreAppendedAndThenRequired(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "1.txt"), []byte("# A comment.\nfirst\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	list, err := Read(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if added, err := list.Append("2.txt", []string{"second", "first", "second"}); added != 1 || err != nil {
+		t.Fatalf("%d features were added, want 1: %v", added, err)
+	}
+	if list, err = Read(folder); err != nil {
+		t.Fatal(err)
+	}
+	for present, want := range map[string]string{
+		"first second third": "",
+		"second":             "1.txt:2: released, but removed or changed: first",
+		"first":              "2.txt:1: released, but removed or changed: second",
 	} {
-		folder := t.TempDir()
-		for file, text := range map[string]string{firstFile: "first\n", "8ec1a8b.txt": "second\n", exceptFile: c.except} {
-			if err := os.WriteFile(filepath.Join(folder, file), []byte(text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		list, err := Read(folder)
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = list.Check(Present{Features: strings.Fields(c.present)})
-		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", c.name, err, c.want)
+		err := list.Check(strings.Fields(present))
+		if (err == nil) != (want == "") || err != nil && !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("with %s: got %v, want %q", present, err, want)
 		}
 	}
 }
@@ -37,7 +39,7 @@ func TestEmptyListFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if list.Check(Present{}) == nil {
+	if list.Check(nil) == nil {
 		t.Error("an empty list passed")
 	}
 }

@@ -32,7 +32,7 @@ var runs = []Row{
 	{Code: "saturated", Meaning: "a resource of the control plane was at its limit, which can explain findings and latencies"},
 	{Code: "harm", Level: Detail, Meaning: "a [harm](findings-reference.md#the-first-line) has happened, whatever the verdict is"},
 	{Code: "member-lost", Level: Detail, Meaning: "a member of etcd is down because its disk lost data, and it was not replaced"},
-	{Code: "scenario-note", Meaning: "a Go program has put plain text into `Scenario.Notes`"},
+	{Code: "scenario-note", Meaning: "a Go program has put plain text into `scenarios.Scenario.Notes`"},
 	{Code: "plain-text", Meaning: "a note exists only as text, as in the reports of earlier releases"},
 }
 
