@@ -214,7 +214,8 @@ func (c *checker) firstObject(words []string) (types.Object, []string, error) {
 	if variable := c.compile("", file, false).Scope().Lookup(words[0]); variable != nil {
 		return variable, words[1:], nil
 	}
-	return nil, nil, fmt.Errorf("there is no package %s: write the name with its package and show the path of that, or add to notOurs", words[0])
+	const advice = "write a name of ours with its package, and show the package's path; add another project's package to notOurs"
+	return nil, nil, fmt.Errorf("there is no package %s: %s", words[0], advice)
 }
 
 // member returns a field or method of a type, or nil. For a field, * in the name stands for any letters.
