@@ -42,16 +42,21 @@ func TestStoredFilesOfTheFifthRelease(t *testing.T) {
 }
 
 func checkInputsOfTheFifthRelease(t *testing.T, s programFolder) {
-	s.expect(t, 0, "run init.yaml --seed 1", "held app, seed 1: the run met its 2 expectations")
+	checkCommonStoredInputs(t, s, "10.112618776s step 5317")
 	// The finding is a race, which about half of the seeds lose.
 	s.expect(t, statusFailed, "run found.yaml --seeds 1-8", "all nodes stay ready")
+}
+
+// checkCommonStoredInputs reads the files that the releases since the fifth have. lastStep is that of the trace.
+func checkCommonStoredInputs(t *testing.T, s programFolder, lastStep string) {
+	s.expect(t, 0, "run init.yaml --seed 1", "held app, seed 1: the run met its 2 expectations")
 	s.expect(t, 0, "run scenario.yaml --cost-table costs.yaml -v --csv new.csv --junit new.xml", "the cost table is prod")
 	checkStoredCSVAndJUnit(t, s)
 	s.expect(t, 0, "get deployment web --cluster cluster.json", "web 2/2")
 	s.expect(t, 0, "get nodes --cluster nodes.yaml", "worker-0")
 	s.expect(t, 0, "replay session.jsonl --scenario -", "replayed by time", "greeting")
 	s.expect(t, 0, "get configmap greeting --in session.yaml -o jsonpath={.data.text}", "hello")
-	s.expect(t, 0, "trace run.trace", "seed 1, mode benchmark", "10.112618776s step 5317")
+	s.expect(t, 0, "trace run.trace", "seed 1, mode benchmark", lastStep)
 	s.expect(t, 0, "explain web-* --report report.json", "default/web-5486bd9c4b-dd5nj", "chose worker-0", "worker-1 652")
 	s.expect(t, 0, "merge parts/drill-1.part parts/drill-2.part --csv new-drill.csv")
 	wantStoredRows(t, s, "drill.csv", "new-drill.csv", 1)

@@ -25,7 +25,7 @@ type storedRelease struct {
 	huntRuns, comparedRuns int
 	// huntDigest is that of the first run of the hunt, and recordedDigest that of the run in controllers.recording.
 	huntDigest, recordedDigest string
-	// parts and outputs are those that are not in commonParts and commonOutputs.
+	// parts and outputs are those that are not in commonParts and commonOutputs. A part replaces a common one of the same name.
 	parts   []storedPart
 	outputs []storedOutput
 	// further checks the files that earlier releases lack.

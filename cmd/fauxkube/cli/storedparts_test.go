@@ -53,7 +53,10 @@ func (r storedRelease) merge(t *testing.T, s programFolder, name string, status 
 // If the inputs of a part are said to differ, their hash has changed: splitInputs must still give the released one for these parts.
 // The hash of --operators covers the built-in table too.
 func (r storedRelease) checkParts(t *testing.T, s programFolder) {
-	for _, c := range slices.Concat(commonParts, r.parts) {
+	common := slices.DeleteFunc(slices.Clone(commonParts), func(c storedPart) bool {
+		return slices.ContainsFunc(r.parts, func(own storedPart) bool { return own.name == c.name })
+	})
+	for _, c := range slices.Concat(common, r.parts) {
 		t.Run(c.name, func(t *testing.T) {
 			if got := r.merge(t, s, c.name, c.status, c.text); got != c.want {
 				t.Errorf("runs and findings: got %s, want %s", got, c.want)

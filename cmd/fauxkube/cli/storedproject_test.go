@@ -20,7 +20,11 @@ func checkStoredProjectFiles(t *testing.T, s programFolder) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		wantStoredValues(t, stored, p)
+		// init writes an empty list for the user to fill. Encoding leaves it out.
+		wantStoredValues(t, bytes.Replace(stored, []byte(`{"except":[]}`), []byte("{}"), 1), p)
+		if want := bytes.Contains(stored, []byte(`"discover":`)); (p.Discover != nil) != want {
+			t.Errorf("%s: discover is %v", name, p.Discover)
+		}
 	}
 }
 

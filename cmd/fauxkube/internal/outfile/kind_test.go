@@ -120,7 +120,7 @@ func TestFilesOfAReleaseAreRecognised(t *testing.T) {
 		"report.csv": Result, "report.json": Report, "report.xml": Result, "run.trace": Result, "session.jsonl": Session,
 		"shard.part.runs": Journal, "store.db": Snapshot, "init.yaml": Scenario,
 	} {
-		for _, release := range []string{"f030d107", "18a5da09", "db61bdc8"} {
+		for _, release := range []string{"f030d107", "18a5da09", "db61bdc8", "e5638024"} {
 			path := filepath.Join("../../cli/testdata/stored", release, name)
 			if _, err := os.Stat(path); err != nil {
 				path += ".gz"
