@@ -290,10 +290,11 @@ type Measure struct {
 
 // Latency summarises a latency in simulated milliseconds.
 type Latency struct {
-	Name       string `json:"name"`
-	Labels     string `json:"labels,omitempty"`
-	Count      int64  `json:"count"`
-	Unfinished int64  `json:"unfinished,omitempty"`
+	Name   string `json:"name"`
+	Labels string `json:"labels,omitempty"`
+	Count  int64  `json:"count"`
+	// Unfinished is the number of the Count pods that never got there. They count with the time that they waited.
+	Unfinished int64 `json:"unfinished,omitempty"`
 	// LeftOut counts the pods or API calls that a series of Prometheus lacks, because they never got there.
 	LeftOut int64 `json:"leftOut,omitempty"`
 	// Mean is set for the latencies of pods.

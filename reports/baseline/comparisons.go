@@ -112,7 +112,7 @@ func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold floa
 		s.Seeds = append(s.Seeds, is.Seed)
 		s.compareVersions(versionOf(was.Notes), versionOf(is.Notes))
 		m.addFindings(is.Seed, was.Failures(), is.Failures())
-		t.addRun(is.Seed, before.metrics(was), after.metrics(is), noGrowth, 0)
+		t.addRun(is.Seed, before.metrics(was, after.document), after.metrics(is, after.document), noGrowth, 0)
 	}
 	t.finish()
 	s.report(&m)
@@ -136,12 +136,12 @@ func (m *matching) addFindings(seed uint64, before, after []reports.Finding) {
 	}
 }
 
-// metrics returns the values of a run that the comparison's tables show.
-func (c *candidateRuns) metrics(run *comparison.Run) (all []Metric) {
+// metrics returns the values of a run that the tables of the later comparison show.
+func (c *candidateRuns) metrics(run *comparison.Run, later *comparison.Document) (all []Metric) {
 	for i := range c.document.Metrics {
 		described := &c.document.Metrics[i]
 		for _, measure := range run.Measures {
-			if measure.Metric == described.Name && isShownAt(described, measure.At) {
+			if measure.Metric == described.Name && isShownAt(described, measure.At) && !later.Hides(c.scenario.Name, described.Name) {
 				all = append(all, c.metric(described, measure))
 			}
 		}

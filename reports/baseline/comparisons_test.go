@@ -87,3 +87,21 @@ func TestComparisonsOfTwoVersionsWarnAboutSpeed(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestPowerOfCandidatesIsComparedOnlyOnRequest(t *testing.T) {
+	withPower := func(kilowatts float64, asked bool) *comparison.Document {
+		d, power := contest(20, 30), comparison.MetricOf("power_kilowatts")
+		all := slices.Clone(d.Runs())
+		for i := range all {
+			all[i].Measures = append(slices.Clone(all[i].Measures), comparison.Measure{Metric: power.Name, Value: kilowatts})
+		}
+		power.Asked = asked
+		return comparison.New(d.Header, append(d.Metrics, power), all)
+	}
+	for _, asked := range []bool{false, true} {
+		r := CompareCandidates(withPower(1, !asked), withPower(2, asked), DefaultThreshold)
+		if heading := r.Page().Heading(); r.Regressed() != asked || strings.Contains(heading, "power") != asked {
+			t.Errorf("asked is %t: %s", asked, heading)
+		}
+	}
+}

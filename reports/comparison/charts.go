@@ -13,18 +13,19 @@ import (
 // plots draws the metrics of a document.
 type plots struct{ prose }
 
-// charts returns the charts for a scenario: the ranking, the differences, and the curves.
+// charts returns the charts for a scenario: the ranking, the differences, scheduling latency, and the curves.
 func (d plots) charts(scenario string) []template.HTML {
-	order := d.Ranked(scenario)
+	order, latency := d.Ranked(scenario), d.latencyCharts(scenario, "", d.latencyAxis(scenario))
 	if len(order) == 0 {
-		return nil
+		return latency
 	}
 	charts := []template.HTML{d.intervalChart(scenario, d.listed(scenario))}
 	if len(order) > 1 {
 		charts = append(charts, d.differenceChart(scenario))
 	}
-	for i := range d.Metrics {
-		if m := &d.Metrics[i]; m.Chart {
+	charts = append(charts, latency...)
+	for _, m := range d.Shown(scenario) {
+		if m.Chart {
 			charts = append(charts, d.curveChart(scenario, order, m))
 		}
 	}
@@ -33,7 +34,7 @@ func (d plots) charts(scenario string) []template.HTML {
 
 // overviews returns a chart of all metrics for each candidate, if there are many metrics.
 func (d plots) overviews(scenario string) (charts []template.HTML) {
-	if len(d.judged()) <= glanceFrom {
+	if len(d.judged(scenario)) <= glanceFrom {
 		return nil
 	}
 	for _, s := range d.challengers(scenario) {

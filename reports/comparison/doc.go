@@ -15,6 +15,7 @@
 // Every output for people is a rendering of Document.Sheet, which the types view, prose, plots and jobsView make.
 // It begins with the winner (headline.go), and with a table of how each
 // candidate does against the baseline. The evidence and the method (sections.go) need a verbose terminal.
+// The scenario's own measures come first, and power and energy only on request (shown.go). CSV is not a rendering: it has the rows.
 // If the scenarios are points of curves, pointsView makes the sheet instead: who is best where, and a table for each curve.
 //
 // # When a scheduler is better

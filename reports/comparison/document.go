@@ -82,6 +82,10 @@ type Scenario struct {
 	Curve  string  `json:"curve,omitempty"`
 	// Label is Value as the user wrote it, such as "20s". If it is empty, Value is shown.
 	Label string `json:"label,omitempty"`
+	// Vary has the settings that the comparison varies, with their values in this scenario. Older documents lack it.
+	Vary []Setting `json:"vary,omitempty"`
+	// Measures names the metrics that the scenario itself measures, in its order. Results show them first.
+	Measures []string `json:"measures,omitempty"`
 }
 
 // Direction determines which values of a metric are better.
@@ -124,6 +128,8 @@ type Metric struct {
 	Over string `json:"over,omitempty"`
 	// Least is the smallest difference that matters, however large it is in percent.
 	Least float64 `json:"least,omitempty"`
+	// Asked is true if the user has named the metric. See Document.Hides.
+	Asked bool `json:"asked,omitempty"`
 }
 
 // MetricOf returns a row of the catalogue. It panics if there is none of that name.
@@ -159,6 +165,8 @@ type Run struct {
 	Placements string `json:"placements,omitempty"`
 	// Jobs says what became of the run's jobs. It is nil if the run has none.
 	Jobs *Jobs `json:"jobs,omitempty"`
+	// Latency is nil if the run has no pods, or does not know how long they waited, and in older documents.
+	Latency *SchedulingLatency `json:"scheduling_latency,omitempty"`
 	// Split says where the time went, if a time decides.
 	Split *reports.Split `json:"split,omitempty"`
 	// Settings has the scheduler's configuration by paths, such as clientConnection.qps. Only the run with the first seed has it.

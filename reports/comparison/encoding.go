@@ -53,16 +53,17 @@ type runOnHost struct {
 
 // runReport contains what a run reported besides its values.
 type runReport struct {
-	Scheduler  string            `json:"scheduler"`
-	Scenario   string            `json:"scenario"`
-	Seed       uint64            `json:"seed"`
-	Findings   []reports.Finding `json:"findings,omitempty"`
-	Notes      []reports.Note    `json:"notes,omitempty"`
-	Repeat     string            `json:"repeat,omitempty"`
-	Placements string            `json:"placements,omitempty"`
-	Jobs       *Jobs             `json:"jobs,omitempty"`
-	Split      *reports.Split    `json:"split,omitempty"`
-	Settings   map[string]string `json:"settings,omitempty"`
+	Scheduler  string             `json:"scheduler"`
+	Scenario   string             `json:"scenario"`
+	Seed       uint64             `json:"seed"`
+	Findings   []reports.Finding  `json:"findings,omitempty"`
+	Notes      []reports.Note     `json:"notes,omitempty"`
+	Repeat     string             `json:"repeat,omitempty"`
+	Placements string             `json:"placements,omitempty"`
+	Jobs       *Jobs              `json:"jobs,omitempty"`
+	Split      *reports.Split     `json:"split,omitempty"`
+	Settings   map[string]string  `json:"settings,omitempty"`
+	Latency    *SchedulingLatency `json:"scheduling_latency,omitempty"`
 }
 
 // JSON returns the document in JSON, with one row per line.
@@ -77,9 +78,10 @@ func (d *Document) JSON() []byte {
 	for i := range d.runs {
 		r := &d.runs[i]
 		runs = append(runs, encode(runOnHost{r.Scheduler, r.Scenario, r.Seed, r.Decisions, r.Host.Nanoseconds()}))
-		if len(r.Findings)+len(r.Notes) > 0 || r.Placements != "" || r.Jobs != nil || r.Split != nil || r.Settings != nil {
+		hasDetails := r.Placements != "" || r.Jobs != nil || r.Split != nil || r.Settings != nil || r.Latency != nil
+		if len(r.Findings)+len(r.Notes) > 0 || hasDetails {
 			reported = append(reported, encode(runReport{
-				r.Scheduler, r.Scenario, r.Seed, r.Findings, r.Notes, r.Repeat, r.Placements, r.Jobs, r.Split, r.Settings,
+				r.Scheduler, r.Scenario, r.Seed, r.Findings, r.Notes, r.Repeat, r.Placements, r.Jobs, r.Split, r.Settings, r.Latency,
 			}))
 		}
 	}
@@ -163,7 +165,7 @@ func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 	for _, x := range reported {
 		r := run(key{x.Scheduler, x.Scenario, x.Seed})
 		r.Findings, r.Notes, r.Repeat, r.Placements, r.Jobs = x.Findings, x.Notes, x.Repeat, x.Placements, x.Jobs
-		r.Split, r.Settings = x.Split, x.Settings
+		r.Split, r.Settings, r.Latency = x.Split, x.Settings, x.Latency
 	}
 	return runs
 }

@@ -23,7 +23,7 @@ func (d plots) glanceChart(scenario, candidate, baseline string) template.HTML {
 		Rules: []chart.Rule{{Color: chart.Faint}},
 	}
 	end := glanceLeast
-	for _, m := range d.judged() {
+	for _, m := range d.judged(scenario) {
 		if v := d.pair(scenario, m.Name, candidate, baseline); v.Pairs > 0 {
 			r := glanceRow(m, &v)
 			c.Rows, end = append(c.Rows, r), max(end, min(glanceMost, 1.1*max(-r.Low, r.High)))

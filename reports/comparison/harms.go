@@ -109,7 +109,7 @@ func (d prose) where(scenario string) string {
 
 // worseIn returns the metrics, other than the deciding one, in which a is worse than b.
 func (d prose) worseIn(scenario, a, b string) (all []*Metric) {
-	for _, m := range d.judged() {
+	for _, m := range d.judged(scenario) {
 		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
 			all = append(all, m)
 		}

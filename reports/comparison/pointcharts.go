@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 )
 
-// curveCharts draws the deciding metric, the use of GPUs or else of CPUs, and the cost.
+// curveCharts draws the scenario's own measures, the deciding metric, the use of GPUs or else of CPUs, and the cost.
 func (v pointsView) curveCharts(curve []point) (charts []template.HTML) {
 	if !slices.ContainsFunc(curve, func(p point) bool { return p.unfit == 0 && len(v.complete(p.Name)) > 0 }) {
 		return nil
@@ -18,8 +18,13 @@ func (v pointsView) curveCharts(curve []point) (charts []template.HTML) {
 	if use == nil {
 		use = v.measured("cpu_use")
 	}
-	for i, m := range []*Metric{v.deciding(), use, v.measured("cost_dollars")} {
-		if m != nil && (i == 0 || m != v.deciding()) {
+	var all []*Metric
+	for _, m := range v.own(curve[0].Name) {
+		all = append(all, v.measured(m.Name))
+	}
+	all = append(all, v.deciding(), use, v.measured("cost_dollars"))
+	for i, m := range all {
+		if m != nil && !slices.Contains(all[:i], m) {
 			charts = append(charts, v.metricChart(curve, m))
 		}
 	}

@@ -23,9 +23,10 @@ func (v pointsView) sheet(drawn bool) *sheet.Sheet {
 	}
 	s.Sections = append(s.Sections, sheet.Section{Lines: sheet.Lines(v.experiments()...)})
 	for _, curve := range v.byCurve {
-		s.Sections = append(s.Sections, v.table(curve), v.lastReasons(curve))
+		s.Sections = append(s.Sections, v.ownFirst(curve[0].Name, v.ownMediansAlong(curve), v.table(curve), v.lastReasons(curve))...)
 		if drawn {
-			s.Sections = append(s.Sections, sheet.Section{Shown: sheet.InPage, Charts: v.curveCharts(curve)})
+			s.Sections = append(s.Sections, sheet.Section{Shown: sheet.InPage, Charts: v.curveCharts(curve)},
+				sheet.Section{Shown: sheet.InPage, Charts: v.latencyChartsAlong(curve)})
 		}
 	}
 	for _, p := range slices.Concat(v.byCurve...) {
@@ -54,7 +55,7 @@ func (v pointsView) pointDetails(p point) []sheet.Section {
 	jobs = slices.DeleteFunc(jobs, func(s sheet.Section) bool { return s.Shown == sheet.Folded })
 	evidence := section{title: "Evidence" + suffix, lines: slices.Concat(v.conclusions(p.Name), v.reasons(p.Name), v.evidence(p.Name))}
 	rest := []sheet.Section{v.medians(p.Name, suffix).shown(sheet.Folded), evidence.shown(sheet.Folded)}
-	all := slices.Concat([]sheet.Section{ranking}, jobs, rest)
+	all := slices.Concat(v.ownFirst(p.Name, v.ownMedians(p.Name, suffix), ranking), jobs, rest)
 	for i := range all {
 		all[i].Shown = sheet.Folded
 	}

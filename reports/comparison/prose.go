@@ -98,8 +98,7 @@ func percent(x float64) string {
 func (d prose) elsewhere(scenario string, leader, other string, told []*Metric) string {
 	var better, worse []string
 	undecided := 0
-	for i := range d.Metrics {
-		m := &d.Metrics[i]
+	for _, m := range d.judged(scenario) {
 		v := d.pair(scenario, m.Name, leader, other)
 		if v.Pairs == 0 || v.Excluded != "" || slices.Contains(told, m) {
 			continue

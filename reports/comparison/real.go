@@ -47,7 +47,7 @@ func (d *Document) leadMayBeFree(v *Verdict, m *Metric) bool {
 func (d prose) freeLeads(scenario string) (lines []string) {
 	for _, s := range d.candidates() {
 		var titles []string
-		for _, m := range d.judged() {
+		for _, m := range d.judged(scenario) {
 			if slices.ContainsFunc(d.Verdicts, func(v Verdict) bool {
 				return v.Scenario == scenario && v.A == s && v.Metric == m.Name && v.Excluded == reports.CodeRealProgram
 			}) {

@@ -54,11 +54,14 @@ func (d view) sections(scenario string, drawn bool) []sheet.Section {
 		medians = sheet.Verbose
 	}
 	supported := func(s sheet.Section) sheet.Section { return withoutColumns(s, d.samples[scenario].unsupported()) }
-	all := []sheet.Section{supported(d.ranking(scenario, suffix)), {Shown: sheet.EvenQuiet, Lines: d.remarks(scenario)}}
+	ranking, own := supported(d.ranking(scenario, suffix)), d.ownMedians(scenario, suffix)
+	remarks := sheet.Section{Shown: sheet.EvenQuiet, Lines: d.remarks(scenario)}
 	if len(d.Scenarios) > mostRankings || d.Partial != "" {
-		all[0].Shown, all[1].Shown = sheet.Verbose, sheet.Verbose
+		ranking.Shown, remarks.Shown, own.Shown = sheet.Verbose, sheet.Verbose, sheet.Verbose
+	} else if len(d.Schedulers) > mostColumns {
+		own.Shown = sheet.Verbose
 	}
-	all = append(all, account...)
+	all := append(d.ownFirst(scenario, own, ranking, remarks), account...)
 	jobs := jobsView{d.prose, scenario, suffix}.sections(drawn)
 	if drawn {
 		overviews := sheet.Section{Shown: sheet.InPage, Charts: plots(d).overviews(scenario)}
@@ -275,21 +278,9 @@ func (d prose) listed(scenario string) []string {
 func (d view) judgedCurves(scenario string) []*Metric {
 	first := d.first(scenario)
 	var found []*Metric
-	for i := range d.Metrics {
-		m := &d.Metrics[i]
-		if m != first && m.Better != Neither && m.Chart && m.JudgedAt != nil && same(m.JudgedAt, first.JudgedAt) && m.Axis == first.Axis {
+	for _, m := range d.judged(scenario) {
+		if m != first && m.Chart && m.JudgedAt != nil && same(m.JudgedAt, first.JudgedAt) && m.Axis == first.Axis {
 			found = append(found, m)
-		}
-	}
-	return found
-}
-
-// judged returns the metrics for which there are verdicts.
-func (d *Document) judged() []*Metric {
-	var found []*Metric
-	for i := range d.Metrics {
-		if d.Metrics[i].Better != Neither {
-			found = append(found, &d.Metrics[i])
 		}
 	}
 	return found
@@ -311,9 +302,10 @@ func (d view) medians(scenario, suffix string) section {
 	listed := d.listed(scenario)
 	s := section{title: "Medians of the other metrics" + suffix, header: append([]string{"metric"}, d.labels(scenario, listed)...)}
 	var equal [][]string
-	for _, m := range d.judged() {
+	for _, m := range d.judged(scenario) {
 		switch row := d.MedianRow(scenario, m, listed); {
 		case !slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "-" }), m == d.first(scenario):
+		case slices.Contains(d.own(scenario), m): // ownMedians has it.
 		case len(slices.Compact(slices.Clone(row[1:]))) == 1:
 			equal = append(equal, row)
 		default:
@@ -327,7 +319,7 @@ func (d view) medians(scenario, suffix string) section {
 // intervals has all medians with their intervals.
 func (d view) intervals(scenario, suffix string) section {
 	s := section{title: "All medians" + d.samples[scenario].ifInterval(", with 95 % intervals") + suffix, header: []string{d.noun() + " and metric", "median", "interval"}}
-	for _, m := range d.judged() {
+	for _, m := range d.judged(scenario) {
 		for _, name := range d.listed(scenario) {
 			if x := d.Summary(scenario, name, m.Name, m.JudgedAt); x != nil {
 				s.rows = append(s.rows, []string{name + ": " + m.rowTitle(), m.Figure(x.Median), fmt.Sprintf("[%s, %s]", m.Figure(x.Low), m.Figure(x.High))})
@@ -354,7 +346,7 @@ func (d view) differences(scenario, candidate, suffix string) section {
 		title:  fmt.Sprintf("%s minus %s on the same seed: median%s%s", candidate, baseline, d.samples[scenario].ifInterval(", 95 % interval, signed-rank test"), suffix),
 		header: []string{"metric", "median", "interval", "ahead", "p", "corrected", "effect", "verdict"},
 	}
-	for _, m := range d.judged() {
+	for _, m := range d.judged(scenario) {
 		if v := d.pair(scenario, m.Name, candidate, baseline); v.Pairs > 0 {
 			s.rows = append(s.rows, []string{
 				m.rowTitle(), m.signed(v.Difference), fmt.Sprintf("[%s, %s]", m.signed(v.Low), m.signed(v.High)),

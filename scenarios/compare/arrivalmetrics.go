@@ -95,23 +95,34 @@ func (a *Arrivals) metrics() (all []comparison.Metric) {
 	return withJobMetrics(guarded(all))
 }
 
+// podWaits returns how long each pod waited that came after the warm-up, and how many of them never got a node. Each job must be one pod.
+func podWaits(result *alone.Result, warmUp time.Duration) (waits []time.Duration, unfinished int64) {
+	for i := range result.Records {
+		if record := &result.Records[i]; record.State != jobs.NeverFits && record.Job.Submit >= warmUp {
+			if waits = append(waits, record.Waited); len(record.Nodes)+len(record.Earlier) == 0 {
+				unfinished++
+			}
+		}
+	}
+	return waits, unfinished
+}
+
 // finishedWaits returns the gauges of a run, with the waits and counts of the whole run in place of those at the end of the gauges' time.
 func finishedWaits(result *alone.Result, warmUp time.Duration) *arrivals.Result {
 	r := *cmp.Or(result.Gauges, &arrivals.Result{})
 	r.Arrived, r.Placed, r.Unschedulable, r.Pending = len(result.Records), result.Placed, 0, arrivals.Pending{}
-	var waits []float64
-	var sum float64
 	for i := range result.Records {
-		record := &result.Records[i]
-		if record.State == jobs.Unfinished {
+		if result.Records[i].State == jobs.Unfinished {
 			r.Unschedulable++
 		}
-		if record.State != jobs.NeverFits && record.Job.Submit >= warmUp {
-			waits, sum = append(waits, record.Waited.Seconds()), sum+record.Waited.Seconds()
-		}
+	}
+	waits, _ := podWaits(result, warmUp)
+	var sum float64
+	for _, wait := range waits {
+		sum += wait.Seconds()
 	}
 	if slices.Sort(waits); len(waits) > 0 {
-		rank := func(percent int) float64 { return waits[(len(waits)*percent+99)/100-1] }
+		rank := func(percent int) float64 { return waits[(len(waits)*percent+99)/100-1].Seconds() }
 		r.Pending = arrivals.Pending{Mean: sum / float64(len(waits)), P50: rank(50), P90: rank(90), P99: rank(99)}
 	}
 	return &r

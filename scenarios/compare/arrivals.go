@@ -153,7 +153,7 @@ func (a *Arrivals) Header() comparison.Header {
 		}
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
 			Name: t.name, About: t.about, Hash: t.hash(o), CostTable: t.costTable, Level: level, Varies: t.varies(), Exact: t.exact,
-			Varied: t.point.varied, Value: t.point.value, Curve: t.point.curve, Decides: t.decides(),
+			Varied: t.point.varied, Value: t.point.value, Curve: t.point.curve, Decides: t.decides(), Vary: t.vary,
 		})
 	}
 	return h
@@ -180,6 +180,7 @@ func (a *Arrivals) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	}
 	if t.openb != nil {
 		run.Measures = append(run.Measures, arrivalMeasures(result, t.warmUp())...)
+		run.Latency = comparison.LatencyOfWaits(podWaits(result, t.warmUp()))
 	}
 	addJobs(&run, &result.Outcome)
 	if !candidate.isReal() { // The time of another process is not measured.
@@ -252,6 +253,7 @@ func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, cand
 	slices.SortStableFunc(never, func(a, b *jobs.Job) int { return cmp.Compare(a.Name, b.Name) }) // All seeds name the same one.
 	notes := append(report.AllNotes(), neverFitNotes(table, "beside its own pods, the cluster", never)...)
 	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.Findings(), Notes: notes}
+	run.Latency = comparison.LatencyOfReport(report)
 	a.options.addComputation(&run, candidate, report)
 	return run, result, nil
 }

@@ -24,6 +24,7 @@ func (s *Clusters) chooseFigures(usual []comparison.Metric) (err error) {
 		if m := find(metrics, s.decides(scenario)); m == nil || m.Better == comparison.Neither {
 			return fmt.Errorf("scenario %s: %w", scenario.Metadata.Name, cannotDecide(s.decides(scenario), metrics, otherMetrics))
 		}
+		s.ownMetrics = append(s.ownMetrics, s.figures.ownMetrics(scenario))
 		s.scenarios[i] = s.figures.measuredIn(scenario)
 	}
 	return nil

@@ -35,8 +35,8 @@ var clusterFlags = []string{
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{
 	About: "full simulated clusters: scenarios from the library or from files, in which each candidate replaces the scheduler. " +
-		"The metrics cover requests on nodes, waiting times, preemptions, cost and power of the nodes in use, and scheduling latency. " +
-		"Convergence and the scenario's measures are compared too. " +
+		"The metrics cover requests on nodes, waiting times, preemptions, the cost of the nodes in use, and scheduling latency. " +
+		"The scenario's own measures come first, and convergence is compared too. Power and energy are shown only if you name them. " +
 		"The candidates are ranked by --metric, or else by the scenario's annotation compare: METRIC.",
 	Flags:   append([]string{"today"}, clusterFlags...),
 	Default: Options{Schedulers: []string{"default", "most-allocated"}},
@@ -59,6 +59,8 @@ type Clusters struct {
 	hashes []string
 	// costTables has the name of each scenario's cost table.
 	costTables []string
+	// ownMetrics has the metrics of each scenario's own measures.
+	ownMetrics [][]string
 	// scheduling is by the name of the scenario.
 	scheduling map[string]scenarios.Scheduling
 	// twins has the imported cluster of every scenario, by name, or is empty.
@@ -252,7 +254,7 @@ func (s *Clusters) header() comparison.Header {
 	for i, scenario := range s.scenarios {
 		h.Scenarios = append(h.Scenarios, comparison.Scenario{
 			Name: scenario.Metadata.Name, About: s.about(scenario), Decides: s.decides(scenario), Hash: s.hashes[i], CostTable: s.costTables[i],
-			Level: "whole cluster", Varies: s.varies(scenario),
+			Level: "whole cluster", Varies: s.varies(scenario), Measures: s.ownMetrics[i],
 		})
 	}
 	return h
@@ -439,6 +441,7 @@ func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
 	run := comparison.Run{
 		Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed,
 		Measures: failedChecks(r), Findings: r.Findings(), Notes: r.AllNotes(), Placements: placed.String(),
+		Latency: comparison.LatencyOfReport(r),
 	}
 	for i := range run.Findings {
 		f := &run.Findings[i]

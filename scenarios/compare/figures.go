@@ -173,7 +173,24 @@ func (f *figures) addTo(usual []comparison.Metric) []comparison.Metric {
 	for _, x := range f.all {
 		all = append(all, x.metric)
 	}
+	for i := range all {
+		all[i].Asked = slices.Contains(f.asked, all[i].Name)
+	}
 	return all
+}
+
+// ownMetrics returns the names that a scenario's measures have in the comparison. It must be called before measuredIn adds others.
+func (f *figures) ownMetrics(s *scenarios.Scenario) (names []string) {
+	for i := range s.Spec.Measure {
+		name := verdict.FigureOf(&s.Spec.Measure[i]).String()
+		if j := slices.IndexFunc(f.all, func(x figure) bool { return x.of.String() == name }); j >= 0 {
+			name = f.all[j].metric.Name
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // read gives a run the values that its report has. It drops the note that convergence was not measured, unless the user has named it.

@@ -110,6 +110,7 @@ func (s *sizer) run(ctx context.Context, a *Arrivals, scheduler string, seeds []
 // judge adds a run to the trial of its size.
 func (s *sizer) judge(t *SizeTrial, r *comparison.Run) {
 	t.Seeds++
+	t.runs = append(t.runs, comparison.Run{Scheduler: r.Scheduler, Seed: r.Seed, Measures: r.Measures, Findings: r.Findings})
 	t.notes = append(t.notes, r.Notes...)
 	var waiting []comparison.WaitingPart
 	if r.Jobs != nil {

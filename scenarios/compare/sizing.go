@@ -126,7 +126,9 @@ func poolSizes(s *scenarios.Scenario) (names []string, counts []int, err error) 
 	return names, counts, err
 }
 
-func (s *sizer) setting() string { return "pool." + s.Pool + ".count" }
+func (s *sizer) setting() string { return poolSetting(s.Pool) }
+
+func poolSetting(pool string) string { return "pool." + pool + ".count" }
 
 // search is that of one scheduler.
 type search struct {

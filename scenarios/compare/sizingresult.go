@@ -38,6 +38,7 @@ type Sizing struct {
 	Notes         []reports.Note `json:"notes,omitempty"`
 
 	requirements []requirement
+	metrics      []comparison.Metric
 	method       string
 	// owners has the schedulers with each note, by its message.
 	owners map[string][]string
@@ -77,6 +78,8 @@ type SizeTrial struct {
 	// These are sums over the seeds.
 	growing, lostGPUHours, lostCPUHours float64
 	notes                               []reports.Note
+	// runs have only their values and findings.
+	runs []comparison.Run
 }
 
 func (t *SizeTrial) failFor(reason string, lacksRoom bool) {
@@ -115,6 +118,10 @@ func (s *sizer) header() *Sizing {
 	r := &Sizing{Version: SizingVersion, Trace: t.name, Pool: s.Pool, Today: s.today, Require: s.Require, Seeds: s.given.Header().Seeds}
 	r.PricesAssumed = s.given.assumed("prices", prices.CostLabel) != ""
 	r.requirements, r.owners = s.requirements, map[string][]string{}
+	r.metrics = s.given.Metrics()
+	for i := range s.requirements {
+		r.metrics = append(r.metrics, s.requirements[i].Metric)
+	}
 	r.method = "One exact replay decides for each size."
 	if !t.exact {
 		r.method = fmt.Sprintf("A size must hold with each of %s, and the table has the worst. Seeds vary %s.",
@@ -176,6 +183,26 @@ func (s *Sizing) WriteJSON(w io.Writer) error {
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
 	return e.Encode(s)
+}
+
+// WriteCSV writes the runs as a comparison does. Each size of the pool is a scenario, and the runs of one that does not hold are excluded.
+func (s *Sizing) WriteCSV(w io.Writer) error {
+	table, reasons := comparison.RunTable{Metrics: s.metrics}, map[Cell]string{}
+	for i := range s.Answers {
+		for _, t := range s.Answers[i].Trials {
+			size := comparison.Setting{Name: poolSetting(s.Pool), Value: strconv.Itoa(t.Nodes)}
+			x := comparison.Scenario{Name: s.Trace + " " + size.Name + "=" + size.Value, Vary: []comparison.Setting{size}}
+			table.Scenarios = append(table.Scenarios, x)
+			for _, r := range t.runs {
+				r.Scenario = x.Name
+				if table.Runs = append(table.Runs, r); !t.Holds {
+					reasons[cellOf(&r)] = "size-fails"
+				}
+			}
+		}
+	}
+	table.WhyExcluded = func(r *comparison.Run) string { return reasons[cellOf(r)] }
+	return table.WriteCSV(w)
 }
 
 // Sheet returns the result for people.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -36,6 +37,8 @@ type timeline struct {
 	*workload
 	name, about string
 	notes       []reports.Note
+	// vary has its values of Options.Vary.
+	vary []comparison.Setting
 	// Either load is given, in percent, or speed.
 	load  float64
 	speed float64

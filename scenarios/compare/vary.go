@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
@@ -103,6 +104,10 @@ func variedTimelines(w *workload, o *Options) (all []*timeline, err error) {
 				var suffix string
 				size, suffix = sizePoint(sizes.name, sizes.values[i])
 				t.name += suffix
+				t.vary = append(t.vary, comparison.Setting{Name: sizes.name, Value: sizes.values[i]})
+			}
+			if loads.name != "" {
+				t.vary = append(t.vary, comparison.Setting{Name: loads.name, Value: load})
 			}
 			t.place(size, t.loadPoint(load), alongLoads, len(loads.values) > 1)
 			all = append(all, t)

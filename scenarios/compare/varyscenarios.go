@@ -80,7 +80,7 @@ func (v *variedScenarios) Header() comparison.Header {
 			if v.plan.Numbers != nil {
 				x.Varied, x.Value, x.Label = v.plan.Name, v.plan.Numbers[i], v.plan.Values[i]
 			}
-			x.Name = v.pointName(x.Name, i)
+			x.Name, x.Vary = v.pointName(x.Name, i), []comparison.Setting{{Name: v.plan.Name, Value: v.plan.Values[i]}}
 			h.Scenarios = append(h.Scenarios, x)
 		}
 	}

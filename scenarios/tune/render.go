@@ -122,8 +122,7 @@ func (r *Result) medians() [][]sheet.Cell {
 		schedulers, header = slices.Insert(schedulers, 0, d.Reference), slices.Insert(header, 1, d.Reference)
 	}
 	rows := map[string][][]string{}
-	for i := range d.Metrics {
-		m := &d.Metrics[i]
+	for _, m := range d.Shown(r.Scenario) {
 		v := r.verdict(m.Name)
 		if v == nil {
 			continue

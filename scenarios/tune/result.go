@@ -152,8 +152,7 @@ func (r *Result) objection() string {
 
 // losses names the metrics in which the winner is worse than today's.
 func (r *Result) losses() (all []string) {
-	for i := range r.Confirmation.Metrics {
-		m := &r.Confirmation.Metrics[i]
+	for _, m := range r.Confirmation.Shown(r.Scenario) {
 		if v := r.verdict(m.Name); word(v) == worse {
 			all = append(all, fmt.Sprintf("%s (%s instead of %s)", m.Title, m.Amount(v.MedianA), m.Amount(v.MedianB)))
 		}

@@ -159,6 +159,9 @@ need node pools with autoscaling.
 With --policy, files with manifests are compared instead, such as Kueue's queues with and without borrowing, by the
 waiting time of Jobs, fairness and GPU use. See fauxkube help kueue.
 
+--csv writes a row for each run and metric, with values that are not rounded. --html writes a page with charts, one of
+which overlays the candidates' distributions of scheduling latency. See fauxkube help compare-reference.
+
 With --json, finished runs are kept in FILE.runs until all are done: a comparison that was stopped resumes when the same
 command is given again. --shard with --part splits one over several machines; merge puts the parts together.
 

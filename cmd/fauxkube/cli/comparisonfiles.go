@@ -50,7 +50,7 @@ func comparisonResult(files *resultWriter, s *reports.Summary, d *comparison.Doc
 		f := reports.Finding{Source: reports.SourceRun, Code: codeNothingCompared, Object: s.Command, Message: d.Brief(), Undecided: true}
 		s.Tallies = append(s.Tallies, &reports.Tally{Name: s.Command, Findings: []*reports.Tallied{{Finding: f}}})
 	}
-	return result{sheet: shown, summary: s, json: func(w io.Writer) error {
+	return result{sheet: shown, summary: s, csv: d.WriteCSV, json: func(w io.Writer) error {
 		_, err := w.Write(d.JSON())
 		return err
 	}}

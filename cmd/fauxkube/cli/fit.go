@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/fit"
 )
 
@@ -124,7 +125,11 @@ func fitAndWrite(ctx context.Context, a *app, f *fitFlags, workload string) erro
 			s.Subject, s.Reason = finding.Object, finding.Message
 		}
 	}
-	return cmp.Or(files.write(result{sheet: s, summary: summary, json: answer.WriteJSON}), verdictError(summary))
+	r := result{sheet: s, summary: summary, json: answer.WriteJSON}
+	if sizing, ok := answer.(*compare.Sizing); ok {
+		r.csv = sizing.WriteCSV
+	}
+	return cmp.Or(files.write(r), verdictError(summary))
 }
 
 // check refuses flags that do not go with the question.

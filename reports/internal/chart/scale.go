@@ -76,11 +76,30 @@ func (s Scale) Axis(low, high float64, steps int) Axis {
 	return a
 }
 
+// roundDurations are the ticks of logarithmic axes, in seconds.
+var roundDurations = []float64{1e-5, 1e-4, .001, .01, .1, 1, 10, minute, 10 * minute, hour, 10 * hour, 100 * hour, 1000 * hour}
+
+// AroundDurations returns a logarithmic axis in seconds that includes low and high with a margin, however far apart they are. Both must be
+// above zero.
+func AroundDurations(low, high float64) Axis {
+	a := LogAround(low, high, "")
+	a.Format = Durations.Format
+	for _, at := range roundDurations {
+		if a.From <= at && at <= a.To {
+			a.Ticks = append(a.Ticks, Tick{at, a.Format(at)})
+		}
+	}
+	if len(a.Ticks) < 2 {
+		a.Ticks = nil
+	}
+	return a
+}
+
 // LogDurations returns a logarithmic axis in seconds that includes low and high, and whose ends are ticks. Of more than five ticks, the
 // lowest are left out.
 func LogDurations(low, high float64) Axis {
 	const most = 5
-	values := []float64{1e-5, 1e-4, .001, .01, .1, 1, 10, minute, 10 * minute, hour, 10 * hour, 100 * hour, 1000 * hour}
+	values := roundDurations
 	last, _ := slices.BinarySearch(values[:len(values)-1], max(high, values[1]))
 	first := max(last-most+1, 0)
 	for first+1 < last && values[first+1] <= low {
