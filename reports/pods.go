@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"encoding/csv"
 	"io"
 	"strconv"
@@ -32,35 +33,34 @@ type Pod struct {
 	Startup           *float64 `json:"startupSeconds,omitempty"`
 }
 
-// RunPods is the table of pods of one run. Candidate is empty outside of a comparison.
-type RunPods struct {
-	Scenario, Candidate string
-	Seed                uint64
-	Pods                []Pod
-}
-
-// PodsCSVHeader is the first line of what WritePodsCSV writes.
+// PodsCSVHeader is the first line of the table of pods as CSV.
 const PodsCSVHeader = "scenario,candidate,seed,namespace,pod,kind,workload,step,node,created,bound,running,ready,ended,gone," +
-	"scheduling_latency,startup"
+	"scheduling_latency,startup\n"
 
 // WritePodsCSV writes a row for each pod of some runs.
-func WritePodsCSV(w io.Writer, runs []RunPods) error {
-	out := csv.NewWriter(w)
-	_ = out.Write(strings.Split(PodsCSVHeader, ",")) // Error returns any failure at the end.
+func WritePodsCSV(w io.Writer, runs []*Report) error {
+	_, err := io.WriteString(w, PodsCSVHeader)
 	for _, r := range runs {
-		for i := range r.Pods {
-			p := &r.Pods[i]
-			row := []string{r.Scenario, r.Candidate, strconv.FormatUint(r.Seed, 10), p.Namespace, p.Name, p.Workload.Kind, p.Workload.Name, p.Step, p.Node}
-			for j := range row {
-				row[j] = layout.TextCell(row[j])
-			}
-			for _, seconds := range []*float64{&p.Created, p.Bound, p.Running, p.Ready, p.Ended, p.Gone, p.SchedulingLatency, p.Startup} {
-				if row = append(row, ""); seconds != nil {
-					row[len(row)-1] = strconv.FormatFloat(*seconds, 'f', -1, 64)
-				}
-			}
-			_ = out.Write(row)
+		err = cmp.Or(err, WritePodRows(w, r.Scenario.Name, "", r.Seed, r.Pods))
+	}
+	return err
+}
+
+// WritePodRows writes the rows of one run. candidate is empty outside of a comparison.
+func WritePodRows(w io.Writer, scenario, candidate string, seed uint64, pods []Pod) error {
+	out := csv.NewWriter(w)
+	for i := range pods {
+		p := &pods[i]
+		row := []string{scenario, candidate, strconv.FormatUint(seed, 10), p.Namespace, p.Name, p.Workload.Kind, p.Workload.Name, p.Step, p.Node}
+		for j := range row {
+			row[j] = layout.TextCell(row[j])
 		}
+		for _, seconds := range []*float64{&p.Created, p.Bound, p.Running, p.Ready, p.Ended, p.Gone, p.SchedulingLatency, p.Startup} {
+			if row = append(row, ""); seconds != nil {
+				row[len(row)-1] = strconv.FormatFloat(*seconds, 'f', 9, 64)
+			}
+		}
+		_ = out.Write(row) // Error returns any failure at the end.
 	}
 	out.Flush()
 	return out.Error()

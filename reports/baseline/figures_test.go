@@ -28,6 +28,8 @@ var notFigures = map[string]string{
 	".Trials.BrokenAt":         "it locates a finding",
 	".Controllers.RefusedWith": "they are status codes; the number of refused requests is a figure",
 	".NoteValues.Place":        "it locates a note in the files, and is no result of the run",
+	".Pods":                    "it is the table from which latencies are computed, and only a run that is asked for it has it",
+	".Measures.Slowest":        "they explain a finding",
 	".Causes":                  "they explain a finding, and only pages have them",
 	".Timeline.Reading":        "it puts a finding into words",
 	".Expectations.Reading":    "it puts a finding, or a figure of another table, into words",

@@ -167,6 +167,8 @@ type Run struct {
 	Jobs *Jobs `json:"jobs,omitempty"`
 	// Latency is nil if the run has no pods, or does not know how long they waited, and in older documents.
 	Latency *SchedulingLatency `json:"scheduling_latency,omitempty"`
+	// Pods is the table of pods, if the run was asked for it. No document keeps it.
+	Pods []reports.Pod `json:"-"`
 	// Split says where the time went, if a time decides.
 	Split *reports.Split `json:"split,omitempty"`
 	// Settings has the scheduler's configuration by paths, such as clientConnection.qps. Only the run with the first seed has it.

@@ -231,7 +231,7 @@ func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, cand
 	if err != nil {
 		return comparison.Run{}, nil, err
 	}
-	e, err := candidate.start(s, scenarios.Options{Seed: c.Seed, SecondRun: c.Seed == a.options.Seeds[0]}, nil)
+	e, err := candidate.start(s, scenarios.Options{Seed: c.Seed, SecondRun: c.Seed == a.options.Seeds[0], Pods: a.options.KeepPods}, nil)
 	if err != nil {
 		return comparison.Run{}, nil, err
 	}
@@ -253,7 +253,7 @@ func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, cand
 	slices.SortStableFunc(never, func(a, b *jobs.Job) int { return cmp.Compare(a.Name, b.Name) }) // All seeds name the same one.
 	notes := append(report.AllNotes(), neverFitNotes(table, "beside its own pods, the cluster", never)...)
 	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.Findings(), Notes: notes}
-	run.Latency = comparison.LatencyOfReport(report)
+	run.Latency, run.Pods = comparison.LatencyOfReport(report), report.Pods
 	a.options.addComputation(&run, candidate, report)
 	return run, result, nil
 }

@@ -441,7 +441,7 @@ func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
 	run := comparison.Run{
 		Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed,
 		Measures: failedChecks(r), Findings: r.Findings(), Notes: r.AllNotes(), Placements: placed.String(),
-		Latency: comparison.LatencyOfReport(r),
+		Latency: comparison.LatencyOfReport(r), Pods: r.Pods,
 	}
 	for i := range run.Findings {
 		f := &run.Findings[i]

@@ -51,6 +51,8 @@ type Options struct {
 	NodeRepair *time.Duration
 	// WholeCluster feeds a trace's pods to a whole simulated cluster.
 	WholeCluster bool
+	// KeepPods makes the runs of whole clusters have their table of pods, for RunOptions.PodsCSV.
+	KeepPods bool
 	// Nodes is the size of a cluster that is made up.
 	Nodes int
 	// Today is the scheduler that the cluster has, as in Schedulers. It is added to those. On imported clusters, it is assumed to be

@@ -35,6 +35,8 @@ type RunOptions struct {
 	ThreadClock func() time.Duration
 	// JobsCSV, if not nil, gets a row for each job of each run, after Save. Resumed and merged runs are repeated for it.
 	JobsCSV io.Writer
+	// PodsCSV is the same for the table of pods. The subject needs Options.KeepPods.
+	PodsCSV io.Writer
 
 	// Begin is called before the first run, and Ended after each run that was not resumed.
 	Begin func(Start)
@@ -57,11 +59,13 @@ const CodeRunError reports.Code = "run-error"
 // Run runs a comparison. An error of a run, such as a *batch.Bug, and the end of ctx stop it. It then returns the error together with
 // a partial document, in which the error is a finding of its run. The document is nil if the journal or the parts cannot be used.
 func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, error) {
-	spool, err := openJobSpool(&o)
-	if err != nil {
+	jobRows, jobsErr := openSpool(jobsCSV, o.JobsCSV)
+	defer jobRows.discard()
+	podRows, podsErr := openSpool(podsCSV, o.PodsCSV)
+	defer podRows.discard()
+	if err := cmp.Or(jobsErr, podsErr); err != nil {
 		return nil, err
 	}
-	defer spool.discard()
 	header := s.Header()
 	header.Binary = o.Split.Build()
 	cells := Cells(header)
@@ -82,11 +86,12 @@ func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, er
 	var runs []comparison.Run
 	do := func(ctx context.Context, c Cell) (comparison.Run, error) {
 		r, err := o.runCell(ctx, s, c)
-		spool.add(c, r.Jobs)
-		r.Jobs = r.Jobs.Summarised(c.Seed == header.Seeds[0])
+		jobRows.add(c, &r)
+		podRows.add(c, &r)
+		r.Jobs, r.Pods = r.Jobs.Summarised(c.Seed == header.Seeds[0]), nil
 		return r, err
 	}
-	_, err = batch.Run(ctx, b, jobs, do, func(i int, r comparison.Run, err error) error {
+	_, err := batch.Run(ctx, b, jobs, do, func(i int, r comparison.Run, err error) error {
 		if err != nil && ctx.Err() != nil && !errors.As(err, new(*batch.Bug)) {
 			return nil
 		}
@@ -107,9 +112,11 @@ func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, er
 	if o.Save != nil {
 		err = errors.Join(err, o.Save(d, err))
 	}
-	if err == nil && spool != nil {
-		if err := spool.write(ctx, o.JobsCSV, d.Runs(), do); err != nil {
-			return d, fmt.Errorf("the CSV of jobs: %w", err)
+	for _, rows := range []*spool{jobRows, podRows} {
+		if err == nil && rows != nil {
+			if err := rows.flush(ctx, d.Runs(), do); err != nil {
+				return d, fmt.Errorf("the CSV of %s: %w", rows.of, err)
+			}
 		}
 	}
 	if err != nil || !journalComplete {

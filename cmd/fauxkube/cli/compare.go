@@ -58,6 +58,7 @@ func (a *app) compareCommand() *cobra.Command {
 					f.given = append(f.given, name)
 				}
 			}
+			f.options.KeepPods = wantsPods(c)
 			return runComparison(c.Context(), a, f, args)
 		},
 	}
@@ -98,6 +99,7 @@ func (a *app) compareCommand() *cobra.Command {
 	f.programs.addFlag(c)
 	f.installed.addFlag(c)
 	flags.String("jobs-csv", "", "write a row for each job, candidate and seed to `FILE` as CSV")
+	flags.String(podsCSVFlag, "", podsCSVUsage)
 	addShard(flags, &f.jobs, &f.shard)
 	c.MarkFlagsMutuallyExclusive("seed", "seeds")
 	c.MarkFlagsMutuallyExclusive("autoscaler", "scheduler")
@@ -297,7 +299,7 @@ func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Sub
 		failure = errors.Join(ended, outputs.save(r))
 		return failure
 	}
-	d, err := runWithJobsCSV(ctx, a, subject, o)
+	d, err := runWithRows(ctx, a, subject, o)
 	if d == nil {
 		return outputs.abort(a.newSummary(), err)
 	}

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 
@@ -65,29 +66,38 @@ func excuseCandidates(s *reports.Summary) {
 	}
 }
 
-var errJobsCSVInShards = errors.New("--jobs-csv does not work across shards, which keep no row for each job: give each machine its own --seeds instead")
+// rowFlags name the files with many rows for each run.
+var rowFlags = []string{"jobs-csv", podsCSVFlag}
 
-// runWithJobsCSV runs a comparison, and writes the file of --jobs-csv if all runs are done.
-func runWithJobsCSV(ctx context.Context, a *app, subject compare.Subject, o compare.RunOptions) (*comparison.Document, error) {
-	path := flagValue(a.command, "jobs-csv")
-	if path == "" {
-		return compare.Run(ctx, subject, o)
+func errRowsInShards(flag string) error {
+	return fmt.Errorf("--%s does not work across shards, which keep no such rows: give each machine its own --seeds instead", flag)
+}
+
+// runWithRows runs a comparison, and writes the files of rowFlags if all runs are done.
+func runWithRows(ctx context.Context, a *app, subject compare.Subject, o compare.RunOptions) (*comparison.Document, error) {
+	var files []*output
+	for i, to := range []*io.Writer{&o.JobsCSV, &o.PodsCSV} {
+		path := flagValue(a.command, rowFlags[i])
+		if path == "" {
+			continue
+		}
+		if o.Shard.Of > 0 || o.Split != nil {
+			return nil, errRowsInShards(rowFlags[i])
+		}
+		file, err := a.create("--"+rowFlags[i], path)
+		if err != nil {
+			return nil, err
+		}
+		defer file.discard()
+		*to, files = file, append(files, file)
 	}
-	if o.Shard.Of > 0 || o.Split != nil {
-		return nil, errJobsCSVInShards
-	}
-	file, err := a.create("--jobs-csv", path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.discard()
-	o.JobsCSV = file
 	d, err := compare.Run(ctx, subject, o)
-	switch {
-	case err == nil:
-		err = file.commit()
-	case ctx.Err() != nil:
-		err = errInterrupted
+	for _, file := range files {
+		if err == nil {
+			err = file.commit()
+		} else if ctx.Err() != nil {
+			err = errInterrupted
+		}
 	}
 	return d, err
 }

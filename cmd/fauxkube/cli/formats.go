@@ -19,6 +19,8 @@ type result struct {
 	summary *reports.Summary
 	// json, junit and csv are the command's own formats. Without them, the first two have the summary, and CSV the sheet.
 	json, junit, csv func(io.Writer) error
+	// runs are those whose pods --pods-csv writes.
+	runs []*reports.Report
 }
 
 // endedBy records in the summary and the sheet the error, if any, that has ended the command. A failure stays one, and any other result is
@@ -53,6 +55,24 @@ var resultFormats = []resultFormat{
 	{"csv", "write the result as CSV to `FILE`, a value in each row", func(r result) func(io.Writer) error { return ownOr(r.csv, r.sheet.WriteCSV) }},
 	{"sarif", "write findings and warnings with their files and lines to `FILE`, as SARIF 2.1.0", sarifOf},
 }
+
+const (
+	podsCSVFlag  = "pods-csv"
+	podsCSVUsage = "write a row for each pod of each run to `FILE` as CSV, with the times of its life; see help figures"
+)
+
+// podsFormat is a result of the commands that call addPodsCSV. A comparison writes that file itself.
+var podsFormat = resultFormat{podsCSVFlag, podsCSVUsage, func(r result) func(io.Writer) error {
+	return func(w io.Writer) error { return reports.WritePodsCSV(w, r.runs) }
+}}
+
+// addPodsCSV adds the flag to a command that has --journal. A journal keeps no pods.
+func addPodsCSV(c *cobra.Command) {
+	c.Flags().String(podsCSVFlag, "", podsCSVUsage)
+	c.MarkFlagsMutuallyExclusive("journal", podsCSVFlag)
+}
+
+func wantsPods(c *cobra.Command) bool { return flagValue(c, podsCSVFlag) != "" }
 
 func sarifOf(r result) func(io.Writer) error {
 	return func(w io.Writer) error { return annotations.Of(r.summary).WriteSARIF(w) }
@@ -96,14 +116,15 @@ func isVerbose(c *cobra.Command) bool { return flagValue(c, "verbose") == "true"
 
 // resultWriter writes a result to the terminal and to the files that the flags name.
 type resultWriter struct {
-	app   *app
-	files map[string]*output
+	app     *app
+	formats []resultFormat
+	files   map[string]*output
 }
 
 // openResult opens the files before anything runs, so that a mistake shows at once. The caller must defer discard.
-func openResult(a *app) (*resultWriter, error) {
-	w := &resultWriter{a, map[string]*output{}}
-	for _, f := range resultFormats {
+func openResult(a *app, further ...resultFormat) (*resultWriter, error) {
+	w := &resultWriter{a, slices.Concat(resultFormats, further), map[string]*output{}}
+	for _, f := range w.formats {
 		file, err := a.create("--"+f.flag, flagValue(a.command, f.flag))
 		if err != nil {
 			w.discard()
@@ -118,7 +139,7 @@ func openResult(a *app) (*resultWriter, error) {
 func (w *resultWriter) wantsPage() bool { return w.files["html"] != nil }
 
 func (w *resultWriter) discard() {
-	for _, f := range resultFormats {
+	for _, f := range w.formats {
 		w.files[f.flag].discard()
 	}
 }
@@ -143,7 +164,7 @@ func noteHarms(r result) {
 }
 
 func (w *resultWriter) fill(r result) (err error) {
-	for _, f := range resultFormats {
+	for _, f := range w.formats {
 		file := w.files[f.flag]
 		if isRefusal(r.summary) && file.file().ReplacesUnknown() {
 			continue // The command has not read all its input, and this may be a part of it.

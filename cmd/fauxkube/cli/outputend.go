@@ -26,7 +26,7 @@ func (a *app) endOutputs(c *cobra.Command, err error, interrupted bool) error {
 // writeErrorToResults writes an error to the result files that the command has not written. It leaves --json alone, as abort does.
 func (a *app) writeErrorToResults(c *cobra.Command, err error) {
 	a.command = c
-	w := &resultWriter{app: a, files: map[string]*output{}}
+	w := &resultWriter{app: a, formats: resultFormats, files: map[string]*output{}}
 	defer w.discard()
 	for _, o := range a.outputs.Unwritten() {
 		name := strings.TrimPrefix(o.Flag, "--")

@@ -28,6 +28,7 @@ type outputFlag struct {
 var sharedOutputFlags = []outputFlag{
 	{name: "part", writes: outfile.Part},
 	{name: "journal", writes: outfile.Journal, stays: true},
+	{name: podsCSVFlag, writes: outfile.Result},
 	{name: "cpuprofile", writes: outfile.Result},
 	{name: "memprofile", writes: outfile.Result},
 	{name: "workprofile", writes: outfile.Result},

@@ -37,7 +37,7 @@ func saveRuns(files *resultWriter, s *sheet.Sheet, summary *reports.Summary, run
 	}
 	runs = withNotes(runs, summary.Notes)
 	return files.save(result{
-		sheet: s, summary: summary,
+		sheet: s, summary: summary, runs: runs,
 		json:  func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs, summary.Build))); return err },
 		junit: func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) },
 		csv:   func(w io.Writer) error { return reports.WriteCSV(w, runs) },

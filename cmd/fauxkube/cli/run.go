@@ -44,6 +44,7 @@ type runFlags struct {
 	stubs   string
 	from    fromFlag
 	splits  bool
+	pods    bool
 
 	noExperiments bool
 }
@@ -91,7 +92,7 @@ Fauxkube; 130 interrupted.`,
   fauxkube run my-scenario.yaml --seed 7 --json report.json --trace run.trace`,
 		ValidArgsFunction: completeOneScenario,
 		RunE: func(c *cobra.Command, args []string) error {
-			if f.splits = a.showsSplits(c); len(f.vary) > 0 {
+			if f.splits, f.pods = a.showsSplits(c), wantsPods(c); len(f.vary) > 0 {
 				return a.sweep(c.Context(), f, args)
 			}
 			return a.run(c.Context(), f, args)
@@ -106,6 +107,7 @@ Fauxkube; 130 interrupted.`,
 	c.MarkFlagsMutuallyExclusive("vary", "stubs")
 	c.MarkFlagsMutuallyExclusive("vary", "record", "replay")
 	c.MarkFlagsMutuallyExclusive("journal", "record", "replay")
+	addPodsCSV(c)
 	return c
 }
 
@@ -165,7 +167,7 @@ func (f *runFlags) addManifests(flags *pflag.FlagSet) {
 // run is the verb: find, prepare, run, render. The files are written whatever happens: an old one, or none, could be taken
 // for a success.
 func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
-	files, err := openResult(a)
+	files, err := openResult(a, podsFormat)
 	if err != nil {
 		return err
 	}
@@ -305,7 +307,7 @@ func (f *runFlags) jobs(sources []source) ([]job, error) {
 		for _, seed := range seedsOf(s, f.seeds) {
 			jobs = append(jobs, newJob(s, scenarios.Options{
 				Seed: seed, Mode: sim.Mode(f.mode), Duration: time.Duration(f.duration), SkipUnknownKinds: f.skipUnknownKinds,
-				Explain: f.explain, Restore: restore, Replay: f.replay, Splits: f.splits,
+				Explain: f.explain, Restore: restore, Replay: f.replay, Splits: f.splits, Pods: f.pods,
 			}, flags...))
 		}
 	}

@@ -35,8 +35,8 @@ func checkShardable(c *cobra.Command) error {
 	switch {
 	case flags.Changed("fail-fast"):
 		return errors.New("--fail-fast does not work across shards: a shard is merged only if it has done all its runs")
-	case flags.Changed("jobs-csv"):
-		return errJobsCSVInShards
+	case slices.ContainsFunc(rowFlags, flags.Changed):
+		return errRowsInShards(rowFlags[slices.IndexFunc(rowFlags, flags.Changed)])
 	case slices.ContainsFunc(ofOneRun, flags.Changed):
 		return fmt.Errorf("--%s record one run, which cannot be split into shards", strings.Join(ofOneRun, " and --"))
 	case flags.Changed("record") || flags.Changed("replay"):

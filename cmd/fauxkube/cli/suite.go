@@ -49,7 +49,8 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 	for _, source := range sources {
 		g := &suiteGroup{source: source}
 		for _, seed := range seedsOf(source, f.seeds) {
-			s.jobs = append(s.jobs, newJob(source, scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits}))
+			o := scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits, Pods: f.pods}
+			s.jobs = append(s.jobs, newJob(source, o))
 			if f.batch.shard.Has(uint64(len(s.jobs))) {
 				g.jobs = append(g.jobs, len(s.jobs)-1)
 			}

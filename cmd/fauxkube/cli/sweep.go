@@ -31,7 +31,7 @@ type sweepRuns struct {
 
 // sweep is run with --vary.
 func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
-	files, err := openResult(a)
+	files, err := openResult(a, podsFormat)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,8 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 	d := sweep.New(s.plan, s.seeds, runs, append(a.seedWarning(f.seeds), notes...))
 	summary := a.newSummary()
 	summary.Notes, summary.Tallies = d.Notes, d.Subjects()
-	r := result{sheet: drawnIfWanted(files, d), summary: summary, json: d.WriteJSON, csv: func(w io.Writer) error { return s.writeCSV(w, runs) }}
+	r := result{sheet: drawnIfWanted(files, d), summary: summary, json: d.WriteJSON, runs: s.named(runs)}
+	r.csv = func(w io.Writer) error { return reports.WriteCSV(w, r.runs) }
 	if err := errors.Join(err, f.batch.saved(files.write(r))); err != nil {
 		return err
 	}
@@ -198,9 +199,8 @@ func executeSweep(ctx context.Context, a *app, f *runFlags, s *sweepRuns) (runs 
 	return slices.Collect(slices.Chunk(ended, len(s.seeds))), notes, errors.Join(append(broken, err)...)
 }
 
-// writeCSV writes all values of all runs. The column scenario has the value of the sweep too.
-func (s *sweepRuns) writeCSV(w io.Writer, runs [][]*reports.Report) error {
-	var all []*reports.Report
+// named returns the runs for files of CSV. The name of their scenario has the value of the sweep too.
+func (s *sweepRuns) named(runs [][]*reports.Report) (all []*reports.Report) {
 	for i, ofValue := range runs {
 		for _, r := range ofValue {
 			named := *r
@@ -208,5 +208,5 @@ func (s *sweepRuns) writeCSV(w io.Writer, runs [][]*reports.Report) error {
 			all = append(all, &named)
 		}
 	}
-	return reports.WriteCSV(w, all)
+	return all
 }

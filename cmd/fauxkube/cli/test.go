@@ -27,6 +27,7 @@ type testFlags struct {
 	timeout  duration
 	failFast bool
 	splits   bool
+	pods     bool
 	// baseline is a file with the reports of earlier runs.
 	baseline  string
 	threshold share
@@ -62,7 +63,7 @@ Fauxkube; 130 interrupted.`,
   fauxkube test scenarios/... --seeds 1-10 --baseline main.json`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(c *cobra.Command, args []string) error {
-			f.splits = a.showsSplits(c)
+			f.splits, f.pods = a.showsSplits(c), wantsPods(c)
 			return a.test(c.Context(), f, args)
 		},
 	}
@@ -79,6 +80,7 @@ Fauxkube; 130 interrupted.`,
 	f.addAccepted(flags)
 	a.addSecondRuns(flags)
 	addNoExperiments(flags, &f.noExperiments)
+	addPodsCSV(c)
 	completeChoices(c, "mode", sim.Benchmark.String(), sim.Hunt.String())
 	return c
 }
@@ -88,7 +90,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	if a.split.Sharding() {
 		return a.testShard(ctx, f, args)
 	}
-	files, err := openResult(a)
+	files, err := openResult(a, podsFormat)
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func flagPurposes() []flagPurpose {
 		{"Server", "port speed webhook-host serve:kubeconfig clock:kubeconfig"},
 		{"What to show", `all all-namespaces bodies component controller-output explain field-selector from ignore-not-found label-columns no-headers
 			inevitable object order selector show-events show-labels show-managed-fields sort-by stories to view why`},
-		{"Output", "format jobs-csv openmetrics out output patches perfetto report-dir scenario stubs trace " +
+		{"Output", "format jobs-csv openmetrics out output patches perfetto pods-csv report-dir scenario stubs trace " +
 			strings.Join(resultFlagNames(), " ")},
 		{"Long runs and shards", "fail-fast fresh jobs journal part shard timeout"},
 		{"Shards on a real cluster", strings.Join(kubeFlagNames, " ")},

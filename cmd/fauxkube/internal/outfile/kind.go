@@ -200,6 +200,7 @@ var marks = sync.OnceValue(func() []mark {
 		begins(Result, `<!doctype html>\n(<.*\n){4}<meta http-equiv="Content-Security-Policy" content="default-src 'none'`),
 		begins(Result, `\{\s*"\$schema":\s*"[^"]*/sarif-schema-2\.1\.0\.json"`),
 		begins(Result, `scenario,seed,table,name,labels,`, `scenario,candidate,seed,metric,at,`, `section,row,column,value\n`),
+		begins(Result, `scenario,candidate,seed,namespace,pod,`),
 		begins(Result, `FKTRACE`, `# .*\n# seed \d+, mode `, `# TYPE .*\n\S+\{cluster="`, `# EOF\n`),
 		begins(Import, `\{\s*"apiVersion":\s*"fauxkube\.dev/\w+",\s*"kind":\s*"ClusterDump"`),
 		begins(Snapshot, `fauxkube-etcd-`),
