@@ -1,8 +1,9 @@
 package reports
 
 // Definitions is the edition of the figures' definitions in the reports of this build. In edition 0, figures include the boot and lack
-// the heartbeats that were left out, and availability is what the API says.
-const Definitions = 1
+// the heartbeats that were left out, and availability is what the API says. In edition 1, pods, jobs and API calls that never got
+// there are left out of latencies and waits, and the next step or the repair of a fault ends the measurement of a convergence.
+const Definitions = 2
 
 // Boot is what was simulated before time 0. The latencies, requests and CPU times of a report don't include it.
 type Boot struct {

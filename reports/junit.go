@@ -105,6 +105,8 @@ func uniqueNames[T any](items []T, nameOf func(T) (name, file string)) []string 
 type Check struct {
 	Suite, Name string
 	Failures    []string
+	// Skipped says why a check without failures has no verdict.
+	Skipped string
 }
 
 // suitesOf returns the test suites for checks.
@@ -113,6 +115,8 @@ func suitesOf(checks []Check) (suites []junitSuite) {
 		test := junit.Testcase{Name: c.Name}
 		if len(c.Failures) > 0 {
 			test.Failure = &junit.Result{Message: layout.OneLine(c.Failures[0]), Data: layout.Printable(strings.Join(c.Failures, "\n"))}
+		} else if c.Skipped != "" {
+			test.Skipped = &junit.Result{Message: layout.OneLine(c.Skipped)}
 		}
 		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.name == c.Suite })
 		if i < 0 {

@@ -34,6 +34,8 @@ type Report struct {
 	Scenario Scenario `json:"scenario"`
 	Seed     uint64   `json:"seed"`
 	Mode     string   `json:"mode"`
+	// Extra says that the seed was not asked for. It was run to tell a change since a baseline from chance.
+	Extra bool `json:"extra,omitempty"`
 	// Partial is the reason why the run ended early or could not start; it is empty for a complete run.
 	Partial string `json:"partial,omitempty"`
 	// PartialProblem has the code for Partial. If the run broke down, its Reason is the function in which that happened.

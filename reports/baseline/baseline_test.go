@@ -85,19 +85,24 @@ func TestRegressions(t *testing.T) {
 			with(slower(5), 3)(r)
 		}), nil},
 		{"milliseconds with one seed", runs(1, nil), runs(1, slower(5)), nil},
-		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), []string{
-			"shop: scheduling p50 is 500 times what it was in the baseline: 2.5 s, was 5 ms (1 seed), since step “rollout”",
-			"shop: scheduling p99 is 500 times what it was in the baseline: 5 s, was 10 ms (1 seed), since step “rollout”",
+		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), nil},
+		{"milliseconds with one seed in the baseline", runs(1, nil), runs(8, slower(5)), []string{
+			"shop: scheduling p50 is 500 % worse than in the baseline: 30 ms, was 5 ms (8 seeds, from 400 % to 600 %), " +
+				"since step “rollout”",
+			"shop: scheduling p99 is 450 % worse than in the baseline: 55 ms, was 10 ms (8 seeds, from 400 % to 500 %), " +
+				"since step “rollout”",
 		}},
-		{"a client", runs(1, nil), runs(1, func(r *reports.Report) {
+		{"a client", runs(8, nil), runs(8, func(r *reports.Report) {
 			r.Requests[0].Count, r.Requests[0].Client = 1300, "kubelet/v1.36.2"
 			r.StepTotals.Totals[1].Count = reports.Numbers{500, 800}
 		}), []string{
-			"shop: API requests of kubelet is 30 % worse than in the baseline: 1300 requests, was 1000 requests (1 seed), " +
+			"shop: API requests of kubelet is 30 % worse than in the baseline: 1300 requests, was 1000 requests (8 seeds), " +
 				"since step “boot”",
 		}},
-		{"a client in a longer run", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[0].Count, r.SimulatedSeconds = 1300, 130 }), nil},
-		{"a client with few requests", runs(1, nil), runs(1, func(r *reports.Report) { r.Requests[1].Count = 10 }), nil},
+		{"a client in a longer run", runs(8, nil), runs(8, func(r *reports.Report) {
+			r.Requests[0].Count, r.SimulatedSeconds = 1300, 130
+		}), nil},
+		{"a client with few requests", runs(8, nil), runs(8, func(r *reports.Report) { r.Requests[1].Count = 10 }), nil},
 		{"a roll-out that never ends", runs(8, nil), runs(8, func(r *reports.Report) { r.Timeline[0].Convergence = nil }), []string{
 			`shop: convergence after “rollout” is worse than in the baseline: never, was 20.4 s (8 seeds), since step “rollout”`,
 		}},
@@ -120,8 +125,8 @@ func TestRegressions(t *testing.T) {
 		{"a success rate", runs(8, bounded("at least 0.9", .999)), runs(8, bounded("at least 0.9", .91)), []string{
 			"shop: throughput is worse than in the baseline: 0.91, was 0.999 (8 seeds)",
 		}},
-		{"a success rate that was 1, with one seed", runs(1, bounded("at least 0.9", 1)), runs(1, bounded("at least 0.9", .95)), []string{
-			"shop: throughput is worse than in the baseline: 0.95, was 1 (1 seed)",
+		{"a success rate that was 1 with one seed", runs(1, bounded("at least 0.9", 1)), runs(8, bounded("at least 0.9", .95)), []string{
+			"shop: throughput is worse than in the baseline: 0.95, was 1 (8 seeds)",
 		}},
 		{"a success rate with some seeds", runs(8, bounded("at least 0.9", .999)), runs(8, func(r *reports.Report) {
 			bounded("at least 0.9", .999)(r)

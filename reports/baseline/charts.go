@@ -57,7 +57,9 @@ func (c changeIn) family() familyKey {
 
 // families returns those with a clear change, and then the main ones.
 func (r *Result) families() (all []family) {
-	changed := r.collect(func(s *Scenario) []*Change { return slices.Concat(s.worse(), s.unjudged(), s.excused(), s.clear()) }, drawnFirst)
+	changed := r.collect(func(s *Scenario) []*Change {
+		return slices.Concat(s.worse(), s.suspects(), s.unjudged(), s.excused(), s.clear())
+	}, drawnFirst)
 	others := r.collect(func(s *Scenario) []*Change { return slices.Concat(s.small(), s.unchanged) }, largestFirst)
 	isMain := func(c changeIn) bool { return c.main && (c.Before != 0 || c.After != 0) }
 	index := map[familyKey]int{}

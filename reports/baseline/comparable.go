@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,37 +11,47 @@ import (
 
 const codeRedefined reports.Code = "figures-redefined"
 
-// definedIn marks metrics whose definition has last changed in an edition; see reports.Definitions.
+// definedIn marks metrics whose definition has changed in an edition; see reports.Definitions.
 func definedIn(edition int, groups ...[]Metric) []Metric {
 	all := slices.Concat(groups...)
 	for i := range all {
-		all[i].edition = edition
+		all[i].editions = append(slices.Clip(all[i].editions), edition)
 	}
 	return all
 }
 
-// redefines reports whether a metric means something else in each of the two runs.
-func (p pair) redefines(m Metric) bool {
-	return (p.before.Definitions < m.edition) != (p.after.Definitions < m.edition)
+// ofEdition2 matches the IDs of the catalogue whose definition has changed in edition 2, with any labels or percentile.
+var ofEdition2 = regexp.MustCompile(`^(convergence_seconds|create_to_schedule|schedule_to_(run|watch)|run_to_watch|pod_startup|` +
+	`pod-startup-latency|api-call-latency|pending_seconds_|(worst_queue_)?waiting_seconds|makespan_seconds)`)
+
+// editionsOf returns the editions after the first in which the definition of a metric of the catalogue has changed.
+func editionsOf(id string) []int {
+	if ofEdition2.MatchString(id) {
+		return []int{2}
+	}
+	return nil
 }
 
+// redefined reports whether the metric means something else in each of two editions.
+func (m *Metric) redefined(a, b int) bool {
+	return slices.ContainsFunc(m.editions, func(edition int) bool { return (a < edition) != (b < edition) })
+}
+
+// Redefined reports whether the curve's metric means something else in each of two values of reports.Definitions.
+func (c *Curve) Redefined(a, b int) bool { return c.metric.redefined(a, b) }
+
 // noteRedefined names the metrics that were not compared for that reason.
-func (s *Scenario) noteRedefined(pairs []pair) {
+func (s *Scenario) noteRedefined(redefined []Metric) {
 	var names []string
-	for _, p := range pairs {
-		if p.before.Definitions == p.after.Definitions {
-			continue
-		}
-		for _, m := range slices.Concat(Metrics(p.after), Metrics(p.before)) {
-			if p.redefines(m) {
-				name, _, _ := strings.Cut(cmp.Or(m.total, m.Name), "{")
-				name, _, _ = strings.Cut(name, " of ") // one name for all clients or components
-				names = appendNew(names, name)
-			}
-		}
+	for i := range redefined {
+		m := &redefined[i]
+		name, _, _ := strings.Cut(cmp.Or(m.total, m.Name), "{")
+		name, _, _ = strings.Cut(name, " of ") // one name for all clients or components
+		names = appendNew(names, name)
 	}
 	if len(names) > 0 {
-		s.note(reports.Skipped, codeRedefined, "needs a new baseline (--json); not compared, because the baseline's build defined them differently: "+strings.Join(names, ", "))
+		const text = "needs a new baseline (--json); not compared, because the definitions differ between the two builds: "
+		s.note(reports.Skipped, codeRedefined, text+strings.Join(names, ", "))
 	}
 }
 

@@ -41,3 +41,63 @@ func TestRedefinedFiguresAreNamedAndNotCompared(t *testing.T) {
 		t.Error("no regression within one edition")
 	}
 }
+
+func TestFiguresOfEdition2(t *testing.T) {
+	for name, x := range map[string]struct {
+		set       func(r *reports.Report, value float64)
+		redefined bool
+	}{
+		"convergence": {func(r *reports.Report, v float64) { r.Timeline[0].Convergence = &v }, true},
+		"a stage":     {func(r *reports.Report, v float64) { r.Starts = []reports.Stage{{Name: "queue", Mean: 1000 * v}} }, true},
+		"waiting":     {jobFigure("waiting_seconds_mean"), true}, "makespan": {jobFigure("makespan_seconds"), true},
+		"binding": {latency("create_to_schedule"), true}, "running": {latency("schedule_to_run"), true},
+		"watched": {latency("run_to_watch"), true}, "since binding": {latency("schedule_to_watch"), true},
+		"start-up": {latency("pod_startup"), true}, "a measure": {measured("create_to_schedule p90"), true},
+		"pending": {measured("pending_seconds_p99"), true}, "calls": {measured("api-call-latency p99"), true},
+		"objective": {measured("pod-startup-latency p99"), true}, "longest convergence": {measured("convergence_seconds"), true},
+		"a series":       {latency("apiserver_request_sli_duration_seconds"), false},
+		"unavailability": {measured("unavailability_seconds"), false},
+	} {
+		of := func(edition int, value float64) []*reports.Report {
+			return runs(8, func(r *reports.Report) {
+				r.Definitions, r.Timeline[0].Started = edition, new(0.0)
+				x.set(r, value)
+			})
+		}
+		r := Compare(of(1, 10), of(2, 30), DefaultThreshold)
+		if r.Regressed() == x.redefined || x.redefined && !strings.Contains(r.headline(), "definitions differ") {
+			t.Errorf("%s: %q", name, r.Lines())
+		}
+		shifts := 0
+		for _, c := range Join([][]*Curve{Curves(of(1, 10)), Curves(of(2, 30))}) {
+			shifts += len(c.Shifts(DefaultThreshold))
+		}
+		if (shifts == 0) != x.redefined {
+			t.Errorf("%s: %d shifts", name, shifts)
+		}
+		if !Compare(of(2, 10), of(2, 30), DefaultThreshold).Regressed() {
+			t.Errorf("%s: no regression within edition 2", name)
+		}
+		if name == "start-up" && Compare(of(0, 10), of(1, 30), DefaultThreshold).Regressed() {
+			t.Error("edition 2 hides that edition 1 has changed the metric too")
+		}
+	}
+}
+
+func latency(name string) func(*reports.Report, float64) {
+	return func(r *reports.Report, v float64) {
+		r.Latencies = []reports.Latency{{Name: name, P50: 1000 * v, P99: 1000 * v}}
+	}
+}
+
+func measured(metric string) func(*reports.Report, float64) {
+	return func(r *reports.Report, v float64) {
+		r.Measures = []reports.Measure{{Metric: metric, Value: &v, Bound: "at most 1m", Verdict: reports.Held}}
+	}
+}
+
+func jobFigure(key string) func(*reports.Report, float64) {
+	return func(r *reports.Report, v float64) {
+		r.Jobs = []reports.ReplayedJobs{{Step: "week", Metrics: map[string]float64{key: v}}}
+	}
+}

@@ -51,6 +51,15 @@ type Scenario struct {
 	candidate, group string
 	// unchanged has the values of Equal. ofFailed are the clear changes in the seeds of which a run failed.
 	unchanged, ofFailed []*Change
+	// tried are Seeds, and the seeds that the baseline lacks and that were compared with its median.
+	tried []uint64
+	// earlier and later are the runs of the two sides.
+	earlier, later []*reports.Report
+	// extra are the seeds that were run for suspects, and suspected are the suspects before that.
+	extra     []uint64
+	suspected []*Change
+	// unsettled says why no more seeds were run for the suspects, although the command can run them.
+	unsettled string
 	// broke describes a run that fails in a way in which it did not in the baseline. It is empty if there is none.
 	broke string
 	// moreWork names the additional work that the input asks for, if there is any.
@@ -75,8 +84,13 @@ type Change struct {
 	Seeds int
 	Some  []uint64
 	// Regression says that the metric is worse, according to the rules in the package's documentation. Clear says that it
-	// has changed by more than the threshold and more than by chance, for better or worse.
+	// has changed by more than the threshold and, as far as the seeds can tell, more than by chance, for better or worse.
 	Regression, Clear bool
+	// Suspect says that the metric would be a Regression, but that there are too few seeds to tell it from chance.
+	Suspect bool
+	// fewSeeds says that there are too few seeds for a verdict. worseSeeds counts those that are worse by more than the threshold.
+	fewSeeds   bool
+	worseSeeds int
 	// doubtful says that the median is worse by more than the threshold, but that too few seeds agree.
 	doubtful bool
 	// successRate says that the distance to 1 was compared. A share of the rate itself would say little.
@@ -149,7 +163,8 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 			continue
 		}
 		result.compareCostTables(earlier.runs[name], later.runs[name])
-		pairs, failed := s.match(earlier.runs[name], later.runs[name])
+		s.earlier, s.later = earlier.runs[name], later.runs[name]
+		pairs, failed := s.match(s.earlier, s.later)
 		s.compareSettings(slices.Concat(pairs, failed))
 		s.compare(pairs, threshold)
 		s.describeFailed(failed, threshold)
@@ -235,9 +250,10 @@ func (r *Result) Change(run *reports.Report, metric string) string {
 func (s *Scenario) compare(pairs []pair, threshold float64) {
 	edited := slices.ContainsFunc(pairs, pair.edited)
 	t := valuesOf(pairs)
+	s.addUnpairedRuns(t)
 	s.moreWork = t.moreWork
 	s.reportMissing(t.lost, edited)
-	s.noteRedefined(pairs)
+	s.noteRedefined(t.redefined)
 	s.noteUnknown(t, s.compareFigures(pairs), pairs)
 	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
 	s.acceptSlowerStages()
@@ -259,7 +275,7 @@ func (s *Scenario) describeFailed(failed []pair, threshold float64) {
 	changes, _, _ := valuesOf(failed).changes(threshold)
 	sorting.Stable(changes, worstFirst)
 	for _, c := range changes {
-		if c.Regression = false; c.Clear {
+		if c.Regression = false; c.Clear && (!c.fewSeeds || !c.isJitter()) {
 			s.ofFailed = append(s.ofFailed, c)
 		}
 	}
@@ -303,7 +319,7 @@ func (s *Scenario) noteChance(pairs []pair) {
 		return
 	}
 	text := "a real controller is not known to repeat, so runs of one seed can differ by chance"
-	if len(pairs) < MinSeeds && slices.ContainsFunc(s.Changes, (*Change).matters) {
+	if len(s.tried) < MinSeeds && slices.ContainsFunc(s.Changes, (*Change).matters) {
 		text += fmt.Sprintf("; it takes %d seeds to tell a change from that", MinSeeds)
 	}
 	s.note(reports.Remark, reports.CodeMayNotRepeat, text)

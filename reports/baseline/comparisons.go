@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -96,7 +98,7 @@ func (c *candidateRuns) find(seed uint64) *comparison.Run {
 // compareCandidate pairs the runs by seed, and compares their findings and metrics.
 func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold float64) {
 	var m matching
-	t := &table{index: map[string]*values{}}
+	t := newTable()
 	for i := range before.runs {
 		if seed := before.runs[i].Seed; after.find(seed) == nil {
 			m.missing = append(m.missing, seed)
@@ -112,14 +114,33 @@ func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold floa
 		s.Seeds = append(s.Seeds, is.Seed)
 		s.compareVersions(versionOf(was.Notes), versionOf(is.Notes))
 		m.addFindings(is.Seed, was.Failures(), is.Failures())
-		t.addRun(is.Seed, before.metrics(was, after.document), after.metrics(is, after.document), noGrowth, 0)
+		t.addCandidates(before, after, was, is)
 	}
 	t.finish()
+	s.tried = slices.Clone(s.Seeds)
+	for _, seed := range m.added {
+		if is := after.find(seed); t.lacksSeeds() && len(is.Failures()) == 0 {
+			against := newTable()
+			for i := range before.runs {
+				against.addCandidates(before, after, &before.runs[i], is)
+			}
+			t.addUnpaired(against)
+			s.tried = append(s.tried, seed)
+		}
+	}
 	s.report(&m)
 	s.reportMissing(t.lost, false)
+	s.noteRedefined(t.redefined)
 	s.noteUnknown(t, nil, nil)
 	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
 	s.rank()
+}
+
+// addCandidates adds the metrics of an earlier and a later run.
+func (t *table) addCandidates(before, after *candidateRuns, was, is *comparison.Run) {
+	earlier, later := before.metrics(was, after.document), after.metrics(is, after.document)
+	earlier, later = t.sameMeaning(earlier, later, before.document.Definitions, after.document.Definitions)
+	t.addRun(is.Seed, earlier, later, noGrowth, 0)
 }
 
 // addFindings records a seed whose run has a finding that the earlier run lacks.
@@ -157,7 +178,11 @@ func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.
 	d := c.document
 	m := Metric{
 		Name: described.Name, title: described.Title, Value: measure.Value, Unit: described.Unit, Better: Better(described.Better),
-		least: math.Pow10(-described.Digits) / 2, steady: c.scenario.Exact, loss: c.document.CountsLostWork(described), score: true,
+		least: math.Pow10(-described.Digits) / 2, exact: c.scenario.Exact, loss: c.document.CountsLostWork(described), score: true,
+		editions: editionsOf(described.Name),
+	}
+	if strings.HasPrefix(described.Name, catalogue.Unavailability) { // Unlike reports of runs, comparisons counted first starts.
+		m.editions = []int{2}
 	}
 	if measure.At != nil {
 		m.Name += fmt.Sprintf(" at %g", *measure.At)

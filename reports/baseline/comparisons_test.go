@@ -105,3 +105,42 @@ func TestPowerOfCandidatesIsComparedOnlyOnRequest(t *testing.T) {
 		}
 	}
 }
+
+// changed returns a comparison with another header, the given name for its metric, and only the first seeds.
+func changed(d *comparison.Document, metric string, seeds uint64, edit func(*comparison.Header)) *comparison.Document {
+	all := slices.DeleteFunc(slices.Clone(d.Runs()), func(r comparison.Run) bool { return r.Seed >= seeds })
+	for i := range all {
+		all[i].Measures[0].Metric = metric
+	}
+	d.Metrics[0].Name, d.Seeds = metric, d.Seeds[:seeds]
+	if edit != nil {
+		edit(&d.Header)
+	}
+	return comparison.New(d.Header, d.Metrics, all)
+}
+
+func TestComparisonsWithFewSeedsOrOtherDefinitions(t *testing.T) {
+	exact := func(h *comparison.Header) { h.Scenarios[0].Exact = true }
+	newer := func(h *comparison.Header) { h.Definitions = 2 }
+	for _, x := range []struct {
+		metric           string
+		earlier, later   uint64
+		editOld, editNew func(*comparison.Header)
+		fails            bool
+		want             string
+	}{
+		{"wait", 2, 2, nil, nil, false, "1 metric may be worse, but 2 seeds cannot tell"},
+		{"wait", 2, 8, nil, nil, true, "waiting time rose"},
+		{"wait", 1, 1, exact, exact, true, "waiting time rose"},
+		{"wait", 8, 8, nil, newer, true, "waiting time rose"},
+		{"unavailability_seconds", 8, 8, nil, newer, false, "definitions differ"},
+		{"pending_seconds_mean", 8, 8, nil, newer, false, "definitions differ"},
+		{"pending_seconds_mean", 8, 8, newer, newer, true, "waiting time rose"},
+	} {
+		before, after := changed(contest(20, 30), x.metric, x.earlier, x.editOld), changed(contest(20, 60), x.metric, x.later, x.editNew)
+		r := CompareCandidates(before, after, DefaultThreshold)
+		if got := r.Sheet().Reason; r.Regressed() != x.fails || !strings.Contains(got, x.want) {
+			t.Errorf("%s, %d and %d seeds: fails is %t, with %q; want %q", x.metric, x.earlier, x.later, r.Regressed(), got, x.want)
+		}
+	}
+}

@@ -44,8 +44,8 @@ type Point struct {
 	Limit   *float64 `json:"-"`
 	Samples []Sample `json:"samples,omitempty"`
 
-	// outdated says that the runs have an earlier definition of the metric.
-	outdated bool
+	// definitions is that of the runs.
+	definitions int
 	// work has that of each seed.
 	work map[uint64]*work
 	// splits has those of the seeds that have one.
@@ -108,7 +108,7 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 				index[m.Name], all = c, append(all, c)
 			}
 			p := c.Points[0]
-			p.outdated, p.work = r.Definitions < m.edition, works
+			p.definitions, p.work = r.Definitions, works
 			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.atLeast}), p.AtLeast || m.atLeast
 			if s := splits[m.Name]; s != nil {
 				p.splits = append(p.splits, seedSplit{r.Seed, s})

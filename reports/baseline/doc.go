@@ -2,7 +2,8 @@
 //
 //	Metrics            what can become worse about a run, as a flat list
 //	Compare            compares scenario by scenario, on the seeds that both sides have
-//	CompareCandidates  does the same for each candidate of two comparisons
+//	Confirm            does so too, and runs more seeds if there are too few for a verdict
+//	CompareCandidates  is Compare for each candidate of two comparisons
 //	Curves             the metrics of several groups of runs, for sweeps and trends; Curve.Shifts finds where one has changed
 //	Result             what changed, what is worse, and what could not be compared; Result.Sheet and Result.Page show it
 //
@@ -23,14 +24,22 @@
 //
 // Success rates are compared by their error rates. A stage of a pod's start may get slower if the whole start gets faster.
 //
-// Fewer than 8 seeds cannot exclude chance. A worsening beyond the threshold still fails, but latencies must have grown by
-// at least a second, except for the mean and the median of a step's requests.
+// # Fewer than 8 seeds
+//
+// A metric that is worse by more than the threshold with each of fewer than 8 seeds is a suspect. Confirm then runs more seeds of the later
+// version, and the suspect is a regression if all 8 are worse. A seed that the baseline lacks is compared with the baseline's median.
+// Compare and Curve.Shifts use such seeds too if the later runs have them. Otherwise a suspect only gets a warning.
+//
+// The baseline cannot be run again, and its few seeds may have been lucky. If the spread of the later seeds explains the difference, the
+// metric stays a suspect (mayBeLuck in seeds.go).
+//
+// # Other rules
 //
 // If the next step begins before the cluster has converged, only a lower bound of that time is known. It is compared if it exceeds
 // the other run's time.
 //
 // False alarms were measured by comparing the library's scenarios with themselves under other seeds: 1 % with 12 or more
-// seeds, 4 % with 8, and half with a single seed if faults choose random victims.
+// seeds, and 4 % with 8.
 //
 // Host time is compared in the same way but never fails the comparison, because it depends on the machine and its load.
 //

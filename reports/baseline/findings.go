@@ -18,6 +18,7 @@ const (
 	codeOutdated        reports.Code = "baseline-outdated"
 	codeNotComparable   reports.Code = "not-comparable"
 	codeNothingCompared reports.Code = "nothing-compared"
+	codeUndecided       reports.Code = "regression-undecided"
 )
 
 // Codes of notes.
@@ -32,6 +33,7 @@ const (
 	codeConvergenceNotCompared reports.Code = "convergence-not-compared"
 	codePossibleRegression     reports.Code = "possible-regression"
 	codeFewSeeds               reports.Code = "few-seeds"
+	codeExtraSeeds             reports.Code = "extra-seeds"
 )
 
 // problem adds a failure other than the regression of a metric. text follows the scenario's name.
@@ -64,7 +66,7 @@ func (r *Result) Tally() *reports.Tally {
 		t.Runs += len(s.Seeds)
 		t.Findings, t.Notes = append(t.Findings, s.findings...), append(t.Notes, s.notes...)
 		for _, c := range s.worse() {
-			f, seeds := finding(codeRegression, s.Name+": "+c.Name, s.Name+": "+c.sentence()), s.Seeds
+			f, seeds := finding(codeRegression, s.Name+": "+c.Name, s.Name+": "+c.sentence()), s.tried
 			if c.Parts != nil {
 				f.Details = []string{c.Parts.String()}
 			}
@@ -79,8 +81,9 @@ func (r *Result) Tally() *reports.Tally {
 			t.Findings = append(t.Findings, &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(seeds))})
 		}
 	}
-	if r.fewSeeds() {
-		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeFewSeeds, Message: fewSeedsText})
+	t.Findings, t.Notes = append(t.Findings, r.unsettled()...), append(t.Notes, r.suspectNotes()...)
+	for _, text := range r.extraSeeds() {
+		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeExtraSeeds, Message: text})
 	}
 	return t
 }

@@ -52,12 +52,13 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs, failed []pair)
 	before, m.twiceBefore = uniqueSeeds(before)
 	after, m.twice = uniqueSeeds(after)
 	for _, r := range before {
-		if find(after, r.Seed) == nil {
+		if find(after, r.Seed) == nil && !r.Extra {
 			m.missing = append(m.missing, r.Seed)
 		}
 	}
 	for _, r := range after {
 		switch b := find(before, r.Seed); {
+		case b == nil && r.Extra:
 		case b == nil:
 			m.added = append(m.added, r.Seed)
 		case b.Mode != r.Mode:

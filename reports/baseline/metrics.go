@@ -48,8 +48,8 @@ type Metric struct {
 	part bool
 	// optional is true if the metric may be absent, for example because it only measures failures.
 	optional bool
-	// steady is true for a time that sums up so many samples that it can be compared with few seeds.
-	steady bool
+	// exact is true if the seed does not change the value, so that one run is enough to judge it.
+	exact bool
 	// atLeast is true if Value is only a lower bound.
 	atLeast bool
 	// unmet is true if Value is the time at which an expectation was given up.
@@ -62,8 +62,8 @@ type Metric struct {
 	declared bool
 	// main is true for the few metrics that sweeps and trends always draw.
 	main bool
-	// edition is the value of reports.Definitions since which the metric has its meaning.
-	edition int
+	// editions are the values of reports.Definitions with which the metric's meaning has changed.
+	editions []int
 }
 
 // shownName returns the name for users.
@@ -98,7 +98,10 @@ func Metrics(r *reports.Report) []Metric {
 // metricOf returns what the catalogue says about a figure.
 func metricOf(f catalogue.Figure) Metric {
 	row := catalogue.Get(f.Metric)
-	return Metric{Name: f.String(), title: f.Title(), Unit: row.ShortUnit(), Better: Better(row.Better), least: row.Least}
+	return Metric{
+		Name: f.String(), title: f.Title(), Unit: row.ShortUnit(), Better: Better(row.Better), least: row.Least,
+		editions: editionsOf(f.Metric),
+	}
 }
 
 // bootStep is the ID of the step in which the cluster starts.
@@ -180,7 +183,7 @@ func starts(r *reports.Report) (all []Metric) {
 			Value: s.Mean / 1000, Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: true, driver: withPods,
 		})
 	}
-	return all
+	return definedIn(2, all)
 }
 
 // podStartup is the latency whose stages isPart matches.
@@ -206,7 +209,7 @@ func latencies(r *reports.Report) (all []Metric) {
 			m.driver = withPods // Pods that are created at once wait for each other, and so do their requests.
 		}
 		title := catalogue.TitleOf(name)
-		m.main = slices.Contains(mainLatencies, name)
+		m.main, m.editions = slices.Contains(mainLatencies, name), editionsOf(l.Name)
 		m.Name, m.title, m.Value, m.median = name+" p50", title+" p50", l.P50/1000, true
 		all = append(all, m)
 		m.Name, m.title, m.Value, m.median = name+" p99", title+" p99", l.P99/1000, false
@@ -278,6 +281,7 @@ func measures(r *reports.Report) (all []Metric) {
 			m.title = strings.TrimPrefix(title, "the ")
 		}
 		m.Name, m.Value, m.total, m.declared = measure.Metric, *measure.Value, isPercentile.ReplaceAllString(measure.Metric, ""), true
+		m.editions = editionsOf(m.Name)
 		if isTime.MatchString(m.Name) {
 			m.Unit, m.least = unitSeconds, max(m.least, minLatency)
 		}

@@ -30,10 +30,11 @@ func (c *Change) severity() sheet.Severity {
 
 // class orders the kinds of change. Simulated CPU time is the last kind of regression, because it usually follows from the others.
 func (c *Change) class() int {
+	worse := c.Regression || c.Suspect
 	return slices.Index([]bool{
-		c.Regression && c.severity() == sheet.Loss,
-		c.Regression && (!c.grows || c.Unit != unitSeconds),
-		c.Regression,
+		worse && c.severity() == sheet.Loss,
+		worse && (!c.grows || c.Unit != unitSeconds),
+		worse,
 		c.status() != "" && c.severity() == sheet.Loss,
 		c.status() != "",
 		c.Clear,
@@ -43,8 +44,13 @@ func (c *Change) class() int {
 
 func worstFirst(a, b *Change) int { return cmp.Or(a.class()-b.class(), largestFirst(a, b)) }
 
-// rank sorts the changes, and mentions the largest that may be chance.
+// rank turns regressions with too few seeds into suspects, sorts the changes, and mentions the largest that may be chance.
 func (s *Scenario) rank() {
+	for _, c := range s.Changes {
+		if c.Regression && c.fewSeeds {
+			c.Regression, c.Suspect = false, true
+		}
+	}
 	sorting.Stable(s.Changes, worstFirst)
 	if text := s.doubt(); text != "" {
 		s.note(reports.Remark, codePossibleRegression, text)
@@ -75,6 +81,9 @@ func (s *Scenario) with(wanted func(*Change) bool) []*Change {
 // worse returns the regressions, the worst first.
 func (s *Scenario) worse() []*Change { return s.with(func(c *Change) bool { return c.Regression }) }
 
+// suspects returns what is worse with too few seeds, the worst first.
+func (s *Scenario) suspects() []*Change { return s.with(func(c *Change) bool { return c.Suspect }) }
+
 // excused returns the clear worsenings that are no regressions.
 func (s *Scenario) excused() []*Change {
 	return s.with(func(c *Change) bool { return c.Clear && c.excuse != "" })
@@ -82,7 +91,7 @@ func (s *Scenario) excused() []*Change {
 
 // clear returns the other changes beyond threshold and chance.
 func (s *Scenario) clear() []*Change {
-	return s.with(func(c *Change) bool { return c.Clear && !c.Regression && c.excuse == "" })
+	return s.with(func(c *Change) bool { return c.Clear && !c.Regression && !c.Suspect && c.excuse == "" })
 }
 
 // small returns the remaining changes, with the values of all seeds.

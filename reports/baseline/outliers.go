@@ -70,11 +70,19 @@ func (c *Change) mayBeWorse() bool { return !c.Clear && (c.Some != nil || c.doub
 // matters reports whether a change is beyond the threshold, whether or not it is chance.
 func (c *Change) matters() bool { return c.Clear || c.mayBeWorse() }
 
+// mostJitter is the share by which random delays move a short time in some seeds of nearly every comparison.
+const mostJitter = 2
+
+// isJitter reports whether a change that is not significant is too common to be worth a warning. It has no part in a verdict.
+func (c *Change) isJitter() bool {
+	return c.Unit == unitSeconds && math.Abs(c.Difference) < minConvergence && c.size() < mostJitter
+}
+
 // doubt describes the largest worsening that is not statistically significant, or returns "".
 func (s *Scenario) doubt() string {
 	var doubtful []*Change
 	for _, c := range s.Changes {
-		if c.mayBeWorse() && c.excuse == "" && (c.Unit != unitSeconds || math.Abs(c.Difference) >= minWithFewSeeds) {
+		if c.mayBeWorse() && c.excuse == "" && !c.isJitter() {
 			doubtful = append(doubtful, c)
 		}
 	}

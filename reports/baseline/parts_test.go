@@ -133,7 +133,7 @@ func TestAProgramHasItsIdleTimeAndItsWork(t *testing.T) {
 			}
 		}
 	}
-	const name, end = "shop: simulated CPU time of kube-controller-manager ", " (1 seed), since step “rollout”"
+	const name, end = "shop: simulated CPU time of kube-controller-manager ", " (8 seeds), since step “rollout”"
 	for work, want := range map[float64][]string{
 		1.5: {name + "without idle work is 50 % worse than in the baseline: 1.5 s, was 1 s" + end},
 		6.5: {
@@ -141,7 +141,7 @@ func TestAProgramHasItsIdleTimeAndItsWork(t *testing.T) {
 			name + "is 50 % worse than in the baseline: 16.5 s, was 11 s" + end,
 		},
 	} {
-		if got := Compare(runs(1, spends(1)), runs(1, spends(work)), DefaultThreshold).Regressions(); !slices.Equal(got, want) {
+		if got := Compare(runs(8, spends(1)), runs(8, spends(work)), DefaultThreshold).Regressions(); !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -22,15 +22,18 @@ func (r *Result) overall() []string {
 	if n := r.count(); n > 0 {
 		return []string{layout.Count(n, "regression")}
 	}
-	seeds, changed, equal, figures := 0, 0, 0, 0
+	if all := r.collect((*Scenario).suspects, worstFirst); len(all) > 0 {
+		return []string{r.suspicion(all), r.describe(all)}
+	}
+	changed, equal, figures := 0, 0, 0
 	for _, s := range r.Scenarios {
-		seeds, changed, equal = seeds+len(s.Seeds), changed+len(s.Changes), equal+len(s.Equal)
+		changed, equal = changed+len(s.Changes), equal+len(s.Equal)
 		figures += len(s.figures)
 	}
-	runs := layout.Count(seeds, "run")
+	runs := layout.Count(r.runs(), "run")
 	switch work := r.moreWork(); {
 	case slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined):
-		return []string{"redefined figures were not compared", "no other is worse in " + runs}
+		return []string{"some figures were not compared, because their definitions differ", "no other is worse in " + runs}
 	case changed == 0 && figures > 0:
 		return []string{
 			"nothing is worse in " + runs,
@@ -38,6 +41,8 @@ func (r *Result) overall() []string {
 		}
 	case changed == 0:
 		return []string{"all simulated metrics of " + runs + " are equal"}
+	case len(r.collect((*Scenario).cleared, largestFirst)) > 0:
+		return []string{fmt.Sprintf("no metric is worse by more than %s with every seed", percent(r.Threshold))}
 	case work != "":
 		return []string{"there is no regression in " + runs, "some metrics grew, because the new input asks for " + work}
 	}
@@ -84,8 +89,8 @@ func (r *Result) broke() bool {
 // remarks are what was not compared, and the cost on the host.
 func (r *Result) remarks() []string {
 	all := r.notes()
-	if r.fewSeeds() {
-		all = append(all, fewSeedsText)
+	for _, n := range r.suspectNotes() {
+		all = append(all, n.Message)
 	}
 	if r.Host != "" {
 		all = append(all, r.Host)
@@ -93,21 +98,12 @@ func (r *Result) remarks() []string {
 	return all
 }
 
-var fewSeedsText = fmt.Sprintf("with fewer than %d seeds, changed scenarios may look worse by chance; use more seeds to be sure", MinSeeds)
-
-// fewSeeds reports whether a regression may be chance.
-func (r *Result) fewSeeds() bool {
-	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool {
-		return len(s.Seeds) < MinSeeds && slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.Regression })
-	})
-}
-
 // shownRegressions is how many of them Lines has.
 const shownRegressions = 10
 
 // Lines are the result in sentences, the most important first.
 func (r *Result) Lines() []string {
-	return slices.Concat(r.OtherCosts, []string{"Baseline: " + r.headline()}, r.shown(), r.remarks())
+	return slices.Concat(r.OtherCosts, []string{"Baseline: " + r.headline()}, r.extraSeeds(), r.shown(), r.remarks())
 }
 
 // shown returns the regressions to print.
@@ -142,5 +138,9 @@ func (r *Result) Checks() []reports.Check {
 	if r == nil {
 		return nil
 	}
-	return []reports.Check{{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}}
+	check := reports.Check{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}
+	for _, n := range r.suspectNotes() {
+		check.Skipped = n.Message
+	}
+	return []reports.Check{check}
 }

@@ -4,9 +4,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-// minSteady is the number of requests from which on their mean and median hardly depend on the seed.
-const minSteady = 100
-
 // traffic returns the losses, retries and latencies of each step that sends requests.
 func traffic(r *reports.Report) (all []Metric) {
 	titles := titlesOf(r)
@@ -24,17 +21,17 @@ func traffic(r *reports.Report) (all []Metric) {
 		if t.Succeeded == 0 {
 			continue
 		}
-		latency := func(statistic string, seconds float64, steady bool) {
+		latency := func(statistic string, seconds float64) {
 			add(statistic+" latency", Metric{
-				Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true, steady: steady,
+				Value: seconds, Unit: unitSeconds, total: "latency of step " + t.Step, least: minLatency, optional: true,
 				main: statistic == "p50" || statistic == "p99", median: statistic == "p50",
 			})
 		}
-		latency("mean", t.Mean, t.Succeeded >= minSteady)
-		latency("p50", t.P50, t.Succeeded >= minSteady)
-		latency("p90", t.P90, false)
-		latency("p99", t.P99, false)
-		latency("p99.9", t.P999, false)
+		latency("mean", t.Mean)
+		latency("p50", t.P50)
+		latency("p90", t.P90)
+		latency("p99", t.P99)
+		latency("p99.9", t.P999)
 	}
 	return all
 }
@@ -88,7 +85,7 @@ func replayedJobs(r *reports.Report) (all []Metric) {
 			if value, measured := j.Metrics[m.key]; measured {
 				all = append(all, Metric{
 					Name: m.name + " of step " + j.Step, title: m.name + " of step " + titles.of(j.Step), Value: value, Unit: unitSeconds, Better: Lower,
-					least: minConvergence, declared: true,
+					least: minConvergence, declared: true, editions: editionsOf(m.key),
 				})
 			}
 		}

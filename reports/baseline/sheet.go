@@ -33,6 +33,8 @@ func (r *Result) sheet() *sheet.Sheet {
 	r.summarize(s)
 	if worst, found := r.worst(); found {
 		s.Harms = []sheet.Harm{worst}
+	} else if all := r.collect((*Scenario).suspects, worstFirst); len(all) > 0 {
+		s.Harms = []sheet.Harm{{Text: r.describe(all), InReason: true}}
 	}
 	for _, scenario := range r.Scenarios {
 		for _, problem := range scenario.Problems {
@@ -47,14 +49,20 @@ func (r *Result) sheet() *sheet.Sheet {
 			s.Findings = append(s.Findings, sheet.Finding{Text: problem})
 		}
 	}
-	if r.Regressed() {
+	if r.count()+len(r.Problems) > 0 {
 		advice := r.advice()
 		if s.Status = sheet.Failed; len(r.Problems) > 0 && !r.broke() {
 			s.Status, advice = sheet.Undecided, "run the same scenarios and seeds as in the baseline"
 		}
 		s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: sheet.Hint, Text: advice})
 	}
-	reports.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, func(n reports.Note) bool { return n.Code == codeWinnerChanged })...)
+	for _, f := range r.unsettled() {
+		if s.Findings = append(s.Findings, sheet.Finding{Text: f.Message}); s.Status == sheet.Held {
+			s.Status = sheet.Undecided
+		}
+	}
+	inHeading := func(n reports.Note) bool { return n.Code == codeWinnerChanged || n.Code == codeExtraSeeds }
+	reports.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, inHeading)...)
 	if r.Host != "" {
 		s.Notes = append(s.Notes, sheet.Note{Code: "host-time", Text: r.Host})
 	}
@@ -70,9 +78,10 @@ func (r *Result) summarize(s *sheet.Sheet) {
 	} else if found {
 		s.Reason = worst.Text
 	}
+	s.Also = append(s.Also, r.extraSeeds()...)
 	switch winner := r.newWinner(); {
 	case winner == "":
-	case r.Regressed():
+	case r.Regressed() || r.hasSuspects():
 		s.Also = append(s.Also, winner)
 	default:
 		s.Lead(winner)
@@ -103,8 +112,9 @@ func (r *Result) AddTo(s *sheet.Sheet) {
 		own.Reason, own.Also, own.Harms = "the suite has "+r.headline(), nil, nil
 	}
 	s.Harms = append(s.Harms, own.Harms...)
-	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
+	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && (own.Status != sheet.Held || r.hasSuspects()) {
 		s.Status, s.Reason, s.Also = own.Status, reason, slices.Concat(own.Also, []string{"apart from that, " + s.Reason}, s.Also)
+		s.HarmFirst = false
 	} else {
 		s.Also = slices.Concat(s.Also, []string{reason}, own.Also)
 	}
@@ -128,7 +138,7 @@ func (r *Result) tabulateFailures(s *sheet.Sheet) {
 	if len(rows) > 0 {
 		s.Findings = slices.DeleteFunc(s.Findings, func(f sheet.Finding) bool { return told[f.Text] })
 		s.Sections = slices.Insert(s.Sections, 0, sheet.Section{
-			Title: "Held in the baseline, but not now, so no metrics were judged", Shown: sheet.EvenQuiet,
+			Title: "Held in the baseline, but not now, so no metrics were judged", Shown: sheet.EvenQuiet, LeastRows: 1,
 			Table: sheet.Table([]string{"scenario", "seeds"}, rows),
 		})
 	}
@@ -145,6 +155,11 @@ func (r *Result) worst() (sheet.Harm, bool) {
 	if len(all) == 0 {
 		return r.firstProblem()
 	}
+	return sheet.Harm{Severity: all[0].severity(), Text: r.describe(all), InReason: true}, true
+}
+
+// describe says how the first of some changes has changed, for a heading.
+func (r *Result) describe(all []changeIn) string {
 	worst := all[0]
 	text := worst.brief()
 	if len(r.Scenarios) > 1 {
@@ -156,7 +171,7 @@ func (r *Result) worst() (sheet.Harm, bool) {
 		was, is := all[i].amounts()
 		text += fmt.Sprintf(", and p50 from %s to %s", was, is)
 	}
-	return sheet.Harm{Severity: worst.severity(), Text: text, InReason: true}, true
+	return text
 }
 
 // briefProblems continue the name of a scenario in a heading.

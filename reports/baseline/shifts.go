@@ -26,24 +26,34 @@ type Shift struct {
 
 // Shifts returns the points at which the curve has changed by more than the threshold and by more than chance explains. Each point is
 // compared with the first one of the current level, and not with its neighbour, so that many small changes add up to a shift.
+// A worsening with too few seeds gets its verdict at the next point that has enough.
 func (c *Curve) Shifts(threshold float64) (all []Shift) {
-	level := -1
+	level, undecided := -1, -1 // undecided is the level before such a worsening.
 	for i, p := range c.Points {
 		if p == nil {
 			continue
 		}
-		if level < 0 || c.Points[level].outdated != p.outdated {
-			level = i
+		if level < 0 || c.Redefined(c.Points[level].definitions, p.definitions) {
+			level, undecided = i, -1
 			continue
+		}
+		if undecided >= 0 && len(p.Samples) >= MinSeeds {
+			if change := c.compare(c.Points[undecided], p, threshold); change != nil && change.Regression && !change.fewSeeds {
+				level = undecided
+			}
+			undecided = -1
 		}
 		change := c.compare(c.Points[level], p, threshold)
 		switch {
 		case change != nil && change.Clear:
 			all = append(all, Shift{
 				At: i, Since: level, Before: Amount(change.Before), After: Amount(change.After), Some: change.Some,
-				Worse: change.Regression, MoreWork: change.excuse, FewSeeds: change.Seeds < MinSeeds,
+				Worse: change.Regression, MoreWork: change.excuse, FewSeeds: change.fewSeeds,
 				Parts: changedParts(c.Points[level].splitsWith(change.Some), p.splitsWith(change.Some), change.Difference),
 			})
+			if change.Regression && change.fewSeeds && undecided < 0 {
+				undecided = level
+			}
 			level = i
 		case c.Points[level].AtLeast && !p.AtLeast: // A lower bound would hide every later worsening.
 			level = i
@@ -59,29 +69,41 @@ func (c *Curve) compare(before, after *Point, threshold float64) *Change {
 	for _, s := range before.Samples {
 		earlier[s.Seed] = s
 	}
-	t, common := &table{index: map[string]*values{}}, 0
+	t := newTable()
+	var others []Sample
 	for _, s := range after.Samples {
-		e, found := earlier[s.Seed]
-		if !found {
-			continue
-		}
-		common++
-		if e.AtLeast || s.AtLeast {
-			t.addBounds(c.metricOf(e), c.metricOf(s), s.Seed)
+		if e, found := earlier[s.Seed]; found {
+			c.addSamples(t, e, s, growthBetween(before, after, s.Seed, s.Seed))
 		} else {
-			g := growthBetween(before, after, s.Seed, s.Seed)
-			t.add(c.metric, s.Seed, float64(e.Value), float64(s.Value)).discount(g, g.explains(&c.metric))
+			others = append(others, s)
 		}
 	}
 	switch {
-	case 2*common < min(len(before.Samples), len(after.Samples)):
+	case 2*t.tried < min(len(before.Samples), len(after.Samples)):
 		return c.compareUnpaired(before, after, threshold)
 	case len(t.all) == 0:
 		return nil
 	}
+	for _, s := range others {
+		if t.lacksSeeds() {
+			against := newTable()
+			for _, e := range before.Samples {
+				c.addSamples(against, e, s, growthBetween(before, after, e.Seed, s.Seed))
+			}
+			t.addUnpaired(against)
+		}
+	}
 	v := t.all[0]
 	v.changed = len(v.seeds)
-	return v.change(threshold)
+	return t.change(v, threshold)
+}
+
+func (c *Curve) addSamples(t *table, before, after Sample, g growth) {
+	if t.tried++; before.AtLeast || after.AtLeast {
+		t.addBounds(c.metricOf(before), c.metricOf(after), after.Seed)
+	} else {
+		t.add(c.metric, after.Seed, float64(before.Value), float64(after.Value)).discount(g, g.explains(&c.metric))
+	}
 }
 
 func (c *Curve) metricOf(s Sample) Metric {
@@ -97,6 +119,7 @@ func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change
 	}
 	x, y := before.values(), after.values()
 	change := &Change{Metric: c.metric, Before: float64(before.Median), After: float64(after.Median), Seeds: min(len(x), len(y))}
+	change.fewSeeds = change.Seeds < MinSeeds
 	change.Difference = change.After - change.Before
 	if change.Difference > 0 && before.AtLeast || change.Difference < 0 && after.AtLeast {
 		return nil

@@ -12,14 +12,20 @@ import (
 // changes returns tables with every change. Each begins with the largest.
 func (r *Result) changes() []sheet.Section {
 	worse := r.table("Worse than in the baseline", (*Scenario).worse)
+	suspects := r.table("Worse with too few seeds to tell it from chance", (*Scenario).suspects)
 	failed := r.table("Changes in runs that failed, which are not judged", (*Scenario).unjudged)
 	large := r.table("Other clear changes, which do not fail the comparison", (*Scenario).clear)
+	if slices.ContainsFunc(r.collect((*Scenario).clear, largestFirst), func(c changeIn) bool { return c.fewSeeds }) {
+		large = r.table("Other changes beyond the threshold, which may be chance", (*Scenario).clear)
+	}
 	excused := r.table("Increases that are no regressions", (*Scenario).excused)
 	small := r.table("Changes within the threshold or within chance", (*Scenario).small)
-	if !r.isNamed() || len(worse.Table)+len(failed.Table)+len(large.Table)+len(excused.Table) > 0 {
+	if !r.isNamed() || len(worse.Table)+len(suspects.Table)+len(failed.Table)+len(large.Table)+len(excused.Table) > 0 {
 		small.Shown = sheet.Folded
 	}
-	all := []sheet.Section{r.settingTable(), worse, failed, excused, large, r.partTable(), small, r.figureTable()}
+	all := []sheet.Section{
+		r.settingTable(), worse, suspects, r.clearedTable(), failed, excused, large, r.partTable(), small, r.figureTable(),
+	}
 	return slices.DeleteFunc(all, func(s sheet.Section) bool { return len(s.Table) == 0 })
 }
 

@@ -22,6 +22,9 @@ func (r *Result) Regressions() []string {
 	for _, c := range r.collect((*Scenario).worse, worstFirst) {
 		all = append(all, c.scenario.Name+": "+c.sentence())
 	}
+	for _, f := range r.unsettled() {
+		all = append(all, f.Message)
+	}
 	if r.broke() {
 		return append(all, r.Problems...)
 	}

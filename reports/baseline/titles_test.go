@@ -21,7 +21,12 @@ func TestUnnamedStepsAreShownByWhatTheyDoAndKeepTheirKeys(t *testing.T) {
 			StepTotals:   &reports.StepTotals{Steps: []string{step}, Totals: []reports.Total{{Name: "x", Count: reports.Numbers{int64(seconds)}, Nanos: reports.Numbers{0}}}},
 		}
 	}
-	result := Compare([]*reports.Report{run(5, 0)}, []*reports.Report{run(50, 9)}, DefaultThreshold)
+	later := runs(8, func(r *reports.Report) {
+		seed := r.Seed
+		*r = *run(50, 9)
+		r.Seed = seed - 1
+	})
+	result := Compare([]*reports.Report{run(5, 0)}, later, DefaultThreshold)
 	summary := &reports.Summary{Tallies: []*reports.Tally{result.Tally()}}
 	var shown bytes.Buffer
 	if err := errors.Join(result.WriteTerminal(&shown, 500, Everything), result.WriteMarkdown(&shown), summary.WriteJUnit(&shown)); err != nil {

@@ -18,6 +18,10 @@ type values struct {
 	// comparable is after without the growth that a longer run or more work explains. growth is that of the first such seed.
 	comparable []float64
 	growth     *growth
+	// unpaired has the later runs of seeds that the baseline lacks. They make up for too few seeds.
+	unpaired []unpaired
+	// tried counts the seeds of the table, and open those of them in which a lower bound leaves the direction open.
+	tried, open int
 }
 
 // table has the values of every metric, in the order of Metrics.
@@ -28,9 +32,16 @@ type table struct {
 	lost, added []Metric
 	// cutShort are the metrics that were not compared in some seed, because only a lower bound is known.
 	cutShort []Metric
+	// redefined are the metrics that were not compared, because they mean something else on each side.
+	redefined []Metric
+	// tried counts the seeds, paired or not. open counts those of each metric of cutShort.
+	tried int
+	open  map[string]int
 	// moreWork names the additional work of the first seed that has any.
 	moreWork string
 }
+
+func newTable() *table { return &table{index: map[string]*values{}, open: map[string]int{}} }
 
 func (t *table) add(m Metric, seed uint64, before, after float64) *values {
 	v := t.index[m.Name]
@@ -58,18 +69,31 @@ func (v *values) discount(g growth, factor float64) {
 
 // valuesOf pairs the metrics that both runs of a pair have.
 func valuesOf(pairs []pair) *table {
-	t := &table{index: map[string]*values{}}
+	t := newTable()
 	for _, p := range pairs {
-		before, after := slices.DeleteFunc(Metrics(p.before), p.redefines), slices.DeleteFunc(Metrics(p.after), p.redefines)
+		before, after := t.sameMeaning(Metrics(p.before), Metrics(p.after), p.before.Definitions, p.after.Definitions)
 		t.addRun(p.after.Seed, before, after, growthOf(workOf(p.before), workOf(p.after)), p.ownGrowth())
 	}
 	t.finish()
 	return t
 }
 
+// sameMeaning leaves out the metrics whose definitions differ between two editions, and records them.
+func (t *table) sameMeaning(before, after []Metric, was, is int) (earlier, later []Metric) {
+	differs := func(m Metric) bool {
+		if !m.redefined(was, is) {
+			return false
+		}
+		t.redefined = appendMetric(t.redefined, m)
+		return true
+	}
+	return slices.DeleteFunc(before, differs), slices.DeleteFunc(after, differs)
+}
+
 // addRun adds the metrics of one seed. An absent cumulative metric counts as 0. own is the result of pair.ownGrowth.
 func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float64) {
 	t.moreWork = cmp.Or(t.moreWork, g.String())
+	t.tried++
 	earlier := map[string]Metric{}
 	for _, m := range before {
 		earlier[m.Name] = m
@@ -111,9 +135,9 @@ func (t *table) finish() {
 func (t *table) changes(threshold float64) (changed, unchanged []*Change, equal []string) {
 	for _, v := range t.all {
 		if slices.Equal(v.before, v.after) {
-			unchanged, equal = append(unchanged, v.change(threshold)), append(equal, v.Name)
+			unchanged, equal = append(unchanged, t.change(v, threshold)), append(equal, v.Name)
 		} else {
-			changed = append(changed, v.change(threshold))
+			changed = append(changed, t.change(v, threshold))
 		}
 	}
 	return changed, unchanged, equal
@@ -126,6 +150,7 @@ func (t *table) addBounds(before, after Metric, seed uint64) {
 		t.add(after, seed, before.Value, after.Value)
 	case !math.IsInf(before.Value, 1) && (before.atLeast != after.atLeast || before.Value != after.Value):
 		t.cutShort = appendMetric(t.cutShort, after)
+		t.open[after.Name]++
 	}
 }
 
@@ -156,7 +181,8 @@ func (t *table) countChanged() {
 // significance is the probability with which chance alone makes a metric worse. It is lower than usual, because about 50 metrics are compared.
 const significance = .001
 
-// MinSeeds is the smallest sample for the signed-rank test. Up to 10 seeds cannot reach significance, so all must agree.
+// MinSeeds is the smallest number of seeds that tells a change from chance. Up to 10 seeds cannot reach significance in the signed-rank
+// test, so all must agree.
 const MinSeeds = 8
 
 // byChance reports whether differences on enough seeds may be chance.
@@ -164,19 +190,20 @@ func byChance(differences []float64) bool {
 	return statistics.SignedRank(differences).P > max(significance, statistics.LeastP(len(differences)))
 }
 
-// minWithFewSeeds is the smallest difference in seconds that counts if there are fewer seeds: random delays of requests, image pulls and probes
-// are shorter.
-const minWithFewSeeds = 1
-
 // change describes the measured values. It is a regression only if the comparable values are one.
-func (v *values) change(threshold float64) *Change {
+func (t *table) change(v *values, threshold float64) *Change {
+	v.tried, v.open = t.tried, t.open[v.Name]
 	measured := v.judge(threshold)
 	if v.growth == nil {
 		return measured
 	}
 	scaled := *v
-	scaled.after = v.comparable
+	scaled.after, scaled.unpaired = v.comparable, slices.Clone(v.unpaired)
+	for i := range scaled.unpaired {
+		scaled.unpaired[i].after = scaled.unpaired[i].comparable
+	}
 	fair := scaled.judge(threshold)
+	measured.worseSeeds = fair.worseSeeds
 	if fair.Regression && !measured.Regression { // The growth differs between seeds, and hides the regression.
 		return fair
 	}
@@ -189,22 +216,54 @@ func (v *values) change(threshold float64) *Change {
 	return measured
 }
 
-// judge applies the rules in the package's documentation.
+// judge applies the rules in the package's documentation. With too few seeds, a Regression is only a suspicion; see Scenario.rank.
 func (v *values) judge(threshold float64) *Change {
-	c := &Change{Metric: v.Metric, Before: statistics.Median(v.before), After: statistics.Median(v.after), Seeds: len(v.before), successRate: v.isSuccessRate()}
-	differences := v.differences()
-	c.Difference = statistics.Median(differences)
-	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
-		c.bound = c.Before + math.Copysign(limit, c.Difference)
-		c.Low, c.High = statistics.Interval(differences)
-		c.Clear = (c.Low > 0 || c.High < 0) && (c.Seeds < MinSeeds || !byChance(differences))
-		c.Regression = c.Clear && c.isWorse(c.Difference)
-		c.doubtful = !c.Clear && c.isWorse(c.Difference)
+	c, all := v.describe(threshold), v.withUnpaired()
+	beyond, rises := math.Abs(c.Difference) > v.limit(c.Before, threshold), c.Difference > 0
+	switch {
+	case !beyond:
+	case c.Seeds >= MinSeeds || v.exact:
+		c.Clear = (c.Low > 0 || c.High < 0) && (v.exact || !byChance(v.differences()))
+	case all.countBeyond(threshold, func(d float64) bool { return (d > 0) == rises })+v.open == v.tried:
+		c = all.describe(threshold)
+		c.Clear = true
 	}
+	c.Regression = c.Clear && c.isWorse(c.Difference)
+	lucky := c.Regression && len(v.unpaired) > 0 && all.mayBeLuck(len(v.before))
+	c.doubtful = beyond && !c.Clear && c.isWorse(c.Difference)
 	if !c.Clear {
 		c.findOutliers(v, threshold)
 	}
+	worseSeeds := all.countBeyond(threshold, c.isWorse)
+	if beyond && c.mayBeWorse() && len(v.unpaired) > 0 { // The pairs alone no longer say how doubtful it is.
+		c = all.describe(threshold)
+		c.doubtful = 2*worseSeeds > c.Seeds
+	}
+	c.fewSeeds, c.worseSeeds = !v.exact && (v.tried < MinSeeds || lucky), worseSeeds
 	return c
+}
+
+// describe returns the medians. If their change is beyond the threshold, it adds the interval and the bound.
+func (v *values) describe(threshold float64) *Change {
+	c := &Change{Metric: v.Metric, Before: statistics.Median(v.before), After: statistics.Median(v.after), Seeds: len(v.before)}
+	differences := v.differences()
+	c.Difference, c.successRate = statistics.Median(differences), v.isSuccessRate()
+	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
+		c.bound = c.Before + math.Copysign(limit, c.Difference)
+		c.Low, c.High = statistics.Interval(differences)
+	}
+	return c
+}
+
+// countBeyond counts the seeds whose own change is beyond the threshold, and has a direction.
+func (v *values) countBeyond(threshold float64, direction func(difference float64) bool) (n int) {
+	isRate := v.isSuccessRate()
+	for i, difference := range v.differences() {
+		if direction(difference) && math.Abs(difference) > v.limitAs(isRate, v.before[i], threshold) {
+			n++
+		}
+	}
+	return n
 }
 
 func (v *values) differences() []float64 {
@@ -230,17 +289,14 @@ func (v *values) isSuccessRate() bool {
 
 // limit is the smallest difference that counts.
 func (v *values) limit(before, threshold float64) float64 {
-	if v.isSuccessRate() {
-		least := minErrors
-		if len(v.before) < MinSeeds {
-			least = minShare
-		}
-		return max(least, threshold*(1-math.Abs(before)))
+	return v.limitAs(v.isSuccessRate(), before, threshold)
+}
+
+func (m *Metric) limitAs(successRate bool, before, threshold float64) float64 {
+	if successRate {
+		return max(minErrors, threshold*(1-math.Abs(before)))
 	}
-	limit := v.least
-	if len(v.before) < MinSeeds && v.Unit == unitSeconds && !v.grows && !v.steady {
-		limit = minWithFewSeeds
-	}
+	limit := m.least
 	if !math.IsInf(before, 0) {
 		limit = max(limit, threshold*math.Abs(before))
 	}

@@ -19,6 +19,8 @@ const Version = "fauxkube.dev/comparison/v1alpha1"
 type Header struct {
 	Version string `json:"version"`
 	Binary  string `json:"binary"`
+	// Definitions is reports.Definitions of the build that made the runs. It is 0 before edition 2.
+	Definitions int `json:"definitions,omitempty"`
 	// Subject describes the workload and how it is run.
 	Subject string `json:"subject"`
 	// Compared says what Schedulers names if these are not schedulers, such as "autoscaler".

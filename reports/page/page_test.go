@@ -89,11 +89,14 @@ func TestSuites(t *testing.T) {
 
 // Beside each objective is how it has changed, if there is a baseline.
 func TestBaseline(t *testing.T) {
-	run := func(seconds float64) []*reports.Report {
-		r := failing()
-		r.Expectations = nil
-		r.Measures = []reports.Measure{{Metric: "pod_startup p95", Value: &seconds, Bound: "at most 1m", Verdict: reports.Held}}
-		return []*reports.Report{r}
+	run := func(seconds float64) (all []*reports.Report) {
+		for seed := range uint64(baseline.MinSeeds) {
+			r := failing()
+			r.Seed, r.Expectations = seed, nil
+			r.Measures = []reports.Measure{{Metric: "pod_startup p95", Value: &seconds, Bound: "at most 1m", Verdict: reports.Held}}
+			all = append(all, r)
+		}
+		return all
 	}
 	var b strings.Builder
 	if err := Write(&b, run(15), baseline.Compare(run(10), run(15), baseline.DefaultThreshold)); err != nil {

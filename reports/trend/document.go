@@ -21,8 +21,9 @@ const Version = "fauxkube.dev/trend/v1"
 // Document is the course of all scenarios of a Collection.
 type Document struct {
 	Version string `json:"version"`
-	// Verdict is Failed if the last report of some scenario has a run that did not hold, or a figure that has become worse. It is NotSeen
-	// if a file is unusable, if the last report lacks a scenario or a figure, or if none of its scenarios is in an earlier report.
+	// Verdict is Failed if the last report of some scenario has a run that did not hold, or a figure that has become worse with
+	// enough seeds. It is NotSeen if a file is unusable, if the last report lacks a scenario or a figure, or if none of its scenarios is
+	// in an earlier report.
 	Verdict   reports.Verdict `json:"verdict"`
 	Order     Order           `json:"order"`
 	Threshold float64         `json:"threshold"`
@@ -206,9 +207,12 @@ func worstFirst(a, b Shift) int {
 	return cmp.Or(a.rank()-b.rank(), cmp.Compare(b.curve.Severity(), a.curve.Severity()), cmp.Compare(b.size(), a.size()))
 }
 
-// rank puts worse before better, and main figures before others.
+// rank puts worse before better, certain shifts before those that may be chance, and main figures before others.
 func (s *Shift) rank() int {
-	rank := 2 * slices.Index([]Direction{Worse, Better, Changed}, s.Direction)
+	rank := 4 * slices.Index([]Direction{Worse, Better, Changed}, s.Direction)
+	if s.FewSeeds {
+		rank += 2
+	}
 	if !s.curve.Main {
 		rank++
 	}
@@ -218,9 +222,15 @@ func (s *Shift) rank() int {
 // size returns the change as a share of the earlier value. It is not finite if one of the values is, or if the earlier one is zero.
 func (s *Shift) size() float64 { return math.Abs(float64((s.After - s.Before) / s.Before)) }
 
+// isWorse reports whether a figure has become worse with enough seeds for a verdict.
 func (e *Entry) isWorse() bool {
-	return slices.ContainsFunc(e.Shifts, func(s Shift) bool { return s.Direction == Worse })
+	return slices.ContainsFunc(e.Shifts, func(s Shift) bool { return s.Direction == Worse && !s.FewSeeds })
 }
+
+// mayBeWorse reports whether a figure has become worse with too few seeds to tell that from chance.
+func (e *Entry) mayBeWorse() bool { return slices.ContainsFunc(e.Shifts, isSuspect) }
+
+func isSuspect(s Shift) bool { return s.Direction == Worse && s.FewSeeds }
 
 func (e *Entry) isBad() bool { return len(e.Failed) > 0 || e.isWorse() }
 

@@ -62,8 +62,8 @@ func (g *group) changesSince(before *group) (all []Event) {
 	case edited:
 		add(CodeOtherInputs, "the scenario, a file that it reads, or a flag has changed")
 	}
-	if g.definitions != before.definitions {
-		add(CodeOtherBuild, "latencies, counts, CPU times, convergence and unavailability are defined differently, and are not compared with earlier reports")
+	if redefined := g.redefinedSince(before); len(redefined) > 0 {
+		add(codeRedefined, "not compared with earlier reports, because the definitions differ: %s", abridge(redefined))
 	}
 	if !g.costs.Same(before.costs) {
 		add(CodeOtherCosts, "another cost table, which alone changes latencies and CPU times: it is %s, and was %s", g.costs, before.costs)
@@ -83,7 +83,18 @@ func (g *group) changesSince(before *group) (all []Event) {
 // lacks returns the titles of the figures that only an earlier group has.
 func (g *group) lacks(before *group) (titles []string) {
 	for _, c := range before.curves {
-		if !c.Optional() && !slices.ContainsFunc(g.curves, func(own *baseline.Curve) bool { return own.Name == c.Name }) {
+		has := slices.ContainsFunc(g.curves, func(own *baseline.Curve) bool { return own.Name == c.Name })
+		if !has && !c.Optional() && !c.Redefined(before.definitions, g.definitions) {
+			titles = append(titles, c.Title)
+		}
+	}
+	return titles
+}
+
+// redefinedSince returns the titles of an earlier group's figures that now mean something else.
+func (g *group) redefinedSince(before *group) (titles []string) {
+	for _, c := range before.curves {
+		if c.Redefined(before.definitions, g.definitions) {
 			titles = append(titles, c.Title)
 		}
 	}

@@ -16,17 +16,21 @@ const (
 	codeUnusable reports.Code = "report-unusable"
 	codeNoTrend  reports.Code = "no-trend"
 	codeFewSeeds reports.Code = "few-seeds"
+	// codeRedefined is an event, and a note if the last report has it.
+	codeRedefined reports.Code = "figures-redefined"
 )
 
 // findings returns the trouble of the last reports, the files that cannot be used, and what is still worse than at first.
 func (d *Document) findings() []sheet.Finding {
-	var bad, incomplete, still []sheet.Finding
+	var bad, incomplete, suspect, still []sheet.Finding
 	for _, s := range slices.SortedStableFunc(slices.Values(d.Scenarios), worstScenarioFirst) {
 		switch {
 		case s.last().isBad():
 			bad = append(bad, d.finding(s, s.last(), s.last().Shifts))
 		case s.hasJustLost():
 			incomplete = append(incomplete, d.finding(s, s.last(), s.last().Shifts))
+		case s.last().mayBeWorse():
+			suspect = append(suspect, d.finding(s, s.last(), s.last().Shifts))
 		case len(s.SinceFirst) > 0:
 			still = append(still, d.finding(s, s.firstWorsening(s.SinceFirst[0].curve), s.SinceFirst))
 		}
@@ -35,7 +39,7 @@ func (d *Document) findings() []sheet.Finding {
 		hint := sheet.Fact{Label: sheet.Hint, Text: "write it again, or move it out of the folder"}
 		incomplete = append(incomplete, sheet.Finding{Text: "not drawn: " + text, Facts: []sheet.Fact{hint}})
 	}
-	return slices.Concat(bad, incomplete, still)
+	return slices.Concat(bad, incomplete, suspect, still)
 }
 
 func (d *Document) finding(s *Scenario, e *Entry, shifts []Shift) sheet.Finding {
@@ -58,12 +62,20 @@ func (d *Document) finding(s *Scenario, e *Entry, shifts []Shift) sheet.Finding 
 }
 
 // Warnings returns the reasons why the verdict may be wrong.
-func (d *Document) Warnings() []reports.Note {
-	if !slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
-		return nil
+func (d *Document) Warnings() (all []reports.Note) {
+	if slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
+		text := fmt.Sprintf("some reports have fewer than %d seeds, so their marks may be chance, and fail nothing; "+
+			"for a verdict, store a report with --seeds 1-%[1]d", baseline.MinSeeds)
+		all = append(all, reports.Note{Kind: reports.Remark, Code: codeFewSeeds, Message: text})
 	}
-	text := fmt.Sprintf("some reports have fewer than %d seeds: their marks may be chance, and most times are marked only if they change by a second or more", baseline.MinSeeds)
-	return []reports.Note{{Kind: reports.Remark, Code: codeFewSeeds, Message: text}}
+	for _, s := range d.Scenarios {
+		for _, e := range s.last().Events {
+			if e.Code == codeRedefined {
+				all = append(all, reports.Note{Kind: reports.Skipped, Code: e.Code, Subject: s.Name, Message: s.Name + ": " + e.Message})
+			}
+		}
+	}
+	return all
 }
 
 // Tallies returns a subject for each scenario and one for the folder, with the findings that lead to the Verdict.

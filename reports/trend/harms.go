@@ -74,6 +74,7 @@ func (d *Document) addHarms(to *sheet.Sheet) {
 	if worst, found := d.worst((*Scenario).oldShifts); found {
 		text := worst.brief(worst.scenario.oldShifts())
 		h := sheet.Harm{Severity: worst.curve.Severity(), Text: "since the first report, " + text, InReason: d.Verdict == reports.Held}
+		h.InReason = h.InReason && len(named) == 0 // Otherwise the reason is about the last report.
 		if h.InReason {
 			to.Also = append(to.Also, text)
 		}
@@ -93,13 +94,15 @@ func (d *Document) place(s *Scenario) string {
 	return "the last report of " + s.Name
 }
 
-// status is Failed if a figure has just become worse, and Harmed if it is worse than at first or counts losses.
+// status is Failed if a figure has just become worse. It is Harmed if that may be chance, if it is worse than at first, or counts losses.
 func (s *Scenario) status(c *baseline.Curve) sheet.Status {
 	isWorse := func(shift Shift) bool { return shift.curve == c && shift.Direction == Worse }
+	fails := func(shift Shift) bool { return isWorse(shift) && !shift.FewSeeds }
 	switch last := c.Points[len(c.Points)-1]; {
-	case slices.ContainsFunc(s.lastShifts(), isWorse):
+	case slices.ContainsFunc(s.lastShifts(), fails):
 		return sheet.Failed
-	case slices.ContainsFunc(s.SinceFirst, isWorse), last != nil && last.Median > 0 && c.Severity() == sheet.Loss:
+	case slices.ContainsFunc(slices.Concat(s.lastShifts(), s.SinceFirst), isWorse),
+		last != nil && last.Median > 0 && c.Severity() == sheet.Loss:
 		return sheet.Harmed
 	}
 	return ""

@@ -112,7 +112,7 @@ func (d *Document) tick(report int) string {
 // lastTrouble returns the index of the last report in which a run failed or a figure became worse, or -1.
 func (s *Scenario) lastTrouble() int {
 	for _, e := range slices.Backward(s.Entries) {
-		if e.isBad() {
+		if e.isBad() || e.mayBeWorse() {
 			return e.Report
 		}
 	}
@@ -121,12 +121,14 @@ func (s *Scenario) lastTrouble() int {
 
 // answer returns the headline.
 func (d *Document) answer() string {
-	var bad, lost []string
+	var bad, lost, suspect []string
 	for _, s := range d.Scenarios {
 		if s.last().isBad() {
 			bad = append(bad, s.Name)
 		} else if s.hasJustLost() {
 			lost = append(lost, s.Name)
+		} else if s.last().mayBeWorse() {
+			suspect = append(suspect, s.Name)
 		}
 	}
 	old, stillWorse := d.worst((*Scenario).oldShifts)
@@ -139,9 +141,15 @@ func (d *Document) answer() string {
 		return fmt.Sprintf("the trend is incomplete: %s cannot be used", layout.Count(unusable, "file"))
 	case !d.comparesLastReport():
 		return "no trend yet for the last report: none of its scenarios is in an earlier one"
+	case len(suspect) > 0:
+		return "the last report of " + abridge(suspect) + " may be worse than before, but has too few seeds to tell that from chance"
+	case stillWorse && old.FewSeeds:
+		return fmt.Sprintf("“%s” may be worse than in its first report, but has too few seeds to tell that from chance", old.scenario.Name)
 	case stillWorse:
 		since := old.scenario.firstWorsening(old.curve).Report + 1
 		return fmt.Sprintf("“%s” has not recovered since it became worse in report %d", old.scenario.Name, since)
+	case slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.last().has(codeRedefined) }):
+		return "some figures of the last report were not compared, because their definitions differ; no other has become worse"
 	case d.lastTrouble() >= 0:
 		const format = "the failed runs or worse figures of report %d of %d are gone in the last one"
 		return fmt.Sprintf(format, d.lastTrouble()+1, len(d.Reports))
@@ -242,6 +250,9 @@ func (s *Scenario) sentence(shift *Shift) string {
 	}
 	if shift.Seeds != nil {
 		text += ", with the seeds " + layout.Numbers(shift.Seeds)
+	}
+	if shift.FewSeeds {
+		text += ", which may be chance"
 	}
 	return text
 }

@@ -157,3 +157,45 @@ func TestATrendNamesThePartAndTheSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestFewSeedsAndOtherDefinitionsOnlyWarn(t *testing.T) {
+	redefined := func(r *reports.Report) {
+		r.Definitions = 2
+		slow(r)
+	}
+	for _, test := range []struct {
+		first, last   []*reports.Report
+		verdict       reports.Verdict
+		want, warning string
+	}{
+		{runs(nil)[:1], runs(slow)[:1], reports.Held, "the last report of shop may be worse than before", "--seeds 1-8"},
+		{runs(nil)[:7], runs(slow)[:7], reports.Held, "the last report of shop may be worse than before", "--seeds 1-8"},
+		{runs(nil)[:1], runs(slow)[:8], reports.Failed, "the last report of shop is worse than before", "--seeds 1-8"},
+		{runs(nil)[:8], runs(redefined)[:8], reports.Held, "definitions differ", "definitions differ: start-up time of pods"},
+	} {
+		var c Collection
+		c.Add("1.json", test.first)
+		c.Add("2.json", test.last)
+		d := c.Document(ByName, .1)
+		if got := (&reports.Summary{Tallies: d.Tallies()}).Verdict(); d.Verdict != test.verdict || got != test.verdict {
+			t.Errorf("%s: %s, and the findings say %s, want %s", test.want, d.Verdict, got, test.verdict)
+		}
+		reason, warnings := d.Sheet().Reason, fmt.Sprint(d.Warnings())
+		if !strings.Contains(reason, test.want) || !strings.Contains(warnings, test.warning) {
+			t.Errorf("%q with %s, want %q with %q", reason, warnings, test.want, test.warning)
+		}
+	}
+}
+
+func TestAReportWithEnoughSeedsJudgesAnEarlierWorsening(t *testing.T) {
+	all := [][]*reports.Report{runs(nil)[:8], runs(slow)[:1], runs(slow)[:8], runs(slow)[:8]}
+	for i := range all {
+		var c Collection
+		for j, report := range all[:i+1] {
+			c.Add(fmt.Sprintf("%d.json", j), report)
+		}
+		if got := c.Document(ByName, .1).Verdict; (got == reports.Failed) != (i == 2) {
+			t.Errorf("report %d: %s", i+1, got)
+		}
+	}
+}

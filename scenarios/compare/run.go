@@ -73,6 +73,9 @@ func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, er
 	began, journalComplete := false, false
 	b := batch.Options{Jobs: o.Jobs, Shard: o.Shard, Journal: o.Journal, Head: journalHead(header), Complete: func() { journalComplete = true }}
 	b.Split, b.Name = o.Split, "the comparison"
+	if !o.Split.OfOtherBuild() { // Parts do not record their edition.
+		header.Definitions = reports.Definitions
+	}
 	b.Begin = func(resumed int, replaced *batch.Stored) {
 		began, start.Resumed, start.Replaced = true, resumed, replaced
 		if o.Begin != nil {

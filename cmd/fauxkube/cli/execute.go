@@ -39,8 +39,11 @@ func newJob(s source, o scenarios.Options, flags ...string) job {
 		o.GetFlags = append([]string{"--in"}, words...)
 	}
 	o.NoExperiments = true // See makeExperiments.
-	finish := func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) { return run.Finish(ctx) }
 	return job{source: s, options: o, carryOut: finish}
+}
+
+func finish(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+	return run.Finish(ctx)
 }
 
 // label describes the job for the report of a bug.
@@ -69,6 +72,13 @@ func (a *app) executeAll(ctx context.Context, o batch.Options, jobs []job, done 
 	if o.Journal != "" {
 		o.Head = batch.NewHead(a.command.Name(), "", inputsOf(jobs))
 	}
+	return a.runBatch(ctx, o, jobs, done)
+}
+
+// runBatch is executeAll once the programs, the split and the journal are settled.
+func (a *app) runBatch(
+	ctx context.Context, o batch.Options, jobs []job, done func(i int, r *reports.Report, err error) error,
+) ([]reports.Note, error) {
 	a.planRepeating(jobs)
 	return batch.Run(ctx, o, jobs, a.simulateInBatch, func(i int, r *reports.Report, err error) error {
 		r, err = jobs[i].withReport(r, err)

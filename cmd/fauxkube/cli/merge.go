@@ -50,6 +50,7 @@ func mergeCommand(a *app) *cobra.Command {
 		Short: "Combine the shards of a test, run, hunt, drill or comparison into one result",
 		Long: `Combine the parts that run, test, hunt, drill or compare wrote with --shard I/N --part FILE. merge prints, writes and
 exits as the whole command would have on one machine, except for host times. It takes that command's output flags.
+With --baseline, it runs no extra seeds: with fewer than eight, a worse metric is only a warning.
 
 Run it in a folder with the same files as the shards had, such as the same checkout, because a part contains only hashes
 of the inputs. It is an error if a part is missing, given twice or truncated, or comes from other flags, other inputs or

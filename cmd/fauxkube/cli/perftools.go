@@ -153,10 +153,14 @@ func perfWithTool(ctx context.Context, a *app, f *perfFlags, tool perfTool, conf
 	}
 	warnings := a.seedWarning(f.seeds)
 	runs, notes, err := a.runEach(ctx, jobs, &f.runFlags)
-	summary := a.summarize(runs, append(warnings, notes...))
 	var compared *baseline.Result
 	if f.baseline != "" {
-		compared = baseline.Compare(earlier, runs, float64(f.threshold))
+		extra := &extraSeeds{app: a, batch: &f.batch, jobs: jobs, newJob: f.job, stopped: err, noExperiments: f.noExperiments}
+		compared, runs = extra.compare(ctx, earlier, runs, f.threshold)
+		err = errors.Join(append(extra.errors, err)...)
+	}
+	summary := a.summarize(runs, append(warnings, notes...))
+	if compared != nil {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	if err == nil {
@@ -190,19 +194,24 @@ func toolJobs(a *app, f *perfFlags, tool perfTool, configs []string) (jobs []job
 			if len(f.seeds) > 1 {
 				folder = filepath.Join(folder, "seed-"+uintText(seed))
 			}
-			repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
-			options := scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.simulated.ChangeTopology}
-			carryOut := func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
+			j := f.job(s, seed)
+			j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 				report, err := run.Finish(ctx)
 				if err == nil && f.reportDir != "" {
 					f.unwritten = errors.Join(f.unwritten, writeToolFiles(a, folder, run.BenchmarkFiles(report)))
 				}
 				return report, err
 			}
-			jobs = append(jobs, job{source: s, options: options, carryOut: carryOut})
+			jobs = append(jobs, j)
 		}
 	}
 	return jobs, nil
+}
+
+// job returns a run of a benchmark that writes no files.
+func (f *toolFlags) job(s source, seed uint64) job {
+	repeat := layout.Command(slices.Concat([]string{"fauxkube", "perf"}, s.words, []string{"--seed", uintText(seed)})...)
+	return job{source: s, options: scenarios.Options{Seed: seed, Repeat: repeat, Topology: f.simulated.ChangeTopology}, carryOut: finish}
 }
 
 func toolSources(a *app, f *perfFlags, tool perfTool, configs []string) (sources []source, err error) {

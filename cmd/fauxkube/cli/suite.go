@@ -49,8 +49,7 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 	for _, source := range sources {
 		g := &suiteGroup{source: source}
 		for _, seed := range seedsOf(source, f.seeds) {
-			o := scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits, Pods: f.pods}
-			s.jobs = append(s.jobs, newJob(source, o))
+			s.jobs = append(s.jobs, f.job(source, seed))
 			if f.batch.shard.Has(uint64(len(s.jobs))) {
 				g.jobs = append(g.jobs, len(s.jobs)-1)
 			}
@@ -64,18 +63,35 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 	return s
 }
 
+func (f *testFlags) job(s source, seed uint64) job {
+	return newJob(s, scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits, Pods: f.pods})
+}
+
+// compare compares the runs with a baseline. It returns them with the extra runs which that took.
+func (s *suite) compare(ctx context.Context, earlier, runs []*reports.Report) (*baseline.Result, []*reports.Report) {
+	f := s.flags
+	extra := &extraSeeds{
+		app: s.app, batch: &f.batch, jobs: s.jobs, newJob: f.job, stopped: s.stopped, failFast: f.failFast, noExperiments: f.noExperiments,
+	}
+	if len(s.levels) > 0 {
+		extra.level = func(r *reports.Report) *reports.Report { return s.leveling.Report(s.levels, r) }
+	}
+	compared, runs := extra.compare(ctx, earlier, runs, f.threshold)
+	s.errors = append(s.errors, extra.errors...)
+	return compared, runs
+}
+
 // The reasons why a suite stops early.
 var (
 	errFirstFailure = errors.New("another run had failed (--fail-fast)")
 	errOutOfTime    = errors.New("out of host time (--timeout)")
 )
 
-// execute runs the suite. It returns an error only if nothing could run.
-func (s *suite) execute(ctx context.Context) error {
+// execute runs the suite within its --timeout. It returns an error only if nothing could run.
+func (s *suite) execute(limited context.Context) error {
 	s.began = time.Now()
-	limited, stop := s.flags.limit(ctx)
-	defer stop()
-	ctx, s.cancel = context.WithCancelCause(limited)
+	ctx, cancel := context.WithCancelCause(limited)
+	s.cancel = cancel
 	defer s.cancel(nil)
 	ended := make([]*reports.Report, len(s.jobs))
 	notes, err := s.app.executeAll(ctx, s.flags.batch.options(), s.jobs, func(i int, r *reports.Report, err error) error {

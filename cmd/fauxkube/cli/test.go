@@ -52,8 +52,9 @@ the files in a folder that are neither run nor read by a scenario.
 
 On GitHub Actions, findings become annotations. The step summary is written too, unless --markdown names another file.
 
-With --baseline, the runs are compared with earlier reports that --json has written. If a metric has become worse, the
-command fails, and says by how much and from which step on. See help baselines.
+With --baseline, the runs are compared with earlier reports that --json has written. If a metric is worse by more than
+the threshold, its scenario runs with more seeds, up to eight. If all of them are worse, the command fails, and says by
+how much and from which step on. See help baselines.
 
 Exit status: 0 everything held; 1 something did not hold, or did not end in time; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,
@@ -100,18 +101,22 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	if err == nil {
 		s, err = a.prepareSuite(f, args)
 	}
+	limited, stop := f.limit(ctx)
+	defer stop()
 	if err == nil {
-		err = s.execute(ctx)
+		err = s.execute(limited)
 	}
 	if err != nil {
 		runs := nothingRan(args, err)
 		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	runs := s.leveled(s.all())
-	summary := a.summarize(runs, s.notes)
 	var compared *baseline.Result
 	if f.baseline != "" {
-		compared = baseline.Compare(earlier, runs, float64(f.threshold))
+		compared, runs = s.compare(limited, earlier, runs)
+	}
+	summary := a.summarize(runs, s.notes)
+	if compared != nil {
 		summary.Tallies = append(summary.Tallies, compared.Tally())
 	}
 	shown := s.sheet(runs, compared)

@@ -1,0 +1,140 @@
+package baseline
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+func (r *Result) hasSuspects() bool {
+	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.suspects()) > 0 })
+}
+
+// suspicion counts the suspects, for a heading.
+func (r *Result) suspicion(all []changeIn) string {
+	s := all[0].scenario
+	seeds := layout.Count(len(s.tried), "seed")
+	if !s.needsSeeds() {
+		seeds = "a baseline of " + layout.Count(len(s.Seeds), "seed")
+	}
+	return fmt.Sprintf("%s may be worse, but %s cannot tell that from chance", layout.Count(len(all), "metric"), seeds)
+}
+
+// suspicion names the worst suspect of a scenario that has one.
+func (s *Scenario) suspicion() string {
+	all := s.suspects()
+	text := s.Name + ": " + all[0].sentence()
+	if more := len(all) - 1; more > 0 {
+		text += ", and so " + verb(more) + " " + layout.Count(more, "other metric")
+	}
+	return text
+}
+
+func verb(subjects int) string {
+	if subjects == 1 {
+		return "is"
+	}
+	return "are"
+}
+
+// suspectNotes returns warnings that say how to get a verdict on the suspects which fail nothing.
+func (r *Result) suspectNotes() (all []reports.Note) {
+	var few, lucky []string
+	for _, s := range r.Scenarios {
+		switch {
+		case len(s.suspects()) == 0 || s.unsettled != "":
+		case s.needsSeeds():
+			few = append(few, s.Name)
+		default:
+			lucky = append(lucky, s.Name)
+		}
+	}
+	add := func(subject string, names []string, text string) {
+		if len(names) > 0 {
+			all = append(all, reports.Note{Kind: reports.Remark, Code: codeFewSeeds, Subject: subject, Message: nameList(names) + text})
+		}
+	}
+	seeds := fmt.Sprintf("--seeds 1-%d", MinSeeds)
+	text := " may be worse, but too few seeds fail nothing; for a verdict, run the new version with " + seeds
+	if len(few) > 0 && r.Scenarios[0].candidate == "" {
+		text += ", or use test --baseline without shards, which adds seeds itself"
+	}
+	add("new version", few, text)
+	add("baseline", lucky, " is worse with every seed, but the seeds differ so much that the baseline may have been lucky; "+
+		"for a verdict, write the baseline with "+seeds)
+	return all
+}
+
+// unsettled returns a finding for each scenario whose suspects Confirm could neither confirm nor clear.
+func (r *Result) unsettled() (all []*reports.Tallied) {
+	for _, s := range r.Scenarios {
+		if s.unsettled != "" {
+			text := fmt.Sprintf("%s; a verdict takes %d seeds, but no more were run: %s", s.suspicion(), MinSeeds, s.unsettled)
+			f := finding(codeUndecided, s.Name, text)
+			f.Undecided = true
+			all = append(all, &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(s.tried))})
+		}
+	}
+	return all
+}
+
+// now returns what has become of a change with more seeds, or nil.
+func (s *Scenario) now(c *Change) *Change {
+	if i := slices.IndexFunc(s.Changes, func(now *Change) bool { return now.Name == c.Name }); i >= 0 {
+		return s.Changes[i]
+	}
+	return nil
+}
+
+// cleared returns the suspects that extra seeds have cleared, as they were before those.
+func (s *Scenario) cleared() []*Change {
+	return slices.DeleteFunc(slices.Clone(s.suspected), func(c *Change) bool {
+		now := s.now(c)
+		return now == nil || now.Regression || now.Suspect
+	})
+}
+
+// extraSeeds says in a sentence that more seeds were run, why, and what they showed. It returns nothing if none were.
+func (r *Result) extraSeeds() []string {
+	var names []string
+	var seeds, suspected, cleared int
+	var open bool
+	for _, s := range r.Scenarios {
+		if len(s.extra) > 0 {
+			names = append(names, s.Name)
+			seeds, suspected, cleared = seeds+len(s.extra), suspected+len(s.suspected), cleared+len(s.cleared())
+			open = open || s.needsSeeds()
+		}
+	}
+	if seeds == 0 {
+		return nil
+	}
+	text := "ran " + layout.Count(seeds, "more seed")
+	if len(r.Scenarios) > 1 {
+		text += " of " + nameList(names)
+	}
+	text += ", because " + layout.Count(suspected, "metric") + " looked worse"
+	switch left := suspected - cleared; {
+	case left == 0:
+		text += "; other seeds did not confirm that"
+	case open:
+		text += fmt.Sprintf("; %d still %s", left, verb(left))
+	default:
+		text += fmt.Sprintf("; %d %s worse with all %d seeds", left, verb(left), MinSeeds)
+	}
+	return []string{text}
+}
+
+// clearedTable shows the cleared suspects with their first values.
+func (r *Result) clearedTable() sheet.Section {
+	var rows [][]sheet.Cell
+	for _, c := range r.collect((*Scenario).cleared, worstFirst) {
+		was, is := c.amounts()
+		note := fmt.Sprintf("worse with %d of %d seeds", c.scenario.now(c.Change).worseSeeds, len(c.scenario.tried))
+		rows = append(rows, sheet.Cells(c.shownName(), r.label(c.scenario), was, is, c.amountOfChange(), note))
+	}
+	return r.section("Worse at first, but not with more seeds", rows)
+}
