@@ -14,8 +14,8 @@ import (
 func SaturationSummary(runs ...*Report) string {
 	text := ""
 	for _, r := range runs {
-		if text == "" && len(r.Saturated()) > 0 {
-			text = wasSaturated
+		if len(r.Saturation) == 0 && len(r.Saturated()) > 0 {
+			return wasSaturated
 		}
 		for i := range r.Saturation {
 			switch s := &r.Saturation[i]; {
@@ -46,8 +46,8 @@ func (r *Report) summarize(s *sheet.Sheet) {
 			s.Reason, s.Also = figure, append([]string{s.Reason}, s.Also...)
 		}
 	}
-	if len(r.Saturated()) > 0 {
-		s.Also = append(s.Also, SaturationSummary(r))
+	if text := SaturationSummary(r); text != "" {
+		s.Also = append(s.Also, text)
 	}
 }
 
@@ -112,7 +112,7 @@ func its(n int, noun string) string {
 // mainFigure is the answer of a run that is about performance: a benchmark, or one that has saturated the control plane.
 // It is empty for other runs.
 func (r *Report) mainFigure() string {
-	if s, found := r.longestMeasured(); found && len(r.Saturated())+len(r.Phases) > 0 {
+	if s, found := r.longestMeasured(); found && (SaturationSummary(r) != "" || len(r.Phases) > 0) {
 		text := s.Title + " was " + layout.Seconds(s.Seconds)
 		for i := range r.Measures {
 			if m := &r.Measures[i]; m.ID == s.Measure && m.Value != nil { // A benchmark may round its times.

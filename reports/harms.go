@@ -36,8 +36,8 @@ func (r *Report) Harms() []sheet.Harm {
 	for _, o := range r.Outages {
 		all = append(all, sheet.Harm{Severity: sheet.Outage, Size: o.Seconds, Text: o.String()})
 	}
-	if len(r.Saturated()) > 0 {
-		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: SaturationSummary(r), InReason: true})
+	if text := SaturationSummary(r); text != "" {
+		all = append(all, sheet.Harm{Severity: sheet.Degradation, Text: text, InReason: true})
 	}
 	return all
 }

@@ -57,8 +57,7 @@ type CPUUser struct {
 // notes, because they explain findings and latencies.
 const CodeSaturated Code = "saturated"
 
-// SaturationNotes returns a note for each resource that ran out. It describes the first entry for that resource, and names the others. A client's
-// own rate limit during the boot explains nothing that follows, so it gets no note.
+// SaturationNotes returns a note for each resource that ran out. It describes the first entry for that resource, and names the others.
 func SaturationNotes(all []Saturation) (notes []Note) {
 	for _, resource := range Resources() {
 		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool {
@@ -86,7 +85,22 @@ func SaturationNotes(all []Saturation) (notes []Note) {
 	return notes
 }
 
-func (s *Saturation) isOfBoot() bool { return s.Resource == RateLimit && s.From < 0 && s.To < 2 }
+// isOfBoot reports whether a shortage had ended by the first look after the boot. Only reports of older versions have such entries.
+func (s *Saturation) isOfBoot() bool { return s.From < 0 && s.To < 2 }
+
+const codeBootSaturated Code = "boot-saturated"
+
+// BootSaturationNotes returns a detail for each resource that ran out before the first step. Clients use up their own rate limits in
+// the boot of any large cluster, so these get none.
+func BootSaturationNotes(all []Saturation) (notes []Note) {
+	for _, resource := range Resources() {
+		if i := slices.IndexFunc(all, func(s Saturation) bool { return s.Resource == resource }); i >= 0 && resource != RateLimit {
+			text := "during the boot, which is in no figure, " + all[i].String()
+			notes = append(notes, Note{Kind: Remark, Code: codeBootSaturated, Subject: string(resource), Message: text})
+		}
+	}
+	return notes
+}
 
 // String says who ran out of what, and when.
 func (s *Saturation) String() string {
@@ -201,6 +215,9 @@ func (c *figureList) capacity() {
 	c.row(table, "replaced rows of the cost table", "", nil, float64(c.run.CostTable.Replaced), "")
 	for i := range c.run.Saturation {
 		s := &c.run.Saturation[i]
+		if s.isOfBoot() {
+			continue
+		}
 		row := func(label string, value float64, unit string) {
 			c.row(table, fmt.Sprintf("%s of %s saturated", s.Resource, s.who()), label, &s.From, value, unit)
 		}

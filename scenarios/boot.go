@@ -44,6 +44,7 @@ func (r *run) begin() {
 	r.requested.begin(r)
 	r.silence.Begin(r.origin)
 	r.records.Begin()
+	r.saturation.Begin()
 	r.armLimits()
 	r.options.experiment.begin(r)
 	r.judge.Begin()

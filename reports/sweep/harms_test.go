@@ -103,7 +103,7 @@ func terminalText(s *sheet.Sheet, width int) string {
 
 func TestTheWorstHarm(t *testing.T) {
 	limited := reports.Saturation{Resource: reports.RateLimit, Component: "kube-scheduler", From: 1, To: 60, Limit: 50}
-	duringBoot := reports.Saturation{Resource: reports.RateLimit, Component: "kube-scheduler", From: -40, To: 0}
+	duringBoot := reports.Saturation{Resource: reports.CPU, Component: "kube-scheduler", From: -40, To: 0}
 	both := func(a, b int64) *reports.Report {
 		return served(load{step: "api", offered: 100, served: a}, load{step: "web", offered: 100, served: b})
 	}

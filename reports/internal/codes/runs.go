@@ -30,6 +30,7 @@ var runs = []Row{
 	{Code: "checks-idle", Meaning: "a check judged nothing, because its component is switched off or was never seen at work"},
 	{Code: "real-program", Meaning: "a real program took the place of a model of the control plane"},
 	{Code: "saturated", Meaning: "a resource of the control plane was at its limit, which can explain findings and latencies"},
+	{Code: "boot-saturated", Level: Detail, Meaning: "a resource of the control plane was at its limit before the first step"},
 	{Code: "harm", Level: Detail, Meaning: "a [harm](findings-reference.md#the-first-line) has happened, whatever the verdict is"},
 	{Code: "member-lost", Level: Detail, Meaning: "a member of etcd is down because its disk lost data, and it was not replaced"},
 	{Code: "scenario-note", Meaning: "a Go program has put plain text into `scenarios.Scenario.Notes`"},

@@ -86,6 +86,30 @@ func TestBurstsAreNotReported(t *testing.T) {
 	}
 }
 
+func TestAShortageOfTheBootIsOnlyADetail(t *testing.T) {
+	r := run(t, `cluster: {controlPlane: {cpu: 1}, nodePools: [{name: node, count: 400}]},
+		steps: [{kubectl: create deployment web --image=web --replicas=5}]`, scenarios.Options{Seed: 1})
+	i := slices.IndexFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == "boot-saturated" && n.Subject == "cpu" })
+	if i < 0 || r.AllNotes()[i].Code.Level() != reports.Detail {
+		t.Errorf("no detail is about the boot: %v", r.AllNotes())
+	}
+	if s := r.Sheet(); len(r.Saturation)+len(r.Saturated())+len(s.Harms) > 0 || strings.Contains(s.Heading(), "saturated") {
+		t.Errorf("%s: %v", s.Heading(), r.Saturation)
+	}
+}
+
+func TestAShortageThatSpansTheFirstStepCountsFromThere(t *testing.T) {
+	r := run(t, `cluster: {costs: {etcd.fsync: {fixed: 500ms}}}, steps: [`+web+`]`, scenarios.Options{Seed: 1})
+	if !slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == "boot-saturated" }) || len(r.Saturation) == 0 {
+		t.Fatalf("want a shortage before and after time 0: %v", r.AllNotes())
+	}
+	for _, s := range r.Saturation {
+		if s.From < 0 || s.Seconds > s.To+1e-6 {
+			t.Errorf("%+v includes the boot", s)
+		}
+	}
+}
+
 func TestWatchingChangesNothing(t *testing.T) {
 	watched := run(t, slowHosts, scenarios.Options{Seed: 1})
 	unwatched := run(t, slowHosts, scenarios.Options{Seed: 1, Placed: func(c *cluster.Cluster) { c.Simulation().Probe(time.Hour, func() {}) }})

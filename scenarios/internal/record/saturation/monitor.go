@@ -2,7 +2,7 @@
 //
 // A Monitor looks at the cluster every two simulated seconds, between events, so that it costs nothing per request and cannot
 // influence the run. Looks that find the same shortage form an episode, and episodes that last long enough are reported. Shorter ones
-// are the bursts that every healthy cluster has.
+// are the bursts that every healthy cluster has. What was short before the first step is kept apart.
 package saturation
 
 import (
@@ -42,6 +42,10 @@ type Monitor struct {
 	last sim.Time
 	cpu  []cpuTimes
 
+	// origin is when the steps began, and boot has the shortages until then.
+	origin sim.Time
+	boot   []reports.Saturation
+
 	shortages []*shortage
 	byKey     map[key]*shortage
 }
@@ -59,6 +63,15 @@ func Watch(c *cluster.Cluster) *Monitor {
 	s.Probe(period, m.look)
 	return m
 }
+
+// Begin ends the boot. A shortage that goes on counts only from now.
+func (m *Monitor) Begin() {
+	m.origin = m.cluster.Simulation().Now()
+	m.boot, m.shortages, m.byKey = m.Report(), nil, map[key]*shortage{}
+}
+
+// Boot returns the shortages before Begin. Their times are negative.
+func (m *Monitor) Boot() []reports.Saturation { return m.boot }
 
 func (m *Monitor) look() {
 	for i, machine := range m.hosts {
@@ -134,19 +147,20 @@ func (m *Monitor) found(k key) *episode {
 	if s.current.to == now { // Two clients of one process have the same user.
 		return &s.current
 	}
-	if s.current.lasted == 0 || m.last.Sub(s.current.to) > longestPause {
-		s.past, s.current = s.total(), episode{from: m.last, count: 1}
+	since := max(m.last, m.origin)
+	if s.current.lasted == 0 || since.Sub(s.current.to) > longestPause {
+		s.past, s.current = s.total(), episode{from: since, count: 1}
 	}
-	s.current.to, s.current.lasted = now, s.current.lasted+now.Sub(m.last)
+	s.current.to, s.current.lasted = now, s.current.lasted+now.Sub(since)
 	return &s.current
 }
 
-// Report returns the shortages so far, with times since origin. Causes come first: the resources are in the order of
-// reports.Resources, and the longest shortage of each is the first.
-func (m *Monitor) Report(origin sim.Time) (all []reports.Saturation) {
+// Report returns the shortages since Begin. If the boot has not ended, it returns those of the boot, which may be the reason.
+// Causes come first: the resources are in the order of reports.Resources, and the longest shortage of each is the first.
+func (m *Monitor) Report() (all []reports.Saturation) {
 	for _, s := range m.shortages {
 		if total := s.total(); total.count > 0 {
-			all = append(all, total.report(s.key, origin))
+			all = append(all, total.report(s.key, m.origin))
 		}
 	}
 	order := reports.Resources()
