@@ -203,15 +203,51 @@ func summarizeSuite(s *sheet.Sheet, all []*group, runs []*Report) {
 		s.Reason, s.HarmFirst = total.share("run"), true
 	}
 	if scenarios[Held] == len(all) {
-		s.Also = unjudgedClients(runs...)
+		s.Also = byScenario(all, func(g *group) string { return strings.Join(unjudgedClients(g.runs...), "; ") })
 	} else {
 		all[0].addWorst(s, len(all) == 1)
 	}
 	if total.notRun > 0 {
-		s.Also = append(s.Also, layout.Count(total.notRun, "seed")+" did not run")
+		text := layout.Count(total.notRun, "seed") + " did not run"
+		s.Also = append(s.Also, inScenarios(all, func(g *group) bool { return countRuns(g.runs).notRun > 0 })+text)
 	}
-	if slices.ContainsFunc(all, func(g *group) bool { return len(g.saturation()) > 0 }) {
-		s.Also = append(s.Also, SaturationSummary(runs...))
+	s.Also = append(s.Also, byScenario(all, func(g *group) string { return SaturationSummary(g.runs...) })...)
+}
+
+// byScenario returns the distinct sentences about some scenarios, each with those that it is about. It leaves out empty ones.
+func byScenario(all []*group, sentence func(*group) string) (lines []string) {
+	texts := map[*group]string{}
+	for _, g := range all {
+		texts[g] = sentence(g)
+	}
+	told := map[string]bool{"": true}
+	for _, g := range all {
+		if text := texts[g]; !told[text] {
+			told[text], lines = true, append(lines, inScenarios(all, func(other *group) bool { return texts[other] == text })+text)
+		}
+	}
+	return lines
+}
+
+// inScenarios begins a sentence about the selected scenarios of a suite. It is empty if the suite has only one.
+func inScenarios(all []*group, selected func(*group) bool) string {
+	const named = 3
+	var names []string
+	for _, g := range all {
+		if selected(g) {
+			names = append(names, "“"+g.name+"”")
+		}
+	}
+	if len(names) > named {
+		names = append(names[:named-1], fmt.Sprintf("%d more scenarios", len(names)-named+1))
+	}
+	switch last := len(names) - 1; {
+	case len(all) == 1:
+		return ""
+	case last == 0:
+		return "in " + names[0] + ", "
+	default:
+		return "in " + strings.Join(names[:last], ", ") + " and " + names[last] + ", "
 	}
 }
 

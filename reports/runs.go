@@ -61,7 +61,13 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		if !found {
 			finding = len(findings)
 		}
+		known := len(s.Notes)
 		addNotesOfRuns(s, finding, g.basis(), notes)
+		for i := known; i < len(s.Notes) && len(all) > 1; i++ {
+			if n := &s.Notes[i]; n.Role == sheet.Defect && n.Brief != "" { // The heading has the worst defect.
+				n.Brief = "in “" + g.name + "”, " + n.Brief
+			}
+		}
 		traffic = append(traffic, g.traffic(prefix)...)
 		for _, text := range controllerSentences(g.controllers()) {
 			controllers = append(controllers, prefix+text)
