@@ -170,7 +170,7 @@ func (r *Report) AnswerTo(f *Finding) Answer {
 	case reading.Subject != "":
 		a.Text, a.When = reading.String(), reading.When
 		if f.Source != SourceMeasure {
-			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.title, f.Object)), longestName))
+			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.Title, f.Object)), longestName))
 		}
 	case f.Source == SourceExpectation:
 		a.Text, a.When = "“"+name+"” was not met: "+reading.String(), reading.When

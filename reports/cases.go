@@ -184,7 +184,7 @@ func (g *group) cases() []*testCase {
 			list.of(SourceExpectation, r.Expectations[i].ID).name = r.Expectations[i].Title()
 		}
 		for i := range r.Measures {
-			list.of(SourceMeasure, r.Measures[i].ID)
+			list.of(SourceMeasure, r.Measures[i].ID).name = r.checkOf(&r.Measures[i])
 		}
 	}
 	if slices.ContainsFunc(g.runs, func(r *Report) bool { return len(r.Timeline) > 0 }) { // If nothing ran, no case can succeed.
@@ -199,7 +199,7 @@ func (g *group) cases() []*testCase {
 	}
 	list.of(SourceRun, "")
 	for _, r := range g.runs {
-		for _, f := range r.Findings() {
+		for _, f := range r.NamedFindings() {
 			message := f.Message
 			if f.Source.property() != "" {
 				message = f.String()

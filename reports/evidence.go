@@ -30,6 +30,8 @@ type Evidence struct {
 	Confirmed []Confirmation `json:"confirmed,omitempty"`
 	// Cleared has the IDs of steps without which the failure remained. It is only set if nothing is confirmed.
 	Cleared []string `json:"cleared,omitempty"`
+	// ClearedTitles has the same steps for people. Only NamedFindings sets it.
+	ClearedTitles []string `json:"clearedTitles,omitempty"`
 	// Fixes are changes with which the run was better.
 	Fixes []TriedFix `json:"fixes,omitempty"`
 	// Shared says that the experiments were made with another seed, and that only the first confirmation was repeated with this one.
@@ -115,7 +117,11 @@ func (c *RootCause) Facts() (all []sheet.Fact) {
 		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(slices.Compact(ways), ", and also ")})
 	}
 	if len(e.Cleared) > 0 && !c.IsEstablished() {
-		text := "the failure remains without step " + strings.Join(e.Cleared, ", or without ")
+		steps := e.ClearedTitles
+		if steps == nil {
+			steps = e.Cleared
+		}
+		text := "the failure remains without step " + strings.Join(steps, ", or without ")
 		all = append(all, sheet.Fact{Label: "ruled out", Text: text})
 	}
 	if e.Race != nil && c.Basis != ByRace { // Otherwise the summary says it.

@@ -16,7 +16,9 @@ type Finding struct {
 	// Source is what detected the problem. The default is SourceObject.
 	Source Source `json:"source"`
 	// Object is the object concerned, or the name of a step, an expectation or a measure.
-	Object  string `json:"object"`
+	Object string `json:"object"`
+	// Title is what users know an expectation or a measure by. Their Object may be a hash. Results of older versions lack it.
+	Title   string `json:"title,omitempty"`
 	Message string `json:"message"`
 	// Details contains further lines, such as an expression and its values.
 	Details []string `json:"details,omitempty"`
@@ -55,8 +57,6 @@ type Finding struct {
 
 	// symptom is true if something did not happen in time. Findings about objects may explain the cause.
 	symptom bool
-	// title is what users know an expectation by, which may not be Object.
-	title string
 }
 
 // Source is the origin of a finding.
@@ -110,12 +110,17 @@ func (r *Report) eachRow(visit func(Verdict, **Problem, Finding)) {
 		//wording:allow The expression is only put on one line.
 		details := append([]string{e.Kind + ": " + strings.Join(strings.Fields(e.Text), " ")}, e.Sides...)
 		visit(e.Verdict, &e.Problem, Finding{
-			Source: SourceExpectation, Subject: e.ID, Object: e.ID, Message: e.Message, Details: details, symptom: e.Kind == "eventually", title: e.Title(),
+			Source: SourceExpectation, Subject: e.ID, Object: e.ID, Title: e.Title(), Message: e.Message, Details: details,
+			symptom: e.Kind == "eventually",
 		})
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
-		visit(m.Verdict, &m.Problem, Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message})
+		f := Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message}
+		if m.Verdict != Held { // A benchmark has many measures, and titles take time.
+			f.Title = r.checkOf(m)
+		}
+		visit(m.Verdict, &m.Problem, f)
 	}
 	if r.Partial != "" {
 		visit(NotSeen, &r.PartialProblem, Finding{Source: SourceRun, Object: r.Scenario.Name, Message: r.Partial})
@@ -178,11 +183,11 @@ func (f *Finding) name() string {
 	if f.Source == SourceStep {
 		return "step " + f.Object
 	}
-	if f.title == "" && derivedID.MatchString(f.Object) && len(f.Details) > 0 { // It was read from a file, which has no titles.
+	if f.Title == "" && derivedID.MatchString(f.Object) && len(f.Details) > 0 { // It was read from an older file.
 		_, expression, _ := strings.Cut(f.Details[0], ": ")
 		return expression
 	}
-	return cmp.Or(f.title, f.Object)
+	return cmp.Or(f.Title, f.Object)
 }
 
 // String returns the finding without its details.

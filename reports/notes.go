@@ -140,6 +140,7 @@ func (r *Report) AllNotes() []Note {
 		"assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; only plain commands are read)", c.DefaultImages)
 	seen := map[noteKey]int{}
 	for i := range all {
+		all[i].Message = r.withoutHashes(all[i].Message)
 		key := all[i].key()
 		if seen[key]++; seen[key] > 1 {
 			all[i].Subject = fmt.Sprintf("%s#%d", key.subject, seen[key])

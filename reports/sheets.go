@@ -108,7 +108,7 @@ func (t *tables) whatHeld(r *Report) {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
 			measured = append(measured, []string{r.labelOf(m), m.amount() + m.remarkSuffix()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
-			rows = append(rows, []string{r.labelOf(m) + ", " + m.Bound, m.amount() + r.basisOfMeasure(m) + m.remarkSuffix()})
+			rows = append(rows, []string{r.checkOf(m), m.amount() + r.basisOfMeasure(m) + m.remarkSuffix()})
 		}
 	}
 	header := []string{"what held", "result"}
@@ -127,6 +127,14 @@ func (t *tables) whatHeld(r *Report) {
 // labelOf names a measure in a table.
 func (r *Report) labelOf(m *Measure) string {
 	return strings.TrimPrefix(r.NameSteps(m.Title()), "the ")
+}
+
+// checkOf names a measure together with its threshold, if it has one.
+func (r *Report) checkOf(m *Measure) string {
+	if m.isUnbounded() {
+		return r.labelOf(m)
+	}
+	return r.labelOf(m) + ", " + m.Bound
 }
 
 // whenMet says how long an eventually took: since its step ended, or else since the start.

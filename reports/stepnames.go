@@ -22,7 +22,10 @@ func (r *Report) quotedStep(id string) string {
 
 // NameSteps puts the names of steps in quotation marks. It replaces the IDs of steps without a name, which are hashes, by what the
 // steps do.
-func (r *Report) NameSteps(text string) string {
+func (r *Report) NameSteps(text string) string { return r.quoteSteps(r.withoutHashes(text)) }
+
+// withoutHashes replaces the IDs of steps without a name by what the steps do.
+func (r *Report) withoutHashes(text string) string {
 	for i := range slices.Backward(r.Timeline) { // The ID of a repeated step begins with that of the first.
 		//wording:allow It only shows the step in place of its derived ID.
 		if s := &r.Timeline[i]; s.Unnamed && s.ID != "" && strings.Contains(text, s.ID) {
@@ -32,7 +35,49 @@ func (r *Report) NameSteps(text string) string {
 			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”") //wording:allow for display
 		}
 	}
-	return r.quoteSteps(text)
+	return text
+}
+
+func (r *Report) eachWithoutHashes(texts []string) []string {
+	texts = slices.Clone(texts)
+	for i := range texts {
+		texts[i] = r.withoutHashes(texts[i])
+	}
+	return texts
+}
+
+// NamedFindings is Findings for results that are shown without the report. Their texts say what each step without a name does.
+func (r *Report) NamedFindings() []Finding {
+	all := r.Findings()
+	for i := range all {
+		f := &all[i]
+		f.Message, f.Details = r.withoutHashes(f.Message), r.eachWithoutHashes(f.Details)
+		if f.Cause != nil {
+			f.Cause = r.namedCause(*f.Cause)
+		}
+	}
+	return all
+}
+
+func (r *Report) namedCause(c RootCause) *RootCause {
+	c.Text = r.withoutHashes(c.Text)
+	if c.Origin != nil {
+		o := *c.Origin
+		o.Links, o.Advice, c.Origin = r.eachWithoutHashes(o.Links), r.withoutHashes(o.Advice), &o
+	}
+	if c.Evidence == nil {
+		return &c
+	}
+	e := *c.Evidence
+	e.Summary, e.Chain, c.Evidence = r.withoutHashes(e.Summary), r.eachWithoutHashes(e.Chain), &e
+	e.ClearedTitles, e.Confirmed, e.Fixes = r.eachWithoutHashes(e.Cleared), slices.Clone(e.Confirmed), slices.Clone(e.Fixes)
+	for i := range e.Confirmed {
+		e.Confirmed[i].Text = r.withoutHashes(e.Confirmed[i].Text)
+	}
+	for i := range e.Fixes {
+		e.Fixes[i].Text, e.Fixes[i].Effect = r.withoutHashes(e.Fixes[i].Text), r.withoutHashes(e.Fixes[i].Effect)
+	}
+	return &c
 }
 
 // quoteSteps puts the longest name of a step that follows the word "step" in quotation marks.

@@ -72,7 +72,7 @@ const (
 // AddRun counts a run with its findings and notes.
 func (t *Tally) AddRun(r *Report) {
 	t.Runs++
-	for _, f := range r.Findings() {
+	for _, f := range r.NamedFindings() {
 		t.Add(Tallied{Finding: f, Repeat: r.Repeat, Seeds: []uint64{r.Seed}})
 	}
 	for _, n := range r.AllNotes() {

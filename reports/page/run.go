@@ -142,7 +142,7 @@ func objectives(run *reports.Report, compared *baseline.Result) (all []objective
 		if r := m.Reading(); r != nil {
 			o.Value = r.Value
 		} else {
-			o.Note = m.Message
+			o.Note = run.NameSteps(m.Message)
 		}
 		all = append(all, o)
 	}

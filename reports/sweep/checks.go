@@ -59,7 +59,7 @@ func (d *Document) judge(runs [][]*reports.Report) {
 			c.Results = append(c.Results, &Result{Verdict: reports.Held})
 		}
 		for _, r := range ofValue {
-			findings := slices.Concat(r.Findings(), d.fewerJobs(r, runs))
+			findings := slices.Concat(r.NamedFindings(), d.fewerJobs(r, runs))
 			for _, c := range all {
 				c.Results[i].add(r, c.verdictOf(r, findings))
 			}

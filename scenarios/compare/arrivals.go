@@ -252,7 +252,7 @@ func (a *Arrivals) runWhole(ctx context.Context, c Cell, table *jobs.Table, cand
 	}
 	slices.SortStableFunc(never, func(a, b *jobs.Job) int { return cmp.Compare(a.Name, b.Name) }) // All seeds name the same one.
 	notes := append(report.AllNotes(), neverFitNotes(table, "beside its own pods, the cluster", never)...)
-	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.Findings(), Notes: notes}
+	run := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Findings: report.NamedFindings(), Notes: notes}
 	run.Latency, run.Pods = comparison.LatencyOfReport(report), report.Pods
 	a.options.addComputation(&run, candidate, report)
 	return run, result, nil

@@ -440,7 +440,7 @@ func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, wa
 func reportedRun(c Cell, r *reports.Report, placed *placements) comparison.Run {
 	run := comparison.Run{
 		Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed,
-		Measures: failedChecks(r), Findings: r.Findings(), Notes: r.AllNotes(), Placements: placed.String(),
+		Measures: failedChecks(r), Findings: r.NamedFindings(), Notes: r.AllNotes(), Placements: placed.String(),
 		Latency: comparison.LatencyOfReport(r), Pods: r.Pods,
 	}
 	for i := range run.Findings {

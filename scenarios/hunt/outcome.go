@@ -107,7 +107,7 @@ func (o *Outcome) Failed() bool {
 
 func (o *Outcome) addSurveyFindings(s *scenarios.Scenario) {
 	added := findings.ChecksIn(s, nil) // It may be the file of a finding.
-	for _, f := range o.Survey.Findings() {
+	for _, f := range o.Survey.NamedFindings() {
 		o.Findings = append(o.Findings, &Found{
 			Tallied: reports.Tallied{
 				Finding: f, Repeat: o.Survey.Repeat, Seeds: []uint64{o.Survey.Seed}, Whose: findings.Whose(added.FindingOf(&f), false),
