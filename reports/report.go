@@ -272,13 +272,14 @@ func (e *Expectation) Title() string {
 
 // Measure is the result of a measure with a bound.
 type Measure struct {
-	ID      string   `json:"id"`
-	Metric  string   `json:"metric"`
-	Value   *float64 `json:"value,omitempty"`
-	AtLeast bool     `json:"atLeast,omitempty"`
-	Bound   string   `json:"bound"`
-	Verdict Verdict  `json:"verdict"`
-	Message string   `json:"message,omitempty"`
+	ID     string   `json:"id"`
+	Metric string   `json:"metric"`
+	Value  *float64 `json:"value,omitempty"`
+	// AtLeast says that Value is only a lower bound.
+	AtLeast bool    `json:"atLeast,omitempty"`
+	Bound   string  `json:"bound"`
+	Verdict Verdict `json:"verdict"`
+	Message string  `json:"message,omitempty"`
 	// Step is set for convergence. It is the step that the value is about, also if the measure names none.
 	Step string `json:"step,omitempty"`
 	// Unfinished counts the pods, jobs or API calls that never got as far as the measure asks. Remark says that in words.

@@ -74,14 +74,24 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		}
 	}
 	var t tables
-	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated"}, rows)
-	t.addHarms(s, all)
+	t.scenariosAndMeasures(s, all, rows)
 	t.lines("Requests", traffic)
 	t.printedOfFirst(runs)
 	t.sentences(controllersTitle((&group{runs: runs}).controllers()), sheet.Everywhere, controllers...)
 	t.sentences("Cost table", sheet.Verbose, costTables(runs)...)
 	s.Sections = t.sections
 	return s
+}
+
+// scenariosAndMeasures adds the first two tables. The heading has the verdict of a single scenario, so its measures come first.
+func (t *tables) scenariosAndMeasures(s *sheet.Sheet, all []*group, rows [][]string) {
+	if len(all) == 1 {
+		t.measuresOfSuite(all)
+	}
+	t.add("Scenarios", sheet.Everywhere, []string{"scenario", "verdict", "seeds", "simulated"}, rows)
+	if t.addHarms(s, all); len(all) > 1 {
+		t.measuresOfSuite(all)
+	}
 }
 
 // runCounts divides runs by their results.

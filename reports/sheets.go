@@ -120,7 +120,7 @@ func (t *tables) whatHeld(r *Report) {
 	}
 	t.add("", sheet.AsText, header, rows)
 	t.phases(r)
-	t.add("", sheet.Everywhere, []string{"measured, without a threshold", "value"}, measured)
+	t.add("", sheet.Everywhere, []string{measuresOfRun, "value"}, measured)
 	t.add("", sheet.AsText, []string{"failpoints"}, r.firedFailpoints())
 }
 

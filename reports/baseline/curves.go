@@ -56,7 +56,7 @@ type Point struct {
 type Sample struct {
 	Seed  uint64 `json:"seed"`
 	Value Amount `json:"value"`
-	// AtLeast says that the next step began before the cluster had converged.
+	// AtLeast says that Value is only a lower bound.
 	AtLeast bool `json:"atLeast,omitempty"`
 }
 
@@ -140,6 +140,9 @@ func newCurve(m Metric) *Curve {
 func (c *Curve) addBound(m *reports.Measure) {
 	p := c.Points[0]
 	c.Main, p.Bound = true, m.Bound
+	if m.AtLeast && m.Value != nil {
+		p.AtLeast, p.Samples[len(p.Samples)-1].AtLeast = true, true
+	}
 	if m.Problem != nil && m.Problem.Value != nil {
 		if limit, err := strconv.ParseFloat(m.Problem.Value.Bound, 64); err == nil {
 			p.Limit = &limit

@@ -47,10 +47,13 @@ func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 		p.Beside = append(p.Beside, drawn)
 	}
 	p.Overview = append(p.Overview, sheet.Section{Title: "This bug was planted", Lines: sheet.Lines(r.Planted...)}, timing(s, r))
-	p.Overview = append(p.Overview, tiles(r, "")...)
 	if all := objectives(r, compared); len(all) > 0 {
 		p.Overview = append(p.Overview, sheet.Section{Title: "Objectives", HTML: render("objectives", fold(all, shownObjectives))})
 	}
+	if len(phases) == 0 {
+		raiseMeasures(s)
+	}
+	p.Overview = append(p.Overview, tiles(r, "")...)
 	raise(s)
 	if len(phases) > 0 {
 		p.Before = append(p.Before, sheet.Section{Charts: phases[1:]}, drawn)
@@ -96,6 +99,14 @@ func raise(s *sheet.Sheet) {
 		} else {
 			s.Page.Overview = append(s.Page.Overview, section)
 		}
+	}
+}
+
+// raiseMeasures puts the table of the scenario's own measures on the first screen.
+func raiseMeasures(s *sheet.Sheet) {
+	if i := slices.IndexFunc(s.Sections, reports.HasMeasures); i >= 0 {
+		s.Page.Overview = append(s.Page.Overview, s.Sections[i])
+		s.Sections[i].Shown = sheet.AsText
 	}
 }
 

@@ -27,6 +27,8 @@ type spread struct {
 
 	samples []sample
 	limit   *float64
+	// own is true for a measure of the scenario.
+	own bool
 }
 
 // sample is a figure of one run.
@@ -35,6 +37,16 @@ type sample struct {
 	value  float64
 	text   string
 	failed bool
+	// atLeast says that the value is only a lower bound.
+	atLeast bool
+}
+
+// shown returns the value for people.
+func (s sample) shown() string {
+	if s.atLeast {
+		return "at least " + s.text
+	}
+	return s.text
 }
 
 // dot stands for the seeds at one position.
@@ -60,20 +72,22 @@ func (l *spreadList) add(key, name string, s sample) *spread {
 	return row
 }
 
-func (l *spreadList) addReading(key, name string, seed uint64, verdict reports.Verdict, r *reports.Reading) {
+// addReading returns the figure's row, or nil if the reading has no number.
+func (l *spreadList) addReading(key, name string, seed uint64, verdict reports.Verdict, r *reports.Reading) *spread {
 	if r == nil || r.Number == nil {
-		return
+		return nil
 	}
 	// An expression with several comparisons may fail for another one with each seed.
-	row := l.add(key+"\x00"+r.Operand, name, sample{seed, *r.Number, r.Value, verdict == reports.Failed})
+	row := l.add(key+"\x00"+r.Operand, name, sample{seed: seed, value: *r.Number, text: r.Value, failed: verdict == reports.Failed})
 	if !reports.IsThreshold(r.Bound) {
-		return
+		return row
 	}
 	if len(row.samples) == 1 {
 		row.Bound, row.limit = r.Bound, r.Limit
 	} else if row.Bound != r.Bound {
 		row.Bound, row.limit = "", nil
 	}
+	return row
 }
 
 func (l *spreadList) addSeconds(key, name string, seed uint64, seconds float64) {
@@ -90,7 +104,11 @@ func (l *spreadList) addRun(r *reports.Report) {
 	}
 	for i := range r.Measures {
 		m := &r.Measures[i]
-		l.addReading("measure "+m.ID, r.NameSteps(m.Title()), r.Seed, m.Verdict, m.Reading())
+		exact := *m
+		exact.AtLeast = false // The scale follows from the text of the number alone.
+		if row := l.addReading("measure "+m.ID, r.NameSteps(m.Title()), r.Seed, m.Verdict, exact.Reading()); row != nil {
+			row.own, row.samples[len(row.samples)-1].atLeast = true, m.AtLeast
+		}
 	}
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
@@ -108,7 +126,8 @@ func (l *spreadList) addRun(r *reports.Report) {
 	}
 }
 
-// spreads returns the figures that have a bound or differ between the runs: first those that failed, and then those with a bound.
+// spreads returns the figures that have a bound or differ between the runs: first those that failed, then those with a bound,
+// and then the scenario's other measures.
 func spreads(runs []*reports.Report) []*spread {
 	if len(runs) < 2 {
 		return nil
@@ -126,10 +145,12 @@ func spreads(runs []*reports.Report) []*spread {
 			return 0
 		case s.Bound != "":
 			return 1
+		case s.own:
+			return 2
 		}
-		return 2
+		return 3
 	}
-	all := slices.DeleteFunc(list.all, func(s *spread) bool { return rank(s) == 2 && s.Range == s.samples[0].text })
+	all := slices.DeleteFunc(list.all, func(s *spread) bool { return rank(s) >= 2 && s.Range == s.samples[0].shown() })
 	slices.SortStableFunc(all, func(a, b *spread) int { return rank(a) - rank(b) })
 	return all
 }
@@ -166,12 +187,19 @@ func (s *spread) scale() (chart.Scale, bool) {
 	}
 }
 
+// ranked returns the i-th smallest value for people. It is only a lower bound if a smaller one is.
+func (s *spread) ranked(i int) string {
+	one := s.samples[i]
+	one.atLeast = slices.ContainsFunc(s.samples[:i+1], func(s sample) bool { return s.atLeast })
+	return one.shown()
+}
+
 func (s *spread) draw(runs int) {
 	sorting.Stable(s.samples, func(a, b sample) int { return cmp.Compare(a.value, b.value) })
 	least, most := s.samples[0], s.samples[len(s.samples)-1]
-	s.Range, s.Missing = between(least.text, most.text), runs-len(s.samples)
+	s.Range, s.Missing = between(least.shown(), s.ranked(len(s.samples)-1)), runs-len(s.samples)
 	if n := len(s.samples); n > 2 {
-		s.Median = between(s.samples[(n-1)/2].text, s.samples[n/2].text)
+		s.Median = between(s.ranked((n-1)/2), s.ranked(n/2))
 	}
 	low, high := least.value, most.value
 	if s.limit != nil {
@@ -194,6 +222,6 @@ func (s *spread) draw(runs int) {
 		for len(rest) > 0 && at(rest[0].value) == at(first.value) && rest[0].failed == first.failed {
 			seeds, rest = append(seeds, rest[0].seed), rest[1:]
 		}
-		s.Dots = append(s.Dots, dot{at(first.value), fmt.Sprintf("seed %s: %s", layout.Numbers(seeds), first.text), first.failed})
+		s.Dots = append(s.Dots, dot{at(first.value), fmt.Sprintf("seed %s: %s", layout.Numbers(seeds), first.shown()), first.failed})
 	}
 }

@@ -107,7 +107,7 @@ func (d *Document) largestEffect() *Effect {
 	if others := slices.DeleteFunc(slices.Clone(all), func(s spread) bool { return d.isThroughput(s.curve) }); len(others) > 0 {
 		all = others
 	}
-	if own := slices.DeleteFunc(slices.Clone(all), func(s spread) bool { return s.curve.Bound() == "" }); len(own) > 0 {
+	if own := slices.DeleteFunc(slices.Clone(all), func(s spread) bool { return !isOwn(s.curve) }); len(own) > 0 {
 		all = own
 	}
 	if len(all) == 0 {

@@ -18,7 +18,7 @@ import (
 type overview struct {
 	*Document
 	limits []*limit
-	// changing are the curves that change or show a harm, the most important first.
+	// changing are the scenario's own measures, and then the curves that change or show a harm, the most important first.
 	changing []*baseline.Curve
 	// flat has one curve of each family in which all are flat.
 	flat []*baseline.Curve
@@ -31,17 +31,28 @@ func (d *Document) overview() *overview {
 			continue
 		}
 		switch rank := o.rank(c); {
-		case rank < 0, rank < len(o.limits) && !isZero(c), curves.IsShown(c) && !isFlatCurve(c):
+		case isOwn(c), rank < 0, rank < len(o.limits) && !isZero(c), curves.IsShown(c) && !isFlatCurve(c):
 			o.changing = append(o.changing, c)
 		case curves.IsShown(c), slices.ContainsFunc(d.flows, func(f *flow) bool { return f.things == ofRequests && f.showsLosses(c) }):
 			o.flat = append(o.flat, c)
 		}
 	}
 	sorting.Stable(o.changing, func(a, b *baseline.Curve) int {
+		if isOwn(a) != isOwn(b) {
+			return map[bool]int{true: -1, false: 1}[isOwn(a)]
+		}
 		return cmp.Or(cmp.Compare(o.rank(a), o.rank(b)), cmp.Compare(o.position(a), o.position(b)))
 	})
 	o.flat = inText(slices.DeleteFunc(o.flat, o.isDrawn))
 	return o
+}
+
+// isOwn reports whether a curve is one of the scenario's measures. Even one without a threshold has a Bound.
+func isOwn(c *baseline.Curve) bool { return c.Bound() != "" }
+
+// ownMeasures counts the scenario's measures, with which changing begins.
+func (o *overview) ownMeasures() int {
+	return len(slices.DeleteFunc(slices.Clone(o.changing), func(c *baseline.Curve) bool { return !isOwn(c) }))
 }
 
 // inText is like curves.InText, but keeps the order, and curves whose intervals are zero.
@@ -129,12 +140,19 @@ func medianOf(p *baseline.Point) baseline.Amount {
 	return p.Median
 }
 
-// mostColumns is the number of values that fit side by side in a terminal.
-const mostColumns = 6
+const (
+	// mostColumns is the number of values that fit side by side in a terminal.
+	mostColumns = 6
+	// mostOwn is the number of the scenario's measures that a terminal always has.
+	mostOwn = 8
+)
 
 // textTable has the values that matter most.
 func (o *overview) textTable() sheet.Section {
 	s := sheet.Section{Shown: sheet.AsText, Table: o.table(o.columns(mostColumns))}
+	if n := o.ownMeasures(); n > 0 {
+		s.LeastRows = 1 + min(n, mostOwn)
+	}
 	if len(o.Values) > mostColumns {
 		s.Title = fmt.Sprintf("%d of the %d values", mostColumns, len(o.Values))
 	}

@@ -120,7 +120,7 @@ func point(c *baseline.Curve, p *baseline.Point, at Place) chart.Point {
 	case p.Median.Never() && !at.Failed:
 		drawn.Ring, drawn.Meaning = chart.Bad, "never"
 	case p.AtLeast && !p.Median.Never():
-		drawn.Ring, drawn.Meaning = chart.Mild, "at least: the next step began first"
+		drawn.Ring, drawn.Meaning = chart.Mild, "at least: the true value may be higher"
 	case at.Failed:
 		drawn.Ring, drawn.Meaning = chart.Bad, "runs fail here"
 	}
