@@ -97,7 +97,7 @@ func (g *group) promote(s, part *sheet.Sheet) {
 	p := &s.Page
 	p.Beside, part.Page.Beside = append(p.Beside, part.Page.Beside...), nil
 	p.Overview = append(p.Overview, timing(s, g.shown))
-	raiseMeasures(s)
+	raiseMeasures(s, g.shown)
 	p.Overview = append(p.Overview, tiles(g.shown, fmt.Sprint(" with seed ", g.shown.Seed))...)
 	if len(s.Findings) > 0 {
 		p.Beside = append(p.Beside, g.spreadSection())

@@ -47,13 +47,15 @@ func (g *group) illustrate(s *sheet.Sheet, compared *baseline.Result) {
 		p.Beside = append(p.Beside, drawn)
 	}
 	p.Overview = append(p.Overview, sheet.Section{Title: "This bug was planted", Lines: sheet.Lines(r.Planted...)}, timing(s, r))
+	totals := tiles(r, "")
+	if len(r.Measures) == 0 { // Otherwise these come first.
+		p.Overview, totals = append(p.Overview, totals...), nil
+	}
 	if all := objectives(r, compared); len(all) > 0 {
 		p.Overview = append(p.Overview, sheet.Section{Title: "Objectives", HTML: render("objectives", fold(all, shownObjectives))})
 	}
-	if len(phases) == 0 {
-		raiseMeasures(s)
-	}
-	p.Overview = append(p.Overview, tiles(r, "")...)
+	raiseMeasures(s, r)
+	p.Overview = append(p.Overview, totals...)
 	raise(s)
 	if len(phases) > 0 {
 		p.Before = append(p.Before, sheet.Section{Charts: phases[1:]}, drawn)
@@ -102,9 +104,9 @@ func raise(s *sheet.Sheet) {
 	}
 }
 
-// raiseMeasures puts the table of the scenario's own measures on the first screen.
-func raiseMeasures(s *sheet.Sheet) {
-	if i := slices.IndexFunc(s.Sections, reports.HasMeasures); i >= 0 {
+// raiseMeasures puts the table of the scenario's own measures on the first screen. A benchmark has too many for that.
+func raiseMeasures(s *sheet.Sheet, r *reports.Report) {
+	if i := slices.IndexFunc(s.Sections, reports.HasMeasures); i >= 0 && len(r.Phases) == 0 {
 		s.Page.Overview = append(s.Page.Overview, s.Sections[i])
 		s.Sections[i].Shown = sheet.AsText
 	}

@@ -22,7 +22,13 @@ const (
 
 // draw adds what only a page has: the table with all values, and the charts.
 func (o *overview) draw(s *sheet.Sheet) {
-	charts, table := o.charts(), o.table(o.columns(len(o.Values)))
+	var charts []template.HTML
+	var table [][]sheet.Cell
+	if o.isGrid() {
+		charts = o.heatMaps()
+	} else {
+		charts, table = o.charts(), o.table(o.columns(len(o.Values)))
+	}
 	if len(s.Findings) > 0 && len(charts) > 0 {
 		n := min(len(charts), chartsBeside)
 		s.Page.Beside, charts = []sheet.Section{{Charts: charts[:n]}}, charts[n:]

@@ -181,6 +181,9 @@ func (d *Document) valueToExplain(c *Check) int {
 
 // describeRange says at which values a check holds and fails, such as "holds up to nodes=500, and breaks at 1000".
 func (d *Document) describeRange(c *Check) string {
+	if d.isGrid() {
+		return d.describeCells(c)
+	}
 	held, failed, undecided := d.valuesWith(c, reports.Held), d.valuesWith(c, reports.Failed), d.valuesWith(c, reports.NotSeen)
 	if len(c.Breaks) == 1 && len(undecided) == 0 {
 		b := c.Breaks[0]

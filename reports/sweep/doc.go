@@ -1,6 +1,6 @@
 // Package sweep evaluates and renders the runs of one scenario with several values of one setting, such as its number of nodes.
 //
-//	Parse     reads NAME=VALUE,VALUE,... and puts the values in order
+//	Parse     reads NAME=VALUE,VALUE,... for each axis, and puts the values in order
 //	New       makes a Document of the reports: a curve for each metric, and for each check the values at which it holds
 //	Document  can be written for a terminal, as Markdown, as a page and as JSON
 //
@@ -8,6 +8,11 @@
 // holds and the first at which it fails. If no metric and no verdict depends on the value, the sweep has a finding of its own, because
 // flat curves would suggest that the setting was tested.
 // A value also fails if it leaves out more jobs of a table than another value does.
+//
+// # Two axes
+//
+// With two axes, each cell of the grid is a value of the Document. These values have no order, so there are no breaks and no plateaus.
+// All else is evaluated as with one axis. grid.go has the words, the tables and the charts that differ.
 //
 // # Limits
 //

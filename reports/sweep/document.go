@@ -31,12 +31,16 @@ type Document struct {
 	Scenario string          `json:"scenario"`
 	// Question is the description of the scenario.
 	Question string `json:"question,omitempty"`
-	// Name, Values and Numbers are those of the Plan. Of LABEL:TEXT, Name has only the label.
+	// Name, Values and Numbers are those of the only axis. Of LABEL:TEXT, Name has only the label.
+	// With two axes, Name has both names, and each value is a cell, such as "nodes=10 replicas=5".
 	Name    string    `json:"name"`
 	Values  []string  `json:"values"`
 	Numbers []float64 `json:"numbers,omitempty"`
-	Seeds   []uint64  `json:"seeds"`
-	// VariesNothing says that all values gave the same metrics and verdicts.
+	// Axes and Cells are nil unless there are two axes. Cells has the value of each axis, by its name.
+	Axes  Plan                `json:"axes,omitempty"`
+	Cells []map[string]string `json:"cells,omitempty"`
+	Seeds []uint64            `json:"seeds"`
+	// VariesNothing says that all values of an axis gave the same metrics and verdicts.
 	VariesNothing bool `json:"variesNothing,omitempty"`
 	// Whole is about the verdicts of whole runs. Checks has each expectation and measure, and whatever else has failed.
 	Whole  *Check            `json:"whole"`
@@ -54,16 +58,20 @@ type Document struct {
 	// runs are those of each value.
 	runs  [][]*reports.Report
 	flows []*flow
+	// idle has the names of the axes that vary nothing.
+	idle []string
 }
 
-// New evaluates the runs of each value of a plan. Every value must have at least one report. notes are those of the command.
+// New evaluates the runs of each cell of a plan. Every cell must have at least one report. notes are those of the command.
 func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note) *Document {
 	first := runs[0][0].Scenario
-	d := &Document{Version: Version, Scenario: first.Name, Name: p.label(), Values: p.Values, Numbers: p.Numbers, Seeds: seeds, Notes: slices.Clone(notes)}
-	d.Question = first.Description
+	d := &Document{Version: Version, Scenario: first.Name, Question: first.Description, Seeds: seeds, Notes: slices.Clone(notes)}
+	if d.Name, d.Values, d.Numbers = p[0].label(), p[0].Values, p[0].Numbers; len(p) > 1 {
+		d.setGrid(p)
+	}
 	groups := make([][]*baseline.Curve, len(runs))
 	for i, ofValue := range runs {
-		t := &reports.Tally{Name: first.Name + ", " + p.Setting(i), File: first.File, Findings: []*reports.Tallied{}}
+		t := &reports.Tally{Name: first.Name + ", " + p.CellName(i), File: first.File, Findings: []*reports.Tallied{}}
 		for _, r := range ofValue {
 			t.AddRun(r)
 			d.tallyJobs(t, r, runs)
@@ -73,7 +81,11 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 	alignUnnamed(groups, runs)
 	d.Curves = baseline.Join(groups)
 	d.judge(runs)
-	d.VariesNothing = p.Name != reports.KubernetesSetting && d.isFlat(runs) // That an upgrade changes nothing is an answer.
+	for i, a := range p {
+		if a.Name != reports.KubernetesSetting && d.isFlat(p, i, runs) { // That an upgrade changes nothing is an answer.
+			d.VariesNothing, d.idle = true, append(d.idle, a.label())
+		}
+	}
 	d.runs, d.flows = runs, flowsOf(runs)
 	for _, f := range d.flows {
 		d.Curves = append(d.Curves, f.curves()...)
@@ -116,30 +128,42 @@ func (d *Document) Subjects() []*reports.Tally {
 	if !d.VariesNothing {
 		return d.Tallies
 	}
-	f := reports.Finding{Source: reports.SourceRun, Code: CodeVariesNothing, Subject: d.Name, Object: d.Name, Message: d.flatText(), Undecided: true}
-	return append(slices.Clone(d.Tallies), &reports.Tally{Name: d.Scenario + ", " + d.Name, Findings: []*reports.Tallied{{Finding: f}}})
+	all := slices.Clone(d.Tallies)
+	for _, name := range d.idleNames() {
+		f := reports.Finding{Source: reports.SourceRun, Code: CodeVariesNothing, Subject: name, Object: name, Undecided: true}
+		f.Message = name + " changes nothing in this scenario: all values give the same figures and verdicts, so it has not been tested."
+		all = append(all, &reports.Tally{Name: d.Scenario + ", " + name, Findings: []*reports.Tallied{{Finding: f}}})
+	}
+	return all
 }
 
-func (d *Document) flatText() string {
-	return fmt.Sprintf("%s changes nothing in this scenario: all values give the same figures and verdicts, so it has not been tested.", d.Name)
+// idleNames returns the names that vary nothing. A document that was read from JSON has only Name.
+func (d *Document) idleNames() []string {
+	if d.VariesNothing && d.idle == nil {
+		return []string{d.Name}
+	}
+	return d.idle
 }
 
-// isFlat reports whether all runs are complete, and all values have the same metrics and verdicts with each seed.
-func (d *Document) isFlat(runs [][]*reports.Report) bool {
+// isFlat reports whether all runs are complete, and all values of an axis have the same metrics and verdicts with each seed.
+func (d *Document) isFlat(p Plan, axis int, runs [][]*reports.Report) bool {
 	if slices.ContainsFunc(slices.Concat(runs...), func(r *reports.Report) bool { return r.Partial != "" }) {
 		return false
 	}
-	for _, c := range d.Curves {
-		if slices.Contains(c.Points, nil) || slices.ContainsFunc(c.Points, func(p *baseline.Point) bool { return !slices.Equal(p.Samples, c.Points[0].Samples) }) {
-			return false
+	for cell := range runs {
+		first := cell - p.Value(axis, cell)*p[:axis].Cells() // It has the axis's first value, and the same value of the other.
+		for _, c := range d.Curves {
+			if a, b := c.Points[first], c.Points[cell]; a != b && (a == nil || b == nil || !slices.Equal(a.Samples, b.Samples)) {
+				return false
+			}
+		}
+		for _, c := range d.Checks {
+			if a, b := c.Results[first], c.Results[cell]; !slices.Equal(a.Failed, b.Failed) || !slices.Equal(a.Undecided, b.Undecided) {
+				return false
+			}
 		}
 	}
-	return !slices.ContainsFunc(d.Checks, func(c *Check) bool {
-		first := c.Results[0]
-		return slices.ContainsFunc(c.Results, func(r *Result) bool {
-			return !slices.Equal(r.Failed, first.Failed) || !slices.Equal(r.Undecided, first.Undecided)
-		})
-	})
+	return true
 }
 
 // alignUnnamed gives metrics the same name at all values if their step or expectation has no name and contains the value. Its ID is a

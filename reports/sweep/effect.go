@@ -130,8 +130,8 @@ func (d *Document) curve(name string) *baseline.Curve {
 	return nil
 }
 
-// effectText describes Effect, which must not be nil. prefix comes before the first value.
-func (d *Document) effectText(prefix string) string {
+// effectText describes Effect, which must not be nil.
+func (d *Document) effectText() string {
 	e := d.Effect
 	c := d.curve(e.Metric)
 	from, to := c.Points[slices.Index(d.Values, e.From)], c.Points[slices.Index(d.Values, e.To)]
@@ -142,7 +142,7 @@ func (d *Document) effectText(prefix string) string {
 	case to.Median < from.Median:
 		format = "%s falls from %s at %s to %s at %s"
 	}
-	return fmt.Sprintf(format, c.Title, c.Median(from), prefix+e.From, c.Median(to), e.To)
+	return fmt.Sprintf(format, c.Title, c.Median(from), d.prefix()+e.From, c.Median(to), e.To)
 }
 
 // stateEffect adds the largest effect to a sheet's first lines, and reports whether it has.
@@ -157,9 +157,9 @@ func (o *overview) stateEffect(s *sheet.Sheet) bool {
 		}
 		return false
 	case s.Status != sheet.Held, harmed && worst.Severity > sheet.Degradation:
-		s.Also = append(s.Also, o.effectText(o.Name+"="))
+		s.Also = append(s.Also, o.effectText())
 	default:
-		s.Lead(o.effectText(o.Name + "="))
+		s.Lead(o.effectText())
 	}
 	return true
 }
@@ -186,14 +186,14 @@ func (d *Document) effectSection(stated bool) (s sheet.Section) {
 		return s
 	}
 	if e.Changed != nil && stated {
-		s.Lines = sheet.Lines(fmt.Sprintf("from %s=%s to %s: %s", d.Name, e.From, e.To, e.Changed))
+		s.Lines = sheet.Lines(fmt.Sprintf("from %s to %s: %s", d.prefix()+e.From, e.To, e.Changed))
 	} else if e.Changed != nil {
-		s.Lines = sheet.Lines(d.effectText(d.Name+"=") + ": " + e.Changed.String())
+		s.Lines = sheet.Lines(d.effectText() + ": " + e.Changed.String())
 	}
 	from, to := d.runsAt(slices.Index(d.Values, e.From)), d.runsAt(slices.Index(d.Values, e.To))
 	if len(from) > 0 && len(to) > 0 {
-		if all := setup.Differences(&from[0].Cluster, &to[0].Cluster); len(all) > 1 { // One of them is the varied setting.
-			s.Lines = append(s.Lines, sheet.Line{Text: fmt.Sprintf("several settings differ at %s=%s: %s", d.Name, e.To, setup.Text(all))})
+		if all := setup.Differences(&from[0].Cluster, &to[0].Cluster); len(all) > max(1, len(d.Axes)) { // Each axis may be one.
+			s.Lines = append(s.Lines, sheet.Line{Text: fmt.Sprintf("several settings differ at %s: %s", d.prefix()+e.To, setup.Text(all))})
 		}
 	}
 	s.LeastRows = len(s.Lines)

@@ -80,7 +80,7 @@ func TestAnEffectMustExceedTheDifferencesBetweenSeeds(t *testing.T) {
 				runs[value] = append(runs[value], r)
 			}
 		}
-		d := New(Plan{Name: "n", Values: []string{"a", "b"}}, []uint64{1, 2, 3, 4, 5, 6}, runs, nil)
+		d := New(Plan{{Name: "n", Values: []string{"a", "b"}}}, []uint64{1, 2, 3, 4, 5, 6}, runs, nil)
 		if (d.Effect != nil) != isEffect {
 			t.Errorf("%v: %s", times, d.Sheet().Heading())
 		}

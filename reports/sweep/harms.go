@@ -169,6 +169,8 @@ func (d *Document) where(values []int) string {
 	first, last := values[0], values[len(values)-1]
 	isRange := d.Numbers != nil && len(values) > 1 && last-first == len(values)-1
 	switch {
+	case d.isGrid():
+		return d.whereInGrid(values)
 	case len(values) == len(d.Values):
 		return "at every value"
 	case isRange && last == len(d.Values)-1:
@@ -187,7 +189,15 @@ func (d *Document) where(values []int) string {
 	return "at " + d.Name + "=" + strings.Join(texts, " and ")
 }
 
-func (d *Document) setting(value int) string { return d.Name + "=" + d.Values[value] }
+func (d *Document) setting(value int) string { return d.prefix() + d.Values[value] }
+
+// prefix makes a setting of a value. The cells of a grid need none.
+func (d *Document) prefix() string {
+	if d.isGrid() {
+		return ""
+	}
+	return d.Name + "="
+}
 
 // plateauText continues a sentence about a throughput.
 func (d *Document) plateauText(l *limit) string {

@@ -81,7 +81,7 @@ func replayed(hours, wait float64, cause string) *reports.Report {
 // swept returns a sweep with one seed. The runs are in the order in which the text has the values.
 func swept(t *testing.T, text string, runs ...*reports.Report) *Document {
 	t.Helper()
-	p, err := Parse(text)
+	p, err := parseAxis(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func swept(t *testing.T, text string, runs ...*reports.Report) *Document {
 	for _, v := range p.Values {
 		sorted = append(sorted, []*reports.Report{runs[slices.Index(given, v)]})
 	}
-	return New(p, []uint64{1}, sorted, nil)
+	return New(Plan{p}, []uint64{1}, sorted, nil)
 }
 
 func terminalText(s *sheet.Sheet, width int) string {
@@ -280,7 +280,7 @@ type generated struct {
 }
 
 func generate(t *rapid.T) generated {
-	p := Plan{Name: rapid.SampledFrom([]string{"n", "rate", "controllerManager.kube-api-qps"}).Draw(t, "name")}
+	p := Axis{Name: rapid.SampledFrom([]string{"n", "rate", "controllerManager.kube-api-qps"}).Draw(t, "name")}
 	ordered := rapid.Bool().Draw(t, "ordered")
 	names := rapid.SampledFrom([]string{"web", "customers-in-europe-1", "customers-in-europe-2", "api"})
 	steps := rapid.SliceOfNDistinct(names, 1, 4, rapid.ID).Draw(t, "steps")
@@ -299,7 +299,7 @@ func generate(t *rapid.T) generated {
 			g.count(r, p.Values[i])
 		}
 	}
-	g.Document = New(p, seeds, runs, nil)
+	g.Document = New(Plan{p}, seeds, runs, nil)
 	return g
 }
 

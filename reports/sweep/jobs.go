@@ -38,9 +38,9 @@ func (d *Document) fewerJobs(r *reports.Report, runs [][]*reports.Report) (all [
 		if value < 0 {
 			continue
 		}
-		text := fmt.Sprintf("%s; at %s=%s, %.0f of them can", leftOutText(j), d.Name, d.Values[value], j.Metrics[neverFit]-least)
+		text := fmt.Sprintf("%s; at %s, %.0f of them can", leftOutText(j), d.setting(value), j.Metrics[neverFit]-least)
 		if least == 0 {
-			text = fmt.Sprintf("%s; at %s=%s, all fit", leftOutText(j), d.Name, d.Values[value])
+			text = fmt.Sprintf("%s; at %s, all fit", leftOutText(j), d.setting(value))
 		}
 		all = append(all, reports.Finding{Source: reports.SourceRun, Code: codeFewerJobs, Subject: j.Step, Object: j.Trace, Message: text})
 	}

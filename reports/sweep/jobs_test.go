@@ -14,7 +14,7 @@ import (
 
 // replays returns a sweep over n=1,2,... in which each run holds, and leaves out some of the four jobs of a table.
 func replays(tables string, leftOut ...float64) *Document {
-	p := Plan{Name: "n"}
+	p := Axis{Name: "n"}
 	var runs [][]*reports.Report
 	for i, n := range leftOut {
 		p.Values, p.Numbers = append(p.Values, fmt.Sprint(i+1)), append(p.Numbers, float64(i+1))
@@ -26,7 +26,7 @@ func replays(tables string, leftOut ...float64) *Document {
 			Expectations: []reports.Expectation{{ID: "it is fast", Kind: "always", Verdict: reports.Held}},
 		}})
 	}
-	return New(p, []uint64{1}, runs, nil)
+	return New(Plan{p}, []uint64{1}, runs, nil)
 }
 
 func TestAValueThatLeavesOutMoreJobsFails(t *testing.T) {

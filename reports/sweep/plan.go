@@ -14,67 +14,115 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// MaxValues is the largest number of values in a sweep.
+// MaxValues is the largest number of values of an axis.
 const MaxValues = 100
 
-// Plan says what a sweep varies.
-type Plan struct {
-	Name   string
-	Values []string
+// Plan says what is varied. It has one axis or two. A cell is a combination of one value of each.
+type Plan []Axis
+
+// Axis is a name with its values.
+type Axis struct {
+	Name   string   `json:"name"`
+	Values []string `json:"values"`
 	// Numbers are the values as numbers, in ascending order. It is nil unless all are numbers or quantities, or all are durations.
-	Numbers []float64
+	Numbers []float64 `json:"numbers,omitempty"`
 }
 
-// Parse reads NAME=VALUE,VALUE,... It sorts the values if they have an order.
-func Parse(text string) (Plan, error) {
-	name, list, found := strings.Cut(text, "=")
-	p := Plan{Name: name, Values: strings.SplitN(list, ",", MaxValues+1)}
-	for i := range p.Values {
-		p.Values[i] = strings.TrimSpace(p.Values[i])
+// Parse reads the values of the flag --vary, for every command that has it. Its errors name the flag.
+func Parse(texts ...string) (Plan, error) {
+	var p Plan
+	if len(texts) > 2 {
+		return nil, fmt.Errorf("--vary is given %d times: want at most two axes; --set fixes anything else", len(texts))
 	}
-	switch {
-	case !found || name == "" || slices.Contains(p.Values, ""):
-		return Plan{}, errors.New("want NAME=VALUE,VALUE,..., such as nodes=100,500,1000")
-	case len(p.Values) == 1:
-		return Plan{}, errors.New("want at least two values; --set runs a single one")
-	case len(p.Values) > MaxValues:
-		return Plan{}, fmt.Errorf("want at most %d values", MaxValues)
-	}
-	kinds := []func(string) (float64, bool){asDuration, asQuantity}
-	if name == reports.KubernetesSetting || name == "spec.kubernetes" {
-		p.Name, kinds = reports.KubernetesSetting, []func(string) (float64, bool){asMinorVersion}
-	}
-	for _, number := range kinds {
-		if p.sortBy(number) {
-			break
+	for _, text := range texts {
+		a, err := parseAxis(text)
+		if err != nil {
+			return nil, fmt.Errorf("--vary %s: %w", layout.Shorten(layout.OneLine(text), longestInError), err)
 		}
-	}
-	for i, v := range p.Values {
-		if slices.Contains(p.Values[:i], v) {
-			return Plan{}, fmt.Errorf("the value %s is given twice", v)
+		if len(p) > 0 && p[0].label() == a.label() {
+			return nil, fmt.Errorf("--vary has %s twice: give all its values in one list", a.label())
 		}
-		if i > 0 && p.Numbers != nil && p.Numbers[i] == p.Numbers[i-1] {
-			return Plan{}, fmt.Errorf("%s and %s are the same value", p.Values[i-1], v)
-		}
+		p = append(p, a)
 	}
 	return p, nil
 }
 
+const longestInError = 60
+
+// Cells returns the number of cells. Their order is that of a table, in which the first axis goes along each row.
+func (p Plan) Cells() int {
+	n := 1
+	for _, a := range p {
+		n *= len(a.Values)
+	}
+	return n
+}
+
+// Value returns the index of the value that an axis has in a cell.
+func (p Plan) Value(axis, cell int) int { return cell / p[:axis].Cells() % len(p[axis].Values) }
+
+// Settings returns NAME=VALUE for each axis in a cell.
+func (p Plan) Settings(cell int) (all []string) {
+	for i, a := range p {
+		all = append(all, a.Name+"="+a.Values[p.Value(i, cell)])
+	}
+	return all
+}
+
+// CellName returns the settings of a cell as one text.
+func (p Plan) CellName(cell int) string { return strings.Join(p.Settings(cell), " ") }
+
+// parseAxis reads NAME=VALUE,VALUE,... It sorts the values if they have an order.
+func parseAxis(text string) (Axis, error) {
+	name, list, found := strings.Cut(text, "=")
+	a := Axis{Name: name, Values: strings.SplitN(list, ",", MaxValues+1)}
+	for i := range a.Values {
+		a.Values[i] = strings.TrimSpace(a.Values[i])
+	}
+	switch {
+	case !found || name == "" || slices.Contains(a.Values, ""):
+		return Axis{}, errors.New("want NAME=VALUE,VALUE,..., such as nodes=100,500,1000")
+	case len(a.Values) == 1:
+		return Axis{}, errors.New("want at least two values; --set runs a single one")
+	case len(a.Values) > MaxValues:
+		return Axis{}, fmt.Errorf("want at most %d values", MaxValues)
+	}
+	kinds := []func(string) (float64, bool){asDuration, asQuantity}
+	if name == reports.KubernetesSetting || name == "spec.kubernetes" {
+		a.Name, kinds = reports.KubernetesSetting, []func(string) (float64, bool){asMinorVersion}
+	}
+	for _, number := range kinds {
+		if a.sortBy(number) {
+			break
+		}
+	}
+	for i, v := range a.Values {
+		if slices.Contains(a.Values[:i], v) {
+			return Axis{}, fmt.Errorf("the value %s is given twice", v)
+		}
+		if i > 0 && a.Numbers != nil && a.Numbers[i] == a.Numbers[i-1] {
+			return Axis{}, fmt.Errorf("%s and %s are the same value", a.Values[i-1], v)
+		}
+	}
+	return a, nil
+}
+
 // sortBy sorts the values and returns true if all are numbers of one kind.
-func (p *Plan) sortBy(number func(string) (float64, bool)) bool {
+func (a *Axis) sortBy(number func(string) (float64, bool)) bool {
 	numbers := map[string]float64{}
-	for _, v := range p.Values {
+	for _, v := range a.Values {
 		x, ok := number(v)
 		if !ok || math.IsNaN(x) || math.IsInf(x, 0) {
 			return false
 		}
 		numbers[v] = x
 	}
-	slices.SortStableFunc(p.Values, func(a, b string) int { return cmp.Compare(numbers[a], numbers[b]) })
-	for _, v := range p.Values {
-		p.Numbers = append(p.Numbers, numbers[v])
+	slices.SortStableFunc(a.Values, func(x, y string) int { return cmp.Compare(numbers[x], numbers[y]) })
+	for _, v := range a.Values {
+		a.Numbers = append(a.Numbers, numbers[v])
 	}
 	return true
 }
@@ -105,13 +153,10 @@ func asQuantity(text string) (float64, bool) {
 	return q.AsApproximateFloat64(), err == nil
 }
 
-// Setting returns NAME=VALUE for the i-th value.
-func (p *Plan) Setting(i int) string { return p.Name + "=" + p.Values[i] }
-
 // label returns the name for readers.
-func (p *Plan) label() string {
-	if label, _, _ := strings.Cut(p.Name, ":"); label != "" && !strings.Contains(label, ".") {
+func (a *Axis) label() string {
+	if label, _, _ := strings.Cut(a.Name, ":"); label != "" && !strings.Contains(label, ".") {
 		return label
 	}
-	return p.Name
+	return a.Name
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
@@ -36,19 +37,20 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		Status: d.Verdict.Status(), Subject: d.Scenario, Question: d.Question,
 		Reason: "the scenario " + d.describeRange(d.Whole), Also: d.aboutLimit(o.limits), HarmFirst: true,
 		Harms: slices.Clone(d.Harms), Findings: append(d.causes(), d.limitFindings(o.limits)...),
-		Extent:   fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
-		Sections: []sheet.Section{o.textTable()},
+		Extent: fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
 	}
-	if d.VariesNothing {
-		s.Reason = d.Name + " changes nothing in this scenario, so it has not been tested"
-		s.Next = []sheet.Fact{{Label: sheet.Hint, Text: "values that are further apart, or a scenario that depends on " + d.Name}}
+	d.stateIdle(s)
+	effect := d.effectSection(o.stateEffect(s))
+	if d.isGrid() {
+		s.Extent = d.gridExtent()
+		s.Sections = append(o.gridTables(), effect)
+	} else {
+		s.Sections = []sheet.Section{effect, o.textTable()}
 	}
-	stated := o.stateEffect(s)
-	s.Sections = slices.Insert(s.Sections, 0, d.effectSection(stated))
 	if drawn {
 		o.draw(s)
 	}
-	s.Sections = append(s.Sections, o.flatLine(), d.splitSection(drawn))
+	s.Sections = append(s.Sections, o.flatLine(), d.splitSection(drawn && !d.isGrid()))
 	if len(d.Checks) > 0 {
 		s.Sections = append(s.Sections, d.checkTable())
 	}
@@ -61,12 +63,25 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		if n.Code == string(CodeFewSeeds) { // No verdict depends on the intervals, and they are shown only together with details.
 			s.Notes[i].Warning = false
 		}
-		if n.Code == string(reports.CodeGateDiffers) && d.Name == reports.KubernetesSetting { // It may matter only in a later roll-out.
+		if n.Code == string(reports.CodeGateDiffers) && d.varies(reports.KubernetesSetting) { // It may matter only in a later roll-out.
 			s.Notes[i].Warning = true
 		}
 	}
 	s.Notes = append(s.Notes, sheet.Note{Text: method})
 	return s
+}
+
+// stateIdle names the axes that vary nothing in a sheet's first lines. A failure along the other axis stays the reason.
+func (d *Document) stateIdle(s *sheet.Sheet) {
+	for i, name := range d.idleNames() {
+		text := name + " changes nothing in this scenario, so it has not been tested"
+		if i > 0 || d.isGrid() && d.Verdict == reports.Failed {
+			s.Also = append(s.Also, text)
+		} else {
+			s.Reason = text
+		}
+		s.Next = append(s.Next, sheet.Fact{Label: sheet.Hint, Text: "values that are further apart, or a scenario that depends on " + name})
+	}
 }
 
 const method = "Figures are medians over the seeds, with their intervals. A check holds at a value if it holds with every seed. " +
@@ -98,7 +113,7 @@ func (d *Document) causes() (all []sheet.Finding) {
 	failedStep := map[int]int{} // For each value, the finding of a failed step. Checks that are not decided go with it.
 	for _, c := range d.broken() {
 		i := d.valueToExplain(c)
-		r, at, affected := c.Results[i], fmt.Sprintf("at %s=%s", d.Name, d.Values[i]), c.Title
+		r, at, affected := c.Results[i], "at "+d.setting(i), c.Title
 		if own := d.describeRange(c); own != d.describeRange(d.Whole) {
 			affected += " (" + own + ")"
 		}
@@ -172,14 +187,18 @@ func (d *Document) checkTable() sheet.Section {
 }
 
 func (d *Document) curveTable(c *baseline.Curve) sheet.Section {
-	s := sheet.Section{Title: c.Title, Shown: sheet.Folded, Table: [][]sheet.Cell{sheet.Cells(d.Name, "median", "interval")}}
-	if bound := c.Bound(); bound != "" && reports.IsThreshold(bound) {
-		s.Title += " (wanted: " + bound + ")"
-	}
+	s := sheet.Section{Title: titleWithBound(c), Shown: sheet.Folded, Table: [][]sheet.Cell{sheet.Cells(d.Name, "median", "interval")}}
 	for i, p := range c.Points {
 		s.Table = append(s.Table, sheet.Cells(d.Values[i], c.Median(p)+d.share(p), c.Interval(p)))
 	}
 	return s
+}
+
+func titleWithBound(c *baseline.Curve) string {
+	if bound := c.Bound(); bound != "" && reports.IsThreshold(bound) {
+		return c.Title + " (wanted: " + bound + ")"
+	}
+	return c.Title
 }
 
 // share says how many seeds have a metric, unless all or none have.
@@ -192,7 +211,11 @@ func (d *Document) share(p *baseline.Point) string {
 
 func (d *Document) allCurves() sheet.Section {
 	s := sheet.Section{Title: "All figures", Shown: sheet.Folded, Table: [][]sheet.Cell{sheet.Cells(append([]string{d.Name}, d.Values...)...)}}
+	boot := catalogue.Figure{Metric: catalogue.Convergence, Step: "boot"}.String() // Only JSON has it.
 	for _, c := range d.Curves {
+		if c.Name == boot {
+			continue
+		}
 		row := sheet.Cells(c.Title)
 		for _, p := range c.Points {
 			row = append(row, sheet.Cell{Text: curves.WithInterval(c, p) + d.share(p)})
@@ -206,7 +229,7 @@ func (d *Document) findings() sheet.Section {
 	s := sheet.Section{Title: "All findings", Shown: sheet.Folded}
 	for i, t := range d.Tallies {
 		for _, f := range t.Findings {
-			text := fmt.Sprintf("%s=%s, seeds %s: %s", d.Name, d.Values[i], layout.Numbers(f.Seeds), f.Finding)
+			text := fmt.Sprintf("%s, seeds %s: %s", d.setting(i), layout.Numbers(f.Seeds), f.Finding)
 			s.Lines = append(s.Lines, sheet.Line{Text: text, Details: f.Details, Command: f.Repeat})
 		}
 	}
@@ -221,27 +244,39 @@ func (d *Document) notes() []reports.Note {
 		subject string
 	}
 	var keys []key
-	values, texts := map[key][]string{}, map[key][]string{}
+	values, texts := map[key][]int{}, map[key][]string{}
 	for i, t := range d.Tallies {
 		for _, n := range t.Notes {
 			k := key{n.Code, n.Subject}
 			if values[k] == nil {
 				keys = append(keys, k)
 			}
-			values[k], texts[k] = append(values[k], d.Values[i]), append(texts[k], n.Message)
+			values[k], texts[k] = append(values[k], i), append(texts[k], n.Message)
 		}
 	}
 	all := slices.Clone(d.Notes)
 	for _, k := range keys {
-		i := max(slices.Index(values[k], d.Values[max(d.valueToExplain(d.Whole), 0)]), 0)
+		i := max(slices.Index(values[k], max(d.valueToExplain(d.Whole), 0)), 0)
 		text := texts[k][i]
 		if len(slices.Compact(slices.Clone(texts[k]))) > 1 {
-			text = fmt.Sprintf("at %s=%s: %s; similarly at %s",
-				d.Name, values[k][i], text, strings.Join(slices.Delete(slices.Clone(values[k]), i, i+1), ", "))
+			others := slices.Delete(slices.Clone(values[k]), i, i+1)
+			text = fmt.Sprintf("at %s: %s; similarly %s", d.setting(values[k][i]), text, d.list("", others))
 		} else if len(values[k]) < len(d.Values) {
-			text = fmt.Sprintf("at %s=%s: %s", d.Name, strings.Join(values[k], ", "), text)
+			text = d.list(d.prefix(), values[k]) + ": " + text
 		}
 		all = append(all, reports.Note{Code: k.code, Message: text})
 	}
 	return all
+}
+
+// list names some values, as in "at 10, 20". prefix comes before the first.
+func (d *Document) list(prefix string, values []int) string {
+	if d.isGrid() {
+		return d.whereInGrid(values)
+	}
+	var texts []string
+	for _, i := range values {
+		texts = append(texts, d.Values[i])
+	}
+	return "at " + prefix + strings.Join(texts, ", ")
 }

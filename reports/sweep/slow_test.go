@@ -15,7 +15,7 @@ func TestRequestsThatBecomeMuchSlowerAreAHarm(t *testing.T) {
 			traffic := reports.Traffic{Step: "customers", Sent: 100, Succeeded: 100, Mean: seconds, P50: seconds, P99: seconds}
 			runs = append(runs, []*reports.Report{{Seed: 1, Traffic: []reports.Traffic{traffic}}})
 		}
-		s := New(Plan{Name: "lag", Values: []string{"low", "high"}}, []uint64{1}, runs, nil).Sheet()
+		s := New(Plan{{Name: "lag", Values: []string{"low", "high"}}}, []uint64{1}, runs, nil).Sheet()
 		if !strings.HasPrefix(s.Heading(), want) || (s.Tone() == sheet.Held) != (want == "") {
 			t.Errorf("%s: %s; want %q", s.Tone(), s.Heading(), want)
 		}

@@ -26,7 +26,7 @@ func TestParse(t *testing.T) {
 		"a=1,":                                  "want NAME=VALUE,VALUE,..., such as nodes=100,500,1000",
 		"a=1" + strings.Repeat(",1", MaxValues): "want at most 100 values",
 	} {
-		p, err := Parse(text)
+		p, err := parseAxis(text)
 		got := fmt.Sprint(p.Values, p.Numbers)
 		if err != nil {
 			got = err.Error()
@@ -41,7 +41,7 @@ func TestParse(t *testing.T) {
 // or is stopped. An equals sign is a run that holds, and has the figures of the first value.
 func made(t *testing.T, course string) *Document {
 	t.Helper()
-	p := Plan{Name: "n"}
+	p := Axis{Name: "n"}
 	var runs [][]*reports.Report
 	for i, letter := range course {
 		p.Values, p.Numbers = append(p.Values, fmt.Sprint(i+1)), append(p.Numbers, float64(i+1))
@@ -66,7 +66,7 @@ func made(t *testing.T, course string) *Document {
 		}
 		runs = append(runs, pair)
 	}
-	return New(p, []uint64{1, 2}, runs, nil)
+	return New(Plan{p}, []uint64{1, 2}, runs, nil)
 }
 
 func TestWhereAScenarioBreaks(t *testing.T) {

@@ -113,6 +113,17 @@ func TestScenariosVary(t *testing.T) {
 	}
 }
 
+func TestASecondAxisNamesTheCurves(t *testing.T) {
+	o := throttled(t, "")
+	o.Vary, o.Decides = []string{"nodes=2,3", "replicas=3,6"}, catalogue.Convergence
+	d := comparedOn(t, o)
+	x := d.Scenarios[2]
+	pods := d.Summary(x.Name, "slow", "pods", nil)
+	if len(d.Scenarios) != 4 || x.Varied != "nodes" || x.Value != 2 || x.Curve != "replicas=6" || pods == nil || pods.Median != 6 {
+		t.Errorf("the point %+v has the pods %+v", x, pods)
+	}
+}
+
 func TestTheSplitOfATimeIsTheNearestOne(t *testing.T) {
 	r := &reports.Report{
 		Measures: []reports.Measure{{ID: "c", Metric: catalogue.Convergence, Step: "up"}, {ID: "p", Metric: "pod_startup p90"}},

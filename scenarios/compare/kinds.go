@@ -64,8 +64,8 @@ type Options struct {
 	Defined map[string]Scheduler
 	// Load finds the scenarios that an argument names.
 	Load func(argument string) ([]*scenarios.Scenario, error)
-	// LoadWith is Load with a further setting, as NAME=VALUE. Vary needs it if there is a Load.
-	LoadWith func(argument, setting string) ([]*scenarios.Scenario, error)
+	// LoadWith is Load with further settings, as NAME=VALUE. Vary needs it if there is a Load.
+	LoadWith func(argument string, settings []string) ([]*scenarios.Scenario, error)
 	// Started is called with every simulation before its first step.
 	Started func(*sim.Simulation)
 	// Stopwatch makes what measures decisions on the host; nil measures nothing.

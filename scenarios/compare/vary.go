@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
@@ -26,33 +27,28 @@ const (
 	variesLoad  = "load"
 )
 
-// axis is one value of Options.Vary.
-type axis struct {
-	name   string
-	values []string
-}
-
 // point is the place of a timeline on the curves of a comparison.
 type point struct {
 	varied, curve string
 	value         float64
 }
 
-// parseAxes returns the axes of the nodes and of the loads. An axis that is not varied has no name.
-func parseAxes(o *Options) (sizes, loads axis, err error) {
-	loads.values = o.Loads
-	for _, text := range o.Vary {
-		name, list, _ := strings.Cut(text, "=")
-		a := axis{name: name, values: strings.Split(list, ",")}
-		_, _, isPool := poolField(name)
-		switch {
-		case slices.Contains(a.values, "") || name != variesLoad && name != variesNodes && !isPool:
+// tableAxes returns the axes of the nodes and of the loads. An axis that is not varied has no name.
+func tableAxes(o *Options) (sizes, loads sweep.Axis, err error) {
+	plan, err := sweep.Parse(o.Vary...)
+	if err != nil {
+		return sizes, loads, err
+	}
+	loads.Values = o.Loads
+	for i, a := range plan {
+		switch _, _, isPool := poolField(a.Name); {
+		case a.Name != variesLoad && a.Name != variesNodes && !isPool:
 			err = errors.New("want nodes=4,8, pool.NAME.count=4,8, pool.NAME.capacity.cpu=32,64 or load=x1,x1.5")
-		case name == variesLoad && !slices.Equal(loads.values, []string{""}):
+		case a.Name == variesLoad && !slices.Equal(loads.Values, []string{""}):
 			err = errors.New("the loads are given twice")
-		case name == variesLoad:
+		case a.Name == variesLoad:
 			loads = a
-		case sizes.name != "":
+		case sizes.Name != "":
 			err = errors.New("only one setting of the nodes can vary")
 		case o.Cluster == nil:
 			err = errors.New("a trace's own nodes cannot be changed: " + smallestCluster)
@@ -60,7 +56,7 @@ func parseAxes(o *Options) (sizes, loads axis, err error) {
 			sizes = a
 		}
 		if err != nil {
-			return sizes, loads, fmt.Errorf("--vary %s: %w", text, err)
+			return sizes, loads, fmt.Errorf("--vary %s: %w", o.Vary[i], err)
 		}
 	}
 	return sizes, loads, nil
@@ -84,7 +80,7 @@ func poolField(name string) (pool, field string, ok bool) {
 
 // variedTimelines returns a timeline for each number of nodes and load. The first of Options.Vary is the axis of the curves.
 func variedTimelines(w *workload, o *Options) (all []*timeline, err error) {
-	sizes, loads, err := parseAxes(o)
+	sizes, loads, err := tableAxes(o)
 	if err != nil {
 		return nil, err
 	}
@@ -94,22 +90,22 @@ func variedTimelines(w *workload, o *Options) (all []*timeline, err error) {
 	}
 	alongLoads := strings.HasPrefix(o.Vary[0], variesLoad+"=")
 	for i, sized := range workloads {
-		for _, load := range loads.values {
+		for _, load := range loads.Values {
 			t, err := newTimeline(sized, load, o)
 			if err != nil {
 				return nil, err
 			}
 			var size point
-			if sizes.name != "" {
+			if sizes.Name != "" {
 				var suffix string
-				size, suffix = sizePoint(sizes.name, sizes.values[i])
+				size, suffix = sizePoint(sizes.Name, sizes.Values[i])
 				t.name += suffix
-				t.vary = append(t.vary, comparison.Setting{Name: sizes.name, Value: sizes.values[i]})
+				t.vary = append(t.vary, comparison.Setting{Name: sizes.Name, Value: sizes.Values[i]})
 			}
-			if loads.name != "" {
-				t.vary = append(t.vary, comparison.Setting{Name: loads.name, Value: load})
+			if loads.Name != "" {
+				t.vary = append(t.vary, comparison.Setting{Name: loads.Name, Value: load})
 			}
-			t.place(size, t.loadPoint(load), alongLoads, len(loads.values) > 1)
+			t.place(size, t.loadPoint(load), alongLoads, len(loads.Values) > 1)
 			all = append(all, t)
 		}
 	}
@@ -120,14 +116,14 @@ func variedTimelines(w *workload, o *Options) (all []*timeline, err error) {
 }
 
 // along returns the workload with each value of an axis of the nodes.
-func (w *workload) along(sizes axis) (all []*workload, err error) {
-	if sizes.name == "" {
+func (w *workload) along(sizes sweep.Axis) (all []*workload, err error) {
+	if sizes.Name == "" {
 		return []*workload{w}, nil
 	}
-	for _, value := range sizes.values {
-		sized, err := w.resized(sizes.name, value)
+	for _, value := range sizes.Values {
+		sized, err := w.resized(sizes.Name, value)
 		if err != nil {
-			return nil, fmt.Errorf("--vary %s=%s: %w", sizes.name, value, err)
+			return nil, fmt.Errorf("--vary %s=%s: %w", sizes.Name, value, err)
 		}
 		all = append(all, sized)
 	}

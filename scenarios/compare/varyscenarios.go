@@ -5,40 +5,29 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-// ParseVary reads Options.Vary for scenarios. It is the axis of a sweep.
-func ParseVary(vary []string) (sweep.Plan, error) {
-	if len(vary) != 1 {
-		return sweep.Plan{}, errors.New("--vary: can be given only once with scenarios; --set fixes anything else")
-	}
-	plan, err := sweep.Parse(vary[0])
-	if err != nil {
-		return plan, fmt.Errorf("--vary: %w", err)
-	}
-	return plan, nil
-}
-
-// variedScenarios is a comparison of scenarios with each value of a setting.
+// variedScenarios is a comparison of scenarios in each cell of a sweep.
 type variedScenarios struct {
 	plan sweep.Plan
-	// subjects has one for each value.
+	// subjects has one for each cell.
 	subjects []Subject
 }
 
 func newVariedScenarios(k *Kind, o Options) (Subject, error) {
-	plan, err := ParseVary(o.Vary)
+	plan, err := sweep.Parse(o.Vary...)
 	if err != nil {
 		return nil, err
 	}
 	v := &variedScenarios{plan: plan}
-	for i := range plan.Values {
+	for i := range plan.Cells() {
 		one := o
-		one.Load = func(argument string) ([]*scenarios.Scenario, error) { return o.loadWith(argument, plan.Setting(i)) }
+		one.Load = func(argument string) ([]*scenarios.Scenario, error) { return o.loadWith(argument, plan.Settings(i)) }
 		subject, err := k.New(one)
 		if err != nil {
 			return nil, err
@@ -48,39 +37,47 @@ func newVariedScenarios(k *Kind, o Options) (Subject, error) {
 	return v, nil
 }
 
-// loadWith returns the scenarios of an argument with a further setting.
-func (o *Options) loadWith(argument, setting string) ([]*scenarios.Scenario, error) {
+// loadWith returns the scenarios of an argument with further settings.
+func (o *Options) loadWith(argument string, settings []string) ([]*scenarios.Scenario, error) {
 	if o.LoadWith != nil {
-		return o.LoadWith(argument, setting)
+		return o.LoadWith(argument, settings)
 	}
 	if o.Load != nil {
 		return nil, errors.New("with Options.Load, Options.Vary requires Options.LoadWith")
 	}
 	all, err := loadScenario(argument)
-	for i := 0; i < len(all) && err == nil; i++ {
-		err = scenarios.Set(all[i], setting)
+	for _, setting := range settings {
+		for i := 0; i < len(all) && err == nil; i++ {
+			err = scenarios.Set(all[i], setting)
+		}
 	}
 	return all, err
 }
 
 func (v *variedScenarios) pointName(scenario string, i int) string {
-	return scenario + " " + v.plan.Setting(i)
+	return scenario + " " + v.plan.CellName(i)
 }
 
 // Header implements Subject. The scenarios are points of curves if the values have an order, and if one metric decides everywhere.
+// The first axis is that of the curves, and the second names them.
 func (v *variedScenarios) Header() comparison.Header {
 	h := v.subjects[0].Header()
 	several, decides := len(h.Scenarios) > 1, h.Scenarios[0].Decides
 	h.Scenarios = nil
 	for i, subject := range v.subjects {
 		for _, x := range subject.Header().Scenarios {
+			curve := v.plan.Settings(i)[1:]
 			if several {
-				x.Curve = x.Name
+				curve = slices.Insert(curve, 0, x.Name)
 			}
-			if v.plan.Numbers != nil {
-				x.Varied, x.Value, x.Label = v.plan.Name, v.plan.Numbers[i], v.plan.Values[i]
+			x.Curve = strings.Join(curve, " ")
+			if a, value := v.plan[0], v.plan.Value(0, i); a.Numbers != nil {
+				x.Varied, x.Value, x.Label = a.Name, a.Numbers[value], a.Values[value]
 			}
-			x.Name, x.Vary = v.pointName(x.Name, i), []comparison.Setting{{Name: v.plan.Name, Value: v.plan.Values[i]}}
+			x.Name, x.Vary = v.pointName(x.Name, i), nil
+			for j, a := range v.plan {
+				x.Vary = append(x.Vary, comparison.Setting{Name: a.Name, Value: a.Values[v.plan.Value(j, i)]})
+			}
 			h.Scenarios = append(h.Scenarios, x)
 		}
 	}
@@ -113,7 +110,7 @@ func (v *variedScenarios) Run(ctx context.Context, c Cell) (comparison.Run, erro
 			}
 			run, err := subject.Run(ctx, Cell{Scheduler: c.Scheduler, Scenario: x.Name, Seed: c.Seed})
 			if err != nil {
-				return run, fmt.Errorf("with %s: %w", v.plan.Setting(i), err)
+				return run, fmt.Errorf("with %s: %w", v.plan.CellName(i), err)
 			}
 			run.Scenario = c.Scenario
 			return run, nil

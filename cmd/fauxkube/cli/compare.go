@@ -90,7 +90,7 @@ func (a *app) compareCommand() *cobra.Command {
 		" for the exact times in the trace, or x1.5 for jobs that come 1.5 times as fast")
 	flags.StringArrayVar(&f.options.Vary, "vary", nil,
 		"compare at each of some `VALUES` and draw the curves: any name of --set, as in replicas=10,100; with --trace, "+
-			"nodes=4,8, pool.NAME.count=4,8, pool.NAME.capacity.cpu=32,64 or load=x1,x1.5")
+			"nodes=4,8, pool.NAME.count=4,8, pool.NAME.capacity.cpu=32,64 or load=x1,x1.5; a second --vary gives a curve for each value")
 	addFailureFlags(flags, &f.options)
 	flags.StringVar(&f.options.Process, "process", "", "`PROCESS` by which the pods of a load arrive: "+strings.Join(compare.Processes(), ", "))
 	flags.BoolVar(&f.options.WholeCluster, "whole-cluster", false, "send the pods of a trace through a full simulated cluster, not only through the scheduler")

@@ -71,7 +71,8 @@ manifests are applied over its objects. Without a scenario or manifests, ten min
 settings shows them all. It also takes nodes, replicas, rate, and any field of the scenario by its path.
 
 --vary runs the scenario with each of several values of one such name, e.g. --vary nodes=100,500,1000. It gives curves of
-latency and convergence, and the value at which each expectation and measure breaks. See help sweep.
+latency and convergence, and the value at which each expectation and measure breaks. Given twice, it runs every
+combination of the two names, and gives grids. See help sweep.
 
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
 no simulated component acts, such as an operator's custom object, unless --accept-inactive names its kind.

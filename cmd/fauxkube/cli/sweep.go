@@ -17,12 +17,13 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name that --set takes, such as nodes=100,500,1000 or kubernetes-version=1.34,1.37; see help sweep"
+const varyUsage = "run the scenario with each of several values, as `NAME=VALUE,VALUE,...` with a name that --set takes, such as " +
+	"nodes=100,500,1000 or kubernetes-version=1.34,1.37; give it twice for a grid; see help sweep"
 
 // maxSweepRuns limits a sweep, all of whose reports are in memory at once.
 const maxSweepRuns = 10_000
 
-// sweepRuns is a sweep that is ready to run. jobs has the runs of one value after those of another.
+// sweepRuns is a sweep that is ready to run. jobs has the runs of one cell after those of another.
 type sweepRuns struct {
 	plan  sweep.Plan
 	seeds []uint64
@@ -71,7 +72,7 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 	return err
 }
 
-// prepareSweep loads and checks the scenario with every value before anything runs.
+// prepareSweep loads and checks the scenario in every cell before anything runs.
 func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 	plan, err := f.sweepPlan()
 	if err != nil {
@@ -82,18 +83,12 @@ func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 		return nil, err
 	}
 	s := &sweepRuns{plan: plan}
-	for i := range plan.Values {
+	for i := range plan.Cells() {
 		rewind()
-		one := *f
-		switch {
-		case isVersionSetting(plan.Name) && one.kubernetes.Set(plan.Values[i]) == nil:
-			// Manifests have a flag of their own for the nodes, which the command that repeats a run always has.
-		case plan.Name != "nodes" || !f.hasManifests() || f.cluster != "" || one.nodes.Set(plan.Values[i]) != nil:
-			one.settings = append(slices.Clone(f.settings), plan.Setting(i))
-		}
-		sources, err := a.runSources(&one, args)
+		one := f.with(plan.Settings(i))
+		sources, err := a.runSources(one, args)
 		if err != nil {
-			return nil, blameVaried(err, plan.Name, plan.Setting(i))
+			return nil, blameVaried(err, plan.Settings(i))
 		}
 		if len(sources) > 1 {
 			return nil, fmt.Errorf("--vary takes one scenario, and %s has %d", args[0], len(sources))
@@ -101,8 +96,9 @@ func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 		if i == 0 {
 			s.seeds = sweepSeeds(sources[0], f.seeds)
 		}
-		if runs := len(s.seeds) * len(plan.Values); runs > maxSweepRuns {
-			return nil, fmt.Errorf("--vary: %d values with %d seeds are %d runs: want at most %d", len(plan.Values), len(s.seeds), runs, maxSweepRuns)
+		if runs := len(s.seeds) * plan.Cells(); runs > maxSweepRuns {
+			const text = "--vary: %d %s with %d seeds are %d runs: want at most %d"
+			return nil, fmt.Errorf(text, plan.Cells(), []string{"values", "cells"}[len(plan)-1], len(s.seeds), runs, maxSweepRuns)
 		}
 		one.seeds = s.seeds
 		jobs, err := one.jobs(sources)
@@ -114,21 +110,34 @@ func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 	return s, nil
 }
 
+// with returns the flags of the runs in one cell.
+func (f *runFlags) with(settings []string) *runFlags {
+	one := *f
+	for _, setting := range settings {
+		switch name, value, _ := strings.Cut(setting, "="); {
+		case isVersionSetting(name) && one.kubernetes.Set(value) == nil:
+			// Manifests have a flag of their own for the nodes, which the command that repeats a run always has.
+		case name != "nodes" || !f.hasManifests() || f.cluster != "" || one.nodes.Set(value) != nil:
+			one.settings = append(slices.Clone(one.settings), setting)
+		}
+	}
+	return &one
+}
+
 // sweepPlan reads --vary, and refuses the flags that contradict it.
 func (f *runFlags) sweepPlan() (sweep.Plan, error) {
-	plan, err := sweep.Parse(f.vary[0])
+	plan, err := sweep.Parse(f.vary...)
 	switch {
-	case len(f.vary) > 1:
-		err = errors.New("can be given only once: a sweep has one axis, and --set fixes anything else")
 	case err != nil:
+		return nil, err
 	case f.trace != "" || f.metrics != "" || len(f.explain) > 0:
 		err = errors.New("--trace, --openmetrics and --explain are for one run: use --set with one of the values")
 	case f.batch.shard.Of > 1:
 		err = errors.New("--shard requires --part FILE, because a part of the runs gives no curves; see `fauxkube help shards`")
-	case plan.Name == "nodes" && f.nodes > 0:
+	case f.nodes > 0 && slices.ContainsFunc(plan, func(a sweep.Axis) bool { return a.Name == "nodes" }):
 		err = errors.New("--nodes is given as well: give one of them")
 	default:
-		err = f.checkVaried(&plan)
+		err = f.checkVaried(plan)
 	}
 	if err != nil {
 		return plan, fmt.Errorf("--vary: %w", err)
@@ -137,22 +146,31 @@ func (f *runFlags) sweepPlan() (sweep.Plan, error) {
 }
 
 // checkVaried refuses flags that set what is varied.
-func (l changes) checkVaried(plan *sweep.Plan) error {
-	switch {
-	case isVersionSetting(plan.Name) && l.version() != "":
-		return errors.New("the version is also given by another flag: give one of them")
-	case slices.ContainsFunc(l.settings, func(s string) bool { return strings.HasPrefix(s, plan.Name+"=") }):
-		return fmt.Errorf("--set has %s as well: give one of them", plan.Name)
+func (l changes) checkVaried(plan sweep.Plan) error {
+	for _, a := range plan {
+		switch {
+		case isVersionSetting(a.Name) && l.version() != "":
+			return errors.New("the version is also given by another flag: give one of them")
+		case slices.ContainsFunc(l.settings, func(s string) bool { return strings.HasPrefix(s, a.Name+"=") }):
+			return fmt.Errorf("--set has %s as well: give one of them", a.Name)
+		}
 	}
 	return nil
 }
 
-// blameVaried names --vary in the error of loading a scenario with one of its settings. err may be nil.
-func blameVaried(err error, name, setting string) error {
-	if refused := new(format.Error); errors.As(err, &refused) && (refused.Field == "--set "+name || refused.Field == "--set "+setting) {
-		refused.Field = "--vary " + setting
-	} else if err != nil && isVersionSetting(name) {
-		return errors.Join(err, fmt.Errorf("--vary: this is with %s", setting))
+// blameVaried names --vary in the error of loading a scenario with the settings of a cell. err may be nil.
+func blameVaried(err error, settings []string) error {
+	hasVersion := false
+	for _, setting := range settings {
+		name, _, _ := strings.Cut(setting, "=")
+		if refused := new(format.Error); errors.As(err, &refused) && (refused.Field == "--set "+name || refused.Field == "--set "+setting) {
+			refused.Field = "--vary " + setting
+			return err
+		}
+		hasVersion = hasVersion || isVersionSetting(name)
+	}
+	if err != nil && hasVersion {
+		return errors.Join(err, fmt.Errorf("--vary: this is with %s", strings.Join(settings, " ")))
 	}
 	return err
 }
@@ -177,7 +195,7 @@ func sweepSeeds(s source, asked seeds) (all []uint64) {
 	return all
 }
 
-// executeSweep returns a report for each value and seed, also for runs that broke down or never began. It returns nil if none began.
+// executeSweep returns a report for each cell and seed, also for runs that broke down or never began. It returns nil if none began.
 func executeSweep(ctx context.Context, a *app, f *runFlags, s *sweepRuns) (runs [][]*reports.Report, notes []reports.Note, err error) {
 	ended := make([]*reports.Report, len(s.jobs))
 	var broken []error
@@ -199,12 +217,12 @@ func executeSweep(ctx context.Context, a *app, f *runFlags, s *sweepRuns) (runs 
 	return slices.Collect(slices.Chunk(ended, len(s.seeds))), notes, errors.Join(append(broken, err)...)
 }
 
-// named returns the runs for files of CSV. The name of their scenario has the value of the sweep too.
+// named returns the runs for files of CSV. The name of their scenario has the cell too.
 func (s *sweepRuns) named(runs [][]*reports.Report) (all []*reports.Report) {
 	for i, ofValue := range runs {
 		for _, r := range ofValue {
 			named := *r
-			named.Scenario.Name += " " + s.plan.Setting(i)
+			named.Scenario.Name += " " + s.plan.CellName(i)
 			all = append(all, &named)
 		}
 	}

@@ -5,6 +5,7 @@
 //	Pairs        an old and a new value for each name
 //	Lines        curves with intervals over two axes
 //	Boxes        rectangles over two axes
+//	Grid         values over two axes, with shades
 //	Strip        values over time, as a part of a timeline
 //
 // A chart has the width of its container. Shapes are SVG with positions in percent, and all text is HTML, so that labels keep their

@@ -1,0 +1,106 @@
+package reports
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/sheet"
+)
+
+func TestMeasuresOverSeeds(t *testing.T) {
+	// A negative sample is a lower bound, and 0 is a run without a value.
+	for want, samples := range map[string][]float64{
+		"2 s | 1 s to 9 s":                   {9, 1, 2},
+		"2 s | -":                            {2, 2},
+		"2 s | 1 s to at least 9 s":          {-9, 1, 2},
+		"at least 2 s | 1 s to at least 9 s": {9, 1, -2},
+		"3 s [2 of 3 seeds] | 2 s to 4 s":    {2, 0, 4},
+		"not measured | -":                   {0, 0},
+	} {
+		var runs []*Report
+		for i, x := range samples {
+			m := Measure{ID: "m", Metric: "job: elapsed_seconds", Bound: "at most 1m", Verdict: Held, AtLeast: x < 0}
+			if x != 0 {
+				m.Value = new(max(x, -x))
+			}
+			runs = append(runs, &Report{Seed: uint64(i + 1), Measures: []Measure{m}})
+		}
+		var b strings.Builder
+		s := SuiteSheet(runs)
+		if err := s.WriteMarkdown(&b); err != nil {
+			t.Fatal(err)
+		}
+		text := strings.ReplaceAll(b.String(), `\`, "")
+		if !HasMeasures(s.Sections[0]) || !strings.Contains(text, "| duration of “job” | "+want+" | at most 1m |") {
+			t.Errorf("%v: want %q in the first table of\n%s", samples, want, text)
+		}
+	}
+}
+
+func TestEachLineBelowTheHeadingNamesItsScenario(t *testing.T) {
+	named := func(name string, r *Report) *Report {
+		r.Scenario.Name = name
+		return r
+	}
+	noted := func(name string, n Note) *Report { return named(name, &Report{NoteValues: []Note{n}}) }
+	short := func(name, component string) *Report {
+		return named(name, &Report{Saturation: []Saturation{{Resource: RateLimit, Component: component, To: 40}}})
+	}
+	notRun := &Report{Partial: "no time", PartialProblem: &Problem{Code: CodeNotRun}}
+	down := &Report{Outages: []Outage{{Workload: Ref{Kind: "Pod", Name: "web"}}}}
+	for want, runs := range map[string][]*Report{
+		"in “a”, the control plane was saturated":         {short("a", "etcd")},
+		"in “a” and “b”, the control plane was saturated": {short("a", "etcd"), short("b", "etcd"), short("c", "kubelet")},
+		"in “a”, “b” and 2 more scenarios, the control":   {short("a", ""), short("b", ""), short("c", ""), short("d", "")},
+		"in “b”, kubelets reached their rate limit":       {short("a", "etcd"), short("b", "kubelet")},
+		"in “a”, the exit code of client was not judged":  {noted("a", Note{Code: CodeProgramUnfinished, Subject: "client"})},
+		"in “a”, 1 seed did not run":                      {named("a", notRun)},
+		"in “a”, pod/web had no serving replica":          {named("a", down)},
+		"in “defective”, ":                                {noted("defective", Note{Code: "harm", Class: ClassDefect})},
+	} {
+		s := SuiteSheet(append(runs, named("other", &Report{})))
+		if !slices.ContainsFunc(s.Summary()[1:], func(line string) bool { return strings.HasPrefix(line, want) }) {
+			t.Errorf("want %q in %q", want, s.Summary())
+		}
+	}
+}
+
+func TestPeopleSeeNoHashes(t *testing.T) {
+	const step = "step-0000abcd"
+	cause := &RootCause{Kind: CauseUntraced, Text: "step " + step + " did it", Evidence: &Evidence{Cleared: []string{step}}}
+	failed := Measure{
+		ID: "measure-00000001", Metric: "job: elapsed_seconds", Bound: "at most 1m", Verdict: Failed,
+		Message: "no value after step " + step, Problem: &Problem{Code: CodeMeasureMissing, Cause: cause},
+	}
+	held := Measure{ID: "measure-00000002", Metric: failed.Metric, Bound: "at most 1h", Verdict: Held}
+	again := held
+	again.ID += "-2"
+	r := &Report{Timeline: []Step{{ID: step, Unnamed: true, What: "drain a", Verdict: Held}}, Measures: []Measure{failed, held, again}}
+	r.AddNote(Note{Code: CodeNotMeasured, Subject: "x", Message: "nothing after step " + step})
+	tally := &Tally{}
+	tally.AddRun(r)
+	data, err := json.Marshal(&Summary{Tallies: []*Tally{tally}})
+	var stored Summary // Merged shards have only what JSON has.
+	var b bytes.Buffer
+	if err := errors.Join(err, json.Unmarshal(data, &stored), WriteJUnit(&b, []*Report{r}), stored.WriteJUnit(&b)); err != nil {
+		t.Fatal(err)
+	}
+	text := b.String()
+	for _, name := range []string{"1m", "1h", "1h (2)"} {
+		if !strings.Contains(text, `<testcase name="duration of “job”, at most `+name+`"`) {
+			t.Errorf("no case has the bound %s:\n%s", name, text)
+		}
+	}
+	if strings.Contains(text, "-0000") || !strings.Contains(text, `name="measure-missing: duration of “job”, at most 1m"`) {
+		t.Errorf("JUnit has a hash:\n%s", text)
+	}
+	named := stored.Tallies[0].Findings[0].Cause
+	want := []sheet.Fact{{Label: "ruled out", Text: "the failure remains without step “drain a”"}}
+	if named.Text != "step “drain a” did it" || !slices.Equal(named.Facts(), want) || cause.Evidence.ClearedTitles != nil {
+		t.Errorf("the cause is %q with %v, and the report's own has %v", named.Text, named.Facts(), cause.Evidence.ClearedTitles)
+	}
+}
