@@ -34,6 +34,9 @@ type measureSamples struct {
 	failed bool
 	// values are the measured ones. highest has the same, but is infinite for those that are only lower bounds.
 	values, highest []float64
+	// unfinished is the largest Measure.Unfinished, and remark describes it.
+	unfinished int64
+	remark     string
 }
 
 // measures returns the scenario's measures in their order. Runs that ended early give no values, because they cover only a part of it.
@@ -50,6 +53,9 @@ func (g *group) measures() (all []*measureSamples) {
 			}
 			if s.failed = s.failed || m.Verdict == Failed; m.Value == nil || r.Partial != "" {
 				continue
+			}
+			if m.Unfinished > s.unfinished {
+				s.unfinished, s.remark = m.Unfinished, fmt.Sprintf("seed %d: %s", r.Seed, m.Remark)
 			}
 			highest := *m.Value
 			if m.AtLeast {
@@ -92,6 +98,7 @@ func (t *tables) measuresOfSuite(all []*group) {
 	if several {
 		table[0] = sheet.Cells(measuresOfRuns, "median", "range", "wanted")
 	}
+	var remarks []string
 	for _, g := range all {
 		for _, s := range g.measures() {
 			label, wanted := s.label, s.first.Bound
@@ -109,10 +116,13 @@ func (t *tables) measuresOfSuite(all []*group) {
 			if s.failed {
 				row[1].Status = sheet.Failed
 			}
-			table = append(table, row)
+			if table = append(table, row); s.remark != "" {
+				remarks = append(remarks, label+", "+s.remark)
+			}
 		}
 	}
 	if len(table) > 1 {
 		t.sections = append(t.sections, sheet.Section{Table: table, LeastRows: keptMeasures})
 	}
+	t.sentences("", sheet.Everywhere, remarks...)
 }

@@ -41,6 +41,18 @@ func TestMeasuresOverSeeds(t *testing.T) {
 	}
 }
 
+func TestSeedsSayHowManyPodsNeverGotThere(t *testing.T) {
+	var runs []*Report
+	for i, remark := range []string{"1 pod got no node", "2 pods got no node"} {
+		m := Measure{Metric: "job: elapsed_seconds", Value: new(1.0), Bound: NoThreshold, Verdict: Held}
+		m.Unfinished, m.Remark = int64(i+1), remark
+		runs = append(runs, &Report{Seed: uint64(i + 1), Measures: []Measure{m}})
+	}
+	if got := SuiteSheet(runs).Sections[1].Lines; len(got) != 1 || got[0].Text != "duration of “job”, seed 2: 2 pods got no node" {
+		t.Errorf("got %v", got)
+	}
+}
+
 func TestEachLineBelowTheHeadingNamesItsScenario(t *testing.T) {
 	named := func(name string, r *Report) *Report {
 		r.Scenario.Name = name
