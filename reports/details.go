@@ -137,20 +137,20 @@ func (t *tables) latencies(r *Report) {
 		if l.Labels != "" {
 			name += "{" + l.Labels + "}"
 		}
-		rows = append(rows, []string{name, l.CountText(), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
+		rows = append(rows, []string{name, fmt.Sprint(l.Count) + l.Omission(), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
 	}
 	t.folded("Simulated latency", []string{"latency", "count", "p50", "p90", "p99", "max"}, rows)
 }
 
-// CountText returns the number of values, and says how many never got there.
-func (l *Latency) CountText() string {
+// Omission continues the number of values with that of the pods or calls that never got there. It is empty if there are none.
+func (l *Latency) Omission() string {
 	switch {
 	case l.Unfinished > 0:
-		return fmt.Sprintf("%d, of which %d never got there", l.Count, l.Unfinished)
+		return fmt.Sprintf(", of which %d never got there", l.Unfinished)
 	case l.LeftOut > 0:
-		return fmt.Sprintf("%d, without %d that never got there", l.Count, l.LeftOut)
+		return fmt.Sprintf(", without %d that never got there", l.LeftOut)
 	}
-	return fmt.Sprint(l.Count)
+	return ""
 }
 
 // requests sums the requests of each client over verbs, resources and codes. The JSON output contains the individual

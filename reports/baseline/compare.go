@@ -10,7 +10,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/internal/setup"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/sim/sorting"
 )
@@ -292,8 +291,11 @@ func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
 		s.note(reports.Skipped, codeFiguresNotCompared, "not compared, because the baseline lacks them: "+nameList(lacking))
 	}
 	if len(t.cutShort) > 0 {
-		s.note(reports.Skipped, codeConvergenceNotCompared, fmt.Sprintf("the convergence after %s was not compared in seeds in which the next step began first",
-			layout.Count(len(t.cutShort), "step")))
+		var names []string
+		for i := range t.cutShort {
+			names = appendNew(names, titles.in(t.cutShort[i].shownName()))
+		}
+		s.note(reports.Skipped, codeConvergenceNotCompared, "not compared in the seeds in which only a lower bound is known: "+nameList(names))
 	}
 }
 

@@ -113,20 +113,31 @@ func convergence(r *reports.Report) (all []Metric) {
 		s := &r.Timeline[i]
 		m := metricOf(catalogue.Figure{Metric: catalogue.Convergence, Step: s.ID})
 		m.Value, m.Step, m.declared = math.Inf(1), s.ID, true
-		if s.Convergence != nil {
-			m.Value = *s.Convergence
-		} else if seconds, found := untilNextStep(s, disturbing); found {
-			m.Value, m.atLeast = seconds, true
+		switch seconds := cmp.Or(s.Convergence, s.ConvergenceAtLeast); {
+		case seconds != nil:
+			m.Value, m.atLeast = *seconds, s.Convergence == nil
+		case r.Definitions < 2:
+			if seconds, found := untilNextStep(s, disturbing); found {
+				m.Value, m.atLeast = seconds, true
+			}
+		case !slices.Contains(disturbing, s): // Requests have a convergence only in the runs in which they cause a change.
+			m.Value = 0
 		}
 		m.title = catalogue.Figure{Metric: catalogue.Convergence, Step: titles.of(s.ID)}.Title()
 		isBoot := i == 0 && s.ID == bootStep //wording:allow A stored report has only this ID for its first row.
 		m.main = slices.Contains(disturbing, s) && !isBoot
 		all = append(all, m)
+		if seconds := cmp.Or(s.Repair, s.RepairAtLeast); seconds != nil {
+			m = metricOf(catalogue.Figure{Metric: catalogue.RepairConvergence, Step: s.ID})
+			m.Value, m.atLeast, m.Step, m.declared, m.main = *seconds, s.Repair == nil, s.ID, true, true
+			m.title = catalogue.Figure{Metric: catalogue.RepairConvergence, Step: titles.of(s.ID)}.Title()
+			all = append(all, m)
+		}
 	}
 	return all
 }
 
-// disturbingSteps returns the steps whose beginning ends the measurement of convergence, in the order in which they began.
+// disturbingSteps returns the steps that change the cluster, in the order in which they began.
 func disturbingSteps(r *reports.Report) (all []*reports.Step) {
 	if r.StepTotals == nil {
 		return nil
@@ -143,7 +154,8 @@ func disturbingSteps(r *reports.Report) (all []*reports.Step) {
 	return all
 }
 
-// untilNextStep returns how long the cluster had to converge after a step before another one disturbed it.
+// untilNextStep returns how long the cluster had to converge after a step before another one disturbed it. Reports before
+// edition 2 have no convergence for such a step.
 func untilNextStep(s *reports.Step, disturbing []*reports.Step) (seconds float64, found bool) {
 	i := slices.Index(disturbing, s)
 	if i < 0 || s.Ended == nil {
@@ -193,7 +205,7 @@ var isPart = regexp.MustCompile(`^(create_to|schedule_to|run_to|scheduler)_`)
 
 // mainLatencies are those that sweeps and trends always draw.
 var mainLatencies = []string{
-	podStartup, "scheduler_pod_scheduling_sli_duration_seconds", "apiserver_request_sli_duration_seconds",
+	podStartup, catalogue.CreateToSchedule, "apiserver_request_sli_duration_seconds",
 	"store_client_write_seconds", "store_client_read_seconds",
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -81,9 +82,9 @@ func splitsOf(r *reports.Report) map[string]*reports.Split {
 			all[metric] = s
 		}
 	}
-	for _, m := range convergence(r) {
-		if !m.atLeast {
-			add(m.Name, r.SplitOfStep(m.Step))
+	for i := range r.Splits {
+		if s := &r.Splits[i]; s.Step != "" && s.Measure == "" {
+			add(catalogue.Figure{Metric: s.Metric, Step: s.Step}.String(), s)
 		}
 	}
 	for i := range r.Latencies {

@@ -67,7 +67,11 @@ func autoscaling(r *reports.Report) []Metric {
 		{Name: "node hours", Value: a.NodeHours, Unit: "h", Better: Lower, declared: true, driver: withNodes},
 		{
 			Name: "unavailability with the autoscaler", Value: a.UnavailabilitySeconds, Unit: unitSeconds, Better: Lower,
-			total: reports.Unavailability, least: minConvergence, declared: true, driver: withPods,
+			total: reports.Unavailability, least: minConvergence, declared: true, driver: withPods, editions: []int{2},
+		},
+		{
+			Name: "shortfall of replicas", Value: a.ShortfallSeconds, Unit: unitSeconds, Better: Lower,
+			total: reports.Unavailability, least: minConvergence, declared: true, driver: withPods, editions: []int{2},
 		},
 		count("peak of nodes", int64(a.PeakNodes), withNodes), count("nodes launched", a.Launched, withPods),
 		count("nodes interrupted", a.Interrupted, withNodes), count("failed launches", a.FailedLaunches, withNothing),

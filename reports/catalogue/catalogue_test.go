@@ -19,8 +19,14 @@ func TestNamesOfFigures(t *testing.T) {
 	for _, c := range []struct{ text, name, title string }{
 		{"pod_startup_p50", "pod_startup p50", "start-up time of pods p50"},
 		{"pod_startup p99.9", "pod_startup p99.9", "start-up time of pods p99.9"},
-		{"create_to_schedule_max", "create_to_schedule p100", "wait for a node p100"},
-		{"pending_seconds_p99", "pending_seconds_p99", "pending p99"},
+		{"create_to_schedule_max", "create_to_schedule p100", "scheduling latency p100"},
+		{"pending_seconds_p99", "pending_seconds_p99", "scheduling latency p99"},
+		{"repair_convergence_seconds{fault=crash}", `repair_convergence_seconds{fault="crash"}`, "convergence after the repair of crash"},
+		{
+			`create_to_schedule_p99{workload=web,selector="a=b,c in (d)",from=up+5s}`,
+			`create_to_schedule{from="up+5s",selector="a=b,c in (d)",workload=web} p99`,
+			"scheduling latency (workload=web, pods with a=b,c in (d), from step up+5s) p99",
+		},
 		{"convergence_seconds", "convergence_seconds", "longest convergence"},
 		{"convergence_seconds{step=up}", `convergence_seconds{fault="up"}`, "convergence after up"},
 		{`convergence_seconds{fault="a, b"}`, `convergence_seconds{fault="a, b"}`, "convergence after a, b"},

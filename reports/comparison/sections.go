@@ -402,7 +402,7 @@ func (d view) method() section {
 	for _, x := range d.Details {
 		text := x.Name + ": " + x.About + "."
 		if x.AssumedCost {
-			text += " Its simulated scheduling latency is an assumed cost: it declares none of its own."
+			text += " The duration of its scheduling attempts is an assumed cost: it declares none of its own."
 		}
 		s.lines = append(s.lines, text)
 	}

@@ -20,6 +20,8 @@ type latency struct {
 	Title    string
 	Count    int64
 	P50, P99 float64 // in seconds
+	// omission says how many pods or calls never got there, after a comma.
+	omission string
 	// quantiles are in ascending order.
 	quantiles []quantile
 	// main says that users feel this latency, and not only components.
@@ -29,7 +31,7 @@ type latency struct {
 type quantile struct{ share, seconds float64 }
 
 // mainLatencies are those that most readers ask about.
-var mainLatencies = []string{catalogue.PodStartup, catalogue.CreateToSchedule, "apiserver_request_sli_duration_seconds"}
+var mainLatencies = []string{catalogue.CreateToSchedule, catalogue.PodStartup, "apiserver_request_sli_duration_seconds"}
 
 // quantilesOf returns those of a distribution. Reports of older versions have none, and get the percentiles that are passed.
 func quantilesOf(r *reports.Report, of reports.Distribution, percentiles ...quantile) (all []quantile) {
@@ -57,6 +59,7 @@ func latencies(r *reports.Report) (all []latency) {
 	}
 	for _, m := range r.Latencies {
 		l := latency{key: strings.TrimSpace(m.Name + " " + m.Labels), Count: m.Count, P50: m.P50 / 1000, P99: m.P99 / 1000}
+		l.omission = m.Omission()
 		l.Title, l.main = l.key, slices.Contains(mainLatencies, m.Name)
 		if f, listed := catalogue.ParseFigure(reports.LatencyName(m.Name, m.Labels)); listed {
 			l.Title = strings.ToUpper(f.Title()[:1]) + f.Title()[1:]
@@ -94,7 +97,7 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s, %s", l.Title, layout.GroupedCount(l.Count, "sample")),
+		Caption: fmt.Sprintf("%s, %s%s", l.Title, layout.GroupedCount(l.Count, "sample"), l.omission),
 		Y:       chart.Shares.Axis(0, 1, 2),
 	}
 	least, most := math.Inf(1), 0.0

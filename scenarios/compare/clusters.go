@@ -35,7 +35,7 @@ var clusterFlags = []string{
 // clusters is the row of Kinds whose arguments are scenarios.
 var clusters = Kind{
 	About: "full simulated clusters: scenarios from the library or from files, in which each candidate replaces the scheduler. " +
-		"The metrics cover requests on nodes, waiting times, preemptions, the cost of the nodes in use, and scheduling latency. " +
+		"The metrics cover requests on nodes, convergence, preemptions, the cost of the nodes in use, and scheduling latency. " +
 		"The scenario's own measures come first, and convergence is compared too. Power and energy are shown only if you name them. " +
 		"The candidates are ranked by --metric, or else by the scenario's annotation compare: METRIC.",
 	Flags:   append([]string{"today"}, clusterFlags...),

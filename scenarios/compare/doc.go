@@ -41,10 +41,10 @@
 //	packing_density         the same, of the nodes in use
 //	fragmentation           what is free but of no use to a pod drawn from those that came (the FGD paper's expectation)
 //	imbalance               standard deviation of the nodes' shares
-//	pending_seconds_*       from creation to binding; pods that got no node waited until the end
+//	pending_seconds_*       the scheduling latency, from the run's table of pods
 //	unschedulable           pods without a node at the end
 //	preemptions             pods with the condition DisruptionTarget of reason PreemptionByScheduler
-//	unavailability_seconds  replicas desired and not available, added up over Deployments and StatefulSets
+//	unavailability_seconds  as in the run's report
 //	failed_checks           steps, expectations and bounds of the scenario that did not hold, each named by a row
 //	                        "failed: NAME", and the kinds of other findings
 //	pod_startup, scheduler_scheduling_attempt_duration_seconds

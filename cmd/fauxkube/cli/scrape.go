@@ -6,6 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/openmetrics"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -24,9 +26,23 @@ func (j *job) scrape() *openmetrics.Recorder {
 			scrape()
 		}
 		scrape()
-		return finish(ctx, run)
+		report, err := finish(ctx, run)
+		if err == nil {
+			noteLeftOut(report)
+		}
+		return report, err
 	}
 	return recorder
+}
+
+// noteLeftOut says how many pods the exported latencies lack.
+func noteLeftOut(r *reports.Report) {
+	for _, l := range r.Latencies {
+		if l.Name == catalogue.PodStartup && l.Unfinished > 0 {
+			r.AddNote(reports.Note{Kind: reports.Skipped, Code: "series-leave-out-pods", Message: "the start-up times in the exported series lack " +
+				layout.GroupedCount(l.Unfinished, "pod") + " that never ran, and the scheduler's times lack those that got no node"})
+		}
+	}
 }
 
 func scrapeTargets(c *cluster.Cluster) (targets []openmetrics.Target) {

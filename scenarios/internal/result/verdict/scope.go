@@ -20,7 +20,8 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Records are what the figures of a run are read from. A run calls Follow before its cluster boots, and then Begin, StepBegan and StepEnded.
+// Records are what the figures of a run are read from. A run calls Follow before its cluster boots, and then Begin, StepBegan and
+// StepEnded.
 type Records struct {
 	Cluster *cluster.Cluster
 	Ledger  *ledger.Ledger

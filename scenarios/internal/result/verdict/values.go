@@ -64,7 +64,8 @@ func (r *Result) podLatency(s *scope, l *pods.Latency, percentile float64) (read
 			layout.Grouped(int64(sample.Unfinished)), layout.GroupedCount(sample.Count(), "pod"), l.Goal))
 	}
 	var absent int64 // The pods of jobs that were never submitted have no workload, labels or time of creation.
-	if r.Jobs != nil && s.workloads.IsAll() && !HasPeriod(s.measure) && (l == pods.Scheduling || l == pods.Startup || l == pods.StatelessStartup) {
+	fromCreation := l == pods.Scheduling || l == pods.Startup || l == pods.StatelessStartup
+	if r.Jobs != nil && fromCreation && s.workloads.IsAll() && !HasPeriod(s.measure) {
 		if absent = r.Jobs.MembersThatNeverFit(); absent > 0 {
 			remarks = append(remarks, layout.GroupedCount(absent, "pod")+" of jobs that can never fit did not start")
 		}
