@@ -137,7 +137,8 @@ func (t *tables) latencies(r *Report) {
 		if l.Labels != "" {
 			name += "{" + l.Labels + "}"
 		}
-		rows = append(rows, []string{name, fmt.Sprint(l.Count) + l.Omission(), milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
+		count := fmt.Sprint(l.Count) + l.Omission()
+		rows = append(rows, []string{name, count, milliseconds(l.P50), milliseconds(l.P90), milliseconds(l.P99), milliseconds(l.Max)})
 	}
 	t.folded("Simulated latency", []string{"latency", "count", "p50", "p90", "p99", "max"}, rows)
 }

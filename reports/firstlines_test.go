@@ -31,7 +31,7 @@ func TestNamesOfStepsAreQuoted(t *testing.T) {
 func TestMeasuresAreNamedInWords(t *testing.T) {
 	for metric, want := range map[string]string{
 		"unavailability_seconds":   "the unavailability",
-		"create_to_schedule p50":   "the p50 wait for a node",
+		"create_to_schedule p50":   "the p50 scheduling latency",
 		"nodes_launched_total":     "the number of launched nodes",
 		"density: elapsed_seconds": "the duration of “density”",
 	} {

@@ -51,7 +51,9 @@ func WritePodRows(w io.Writer, scenario, candidate string, seed uint64, pods []P
 	out := csv.NewWriter(w)
 	for i := range pods {
 		p := &pods[i]
-		row := []string{scenario, candidate, strconv.FormatUint(seed, 10), p.Namespace, p.Name, p.Workload.Kind, p.Workload.Name, p.Step, p.Node}
+		row := []string{
+			scenario, candidate, strconv.FormatUint(seed, 10), p.Namespace, p.Name, p.Workload.Kind, p.Workload.Name, p.Step, p.Node,
+		}
 		for j := range row {
 			row[j] = layout.TextCell(row[j])
 		}

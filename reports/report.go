@@ -200,7 +200,7 @@ type Step struct {
 	Verdict Verdict  `json:"verdict"`
 	Started *float64 `json:"startedSeconds,omitempty"`
 	Ended   *float64 `json:"endedSeconds,omitempty"`
-	// Convergence is the time from the end of the step until the cluster reached the desired state and kept it. If the run ended
+	// Convergence is the time from the step until the cluster reached the desired state and kept it. If the run ended
 	// first, it is nil, and ConvergenceAtLeast has the time until then.
 	Convergence        *float64 `json:"convergenceSeconds,omitempty"`
 	ConvergenceAtLeast *float64 `json:"convergenceAtLeastSeconds,omitempty"`

@@ -1,15 +1,20 @@
 package scenarios
 
 import (
+	"cmp"
+
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // settling has the moments from which the convergences of a step count.
 type settling struct {
 	// end is nil until the step is done.
 	end *convergence.Start
+	// change is the beginning of the last kubectl command that changes something. It is nil for other steps.
+	change *convergence.Start
 	// loads is true if the step began to send requests while the cluster was in its desired state.
 	loads bool
 	// effects are the faults of the step and its changes of machines, as they have acted. repairs are the ends of the faults.
@@ -31,6 +36,13 @@ func beginSettling(r *run, s *step) {
 		r.settling.Disturb()
 		r.records.Pods.StepBegan(s.ID)
 	}
+}
+
+// settleFrom records that a command which began at some time has changed the cluster. The time for which it and later commands wait
+// belongs to the step's convergence.
+func settleFrom(r *run, s *step, began sim.Time) {
+	s.settling.change = new(r.settling.Start())
+	s.settling.change.At = began
 }
 
 // endSettling records that a step is done.
@@ -73,7 +85,7 @@ func settlingOf(r *run, s *step) verdict.Step {
 		step.Acts = append(step.Acts, verdict.Disturbance{Start: e.Start.Later(*end), Fault: e.Fault})
 	}
 	if len(step.Acts) == 0 {
-		step.Acts = []verdict.Disturbance{{Start: *end}}
+		step.Acts = []verdict.Disturbance{{Start: *cmp.Or(s.settling.change, end), StepEnded: end.At}}
 	}
 	return step
 }

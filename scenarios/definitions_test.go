@@ -43,7 +43,8 @@ func checkFigures(t *testing.T, cases []figureCase) {
 				}
 				held := want.verdict == ""
 				if held && (m.Verdict != reports.Held || m.Value == nil) || !held && m.Verdict != want.verdict ||
-					value < want.low || value > want.high || m.AtLeast != want.atLeast || want.unfinished >= 0 && m.Unfinished != want.unfinished {
+					value < want.low || value > want.high || m.AtLeast != want.atLeast ||
+					want.unfinished >= 0 && m.Unfinished != want.unfinished {
 					t.Errorf("got %v in %+v, want %+v", value, m, want)
 				}
 			}
@@ -52,7 +53,8 @@ func checkFigures(t *testing.T, cases []figureCase) {
 }
 
 const (
-	crashWebFor = "{name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one, selector: {labelSelectors: {app: web}}, duration: "
+	crashWebFor = "{name: crash, chaos: {kind: NodeChaos, spec: {action: crash, mode: one, " +
+		"selector: {labelSelectors: {app: web}}, duration: "
 	afterCrash  = "metric: convergence_seconds, fault: crash"
 	afterRepair = "metric: repair_convergence_seconds, fault: crash"
 	noteAfter   = "{name: note, kubectl: create configmap note, after: "
@@ -66,7 +68,8 @@ func applyStep(name, object string) string {
 }
 
 // sizedWeb is a Deployment whose pods each need one of the default nodes.
-const sizedWeb = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, selector: {matchLabels: {app: web}}, " +
+const sizedWeb = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, " +
+	"spec: {replicas: 2, selector: {matchLabels: {app: web}}, " +
 	"template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'web:1', resources: {requests: {cpu: '3'}}}]}}}}"
 
 // A lost node shows after up to 50 s, and its pods tolerate that for 300 s.
@@ -75,15 +78,18 @@ func TestConvergenceAfterFaults(t *testing.T) {
 		{name: "repair after the recovery", steps: []string{webStep, crashWebFor + "10m}}}"}, figures: []expectedFigure{
 			{measure: afterCrash + ", max: 1m", low: 340, high: 360, verdict: reports.Failed},
 			{measure: afterRepair + ", max: 1m", low: .1, high: 30},
-			{measure: "metric: convergence_seconds, fault: up", high: .1},
+			{measure: "metric: convergence_seconds, fault: up", low: 1, high: 15},
 			{measure: "metric: convergence_seconds", low: 340, high: 360},
 			{measure: "metric: convergence_seconds, from: crash+1s", low: .1, high: 30},
-			{measure: "metric: convergence_seconds, until: crash", high: .1},
+			{measure: "metric: convergence_seconds, until: crash", low: 1, high: 15},
+			{measure: "metric: convergence_seconds, from: up, until: crash", high: .1},
 			{measure: "metric: unavailability_seconds", low: 340, high: 360},
 			{measure: "metric: unavailability_seconds, from: crash+10s, until: crash+70s, selector: app=web", low: 60, high: 60},
 			{measure: "metric: unavailability_seconds, selector: app=wbe, max: 1", verdict: reports.Failed},
 		}},
-		{name: "repair before the recovery", steps: []string{webStep, crashWebFor + "2m}}}", noteAfter + "crash+1m}"}, figures: []expectedFigure{
+		{name: "repair before the recovery", steps: []string{
+			webStep, crashWebFor + "2m}}}", noteAfter + "crash+1m}",
+		}, figures: []expectedFigure{
 			{measure: afterCrash, low: 120, high: 150},
 			{measure: afterRepair, low: .1, high: 30},
 		}},
@@ -96,8 +102,13 @@ func TestConvergenceAfterFaults(t *testing.T) {
 		{name: "a killed pod and the next step at once", steps: []string{
 			webStep, "{name: crash, chaos: {kind: PodChaos, spec: {action: pod-kill, mode: one, selector: {labelSelectors: {app: web}}}}}",
 			noteAfter + "crash}",
-		}, figures: []expectedFigure{{measure: afterCrash, low: .5, high: 10}, {measure: afterRepair + ", max: 1m", verdict: reports.Failed}}},
-		{name: "cut off during the recovery", steps: []string{webStep, crashWebFor + "10m}}}"}, duration: 2 * time.Minute, figures: []expectedFigure{
+		}, figures: []expectedFigure{
+			{measure: afterCrash, low: .5, high: 10},
+			{measure: afterRepair + ", max: 1m", verdict: reports.Failed},
+		}},
+		{name: "cut off during the recovery", duration: 2 * time.Minute, steps: []string{
+			webStep, crashWebFor + "10m}}}",
+		}, figures: []expectedFigure{
 			{measure: afterCrash + ", max: 10m", low: 100, high: 120, atLeast: true, verdict: reports.NotSeen},
 			{measure: afterCrash + ", max: 1m", low: 100, high: 120, atLeast: true, verdict: reports.Failed},
 			{measure: afterCrash + ", min: 1m", low: 100, high: 120, atLeast: true},
@@ -115,20 +126,31 @@ func TestConvergenceAfterChanges(t *testing.T) {
 			"{name: churn, workload: {count: 30, arrival: {regular: {every: 1s}}, lifetime: 20s, manifest: " +
 				"\"{apiVersion: v1, kind: Pod, metadata: {name: w}, spec: {containers: [{name: main, image: 'w:1'}]}}\"}}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 5}}},
+		{name: "commands that wait", spec: "cluster: {images: {slow: {readyAfter: 1m, stopAfter: 20s}}}", steps: []string{
+			"{name: up, kubectl: [create deployment web --image=slow:1, rollout status deployment/web]}",
+			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, after: delete+2m, kubectl: rollout status deployment/web}",
+		}, figures: []expectedFigure{
+			{measure: "metric: convergence_seconds, fault: up, max: 30s", low: 60, high: 80, verdict: reports.Failed},
+			{measure: "metric: convergence_seconds, fault: delete", low: 60, high: 80},
+		}},
 		{name: "a Job that runs", spec: "cluster: {images: {task: {runFor: 5m}}}", steps: []string{
-			applyStep("job", "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {ttlSecondsAfterFinished: 10, template: {spec: {"+task+"}}}}"),
+			applyStep("job", "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, "+
+				"spec: {ttlSecondsAfterFinished: 10, template: {spec: {"+task+"}}}}"),
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: job", low: .5, high: 15}}},
 		{name: "a deletion while the controllers are paused", steps: []string{
-			webStep, "{name: pause, chaos: {kind: ControlPlaneChaos, spec: {action: pause, component: controller-manager, mode: all, duration: 2m}}}",
+			webStep, "{name: pause, chaos: {kind: ControlPlaneChaos, " +
+				"spec: {action: pause, component: controller-manager, mode: all, duration: 2m}}}",
 			"{name: delete, kubectl: delete deployment web}", noteAfter + "delete+10s}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: delete", low: 115, high: 200}}},
 		{name: "a taint that evicts later", steps: []string{
-			applyStep("up", strings.Replace(sizedWeb, "containers:", "tolerations: [{key: k, operator: Exists, tolerationSeconds: 90}], containers:", 1)),
+			applyStep("up", strings.Replace(sizedWeb, "containers:",
+				"tolerations: [{key: k, operator: Exists, tolerationSeconds: 90}], containers:", 1)),
 			"{name: taint, after: up+30s, kubectl: taint nodes node-0 node-1 k=v:NoExecute}", noteAfter + "taint+10s}",
 			"{name: untaint, after: taint+100s, kubectl: taint nodes node-0 node-1 k-}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: taint", low: 90, high: 120}}},
 		{name: "one workload beside one that is stuck", spec: "acceptUnready: [deployment/default/web]", steps: []string{
-			applyStep("up", strings.Replace(sizedWeb, "cpu: '3'", "cpu: '300'", 1)), "{name: other, kubectl: create deployment api --image=api:1}",
+			applyStep("up", strings.Replace(sizedWeb, "cpu: '3'", "cpu: '300'", 1)),
+			"{name: other, kubectl: create deployment api --image=api:1}",
 		}, figures: []expectedFigure{
 			{measure: "metric: convergence_seconds, fault: other, labels: {workload: api}, max: 1m", low: .5, high: 15},
 			{measure: "metric: convergence_seconds, fault: other, selector: app=api, max: 1m", low: .5, high: 15},
@@ -146,7 +168,8 @@ func TestNothingDropsOutOfALatency(t *testing.T) {
 	checkFigures(t, []figureCase{
 		{name: "pods that are deleted while they wait", spec: "cluster: {nodePools: [{name: node, count: 2}]}", steps: []string{
 			applyStep("up", sizedWeb), "{name: ready, kubectl: rollout status deployment/web}",
-			"{name: grow, kubectl: scale deployment web --replicas=10}", "{name: shrink, after: grow+5m, kubectl: scale deployment web --replicas=2}",
+			"{name: grow, kubectl: scale deployment web --replicas=10}",
+			"{name: shrink, after: grow+5m, kubectl: scale deployment web --replicas=2}",
 		}, figures: []expectedFigure{
 			{measure: scheduling + "99, max: 1s", low: 299, high: 301, verdict: reports.Failed, unfinished: 8},
 			{measure: scheduling + "99, max: 6m", low: 299, high: 301, unfinished: 8},
@@ -177,7 +200,8 @@ func TestAMissedBoundNamesTheSlowestPodsWithTheirSteps(t *testing.T) {
 		"  - {name: second, kubectl: create deployment fast --image=fast:1 --replicas=2}\n"+
 		"  measure: [{metric: pod_startup, percentile: 99, max: 20s}]\n", scenarios.Options{Seed: 1, Pods: true, NoExperiments: true})
 	slowest := r.Measures[0].Slowest
-	if len(slowest) != 2 || slices.ContainsFunc(slowest, func(p reports.SlowPod) bool { return p.Workload.Name != "slow" || p.Step != "first" }) {
+	isOther := func(p reports.SlowPod) bool { return p.Workload.Name != "slow" || p.Step != "first" }
+	if len(slowest) != 2 || slices.ContainsFunc(slowest, isOther) {
 		t.Errorf("the slowest pods are %+v", slowest)
 	}
 	steps := map[string]string{}

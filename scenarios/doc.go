@@ -29,9 +29,8 @@
 //
 // # Convergence
 //
-// The convergence of a step is the time from its end (for a fault with a duration: from the end of the fault) until the cluster
-// is in its desired state and stays there, until the next step that changes something or the end of the run. Package convergence
-// defines the desired state. If the cluster does not get there, the step has no convergence time.
+// The convergence of a step is the time from the step until the cluster is in its desired state and stays there until the next
+// disturbance. Package convergence defines the desired state, and cmd/fauxkube/docs/figures.md has the rules.
 //
 // # IDs
 //

@@ -142,7 +142,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 	var outputs []string
 	run := func() error {
 		for i, c := range all {
-			failed := failedWebhookCalls(r.cluster)
+			failed, began := failedWebhookCalls(r.cluster), r.simulation.Now()
 			output, err := r.runCommand(t, c, &s.progress)
 			isTransient := func() bool {
 				webhookFailed := apierrors.IsInternalError(err) && failedWebhookCalls(r.cluster) > failed
@@ -150,7 +150,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 			}
 			for s.Retry && isTransient() && t.Err() == nil {
 				t.Sleep(retryPause)
-				failed = failedWebhookCalls(r.cluster)
+				failed, began = failedWebhookCalls(r.cluster), r.simulation.Now()
 				before := err
 				output, err = r.runCommand(t, c, &s.progress)
 				err = errors.Join(slices.DeleteFunc(leaves(err), c.AlreadyDone)...)
@@ -159,6 +159,9 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				}
 			}
 			s.recordCommand(i)
+			if !c.OnlyLooks() {
+				settleFrom(r, s, began)
+			}
 			addQuotesOfCommand(freetext.QuotesOf(r.simulation), output, err)
 			if output != "" {
 				outputs = append(outputs, output)

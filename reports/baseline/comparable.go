@@ -21,7 +21,8 @@ func definedIn(edition int, groups ...[]Metric) []Metric {
 }
 
 // ofEdition2 matches the IDs of the catalogue whose definition has changed in edition 2, with any labels or percentile.
-var ofEdition2 = regexp.MustCompile(`^((repair_)?convergence_seconds|SchedulingThroughput|create_to_schedule|schedule_to_(run|watch)|run_to_watch|pod_startup|` +
+var ofEdition2 = regexp.MustCompile(`^((repair_)?convergence_seconds|SchedulingThroughput|` +
+	`create_to_schedule|schedule_to_(run|watch)|run_to_watch|pod_startup|` +
 	`pod-startup-latency|api-call-latency|pending_seconds_|(worst_queue_)?waiting_seconds|makespan_seconds)`)
 
 // editionsOf returns the editions after the first in which the definition of a metric of the catalogue has changed.

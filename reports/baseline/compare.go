@@ -295,7 +295,8 @@ func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
 		for i := range t.cutShort {
 			names = appendNew(names, titles.in(t.cutShort[i].shownName()))
 		}
-		s.note(reports.Skipped, codeConvergenceNotCompared, "not compared in the seeds in which only a lower bound is known: "+nameList(names))
+		s.note(reports.Skipped, codeConvergenceNotCompared,
+			"not compared in the seeds in which only a lower bound is known: "+nameList(names))
 	}
 }
 

@@ -293,7 +293,7 @@ func measures(r *reports.Report) (all []Metric) {
 			m.title = strings.TrimPrefix(title, "the ")
 		}
 		m.Name, m.Value, m.total, m.declared = measure.Metric, *measure.Value, isPercentile.ReplaceAllString(measure.Metric, ""), true
-		m.editions = editionsOf(m.Name)
+		m.editions, m.atLeast = editionsOf(m.Name), measure.AtLeast
 		if isTime.MatchString(m.Name) {
 			m.Unit, m.least = unitSeconds, max(m.least, minLatency)
 		}

@@ -21,7 +21,7 @@ const ofWorkloads = "kind namespace workload"
 
 var ofRuns = []Metric{
 	amount(Convergence, "convergence", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
-		means("time from the end of a step (fault: STEP) until all objects stay in their desired state; without a step, the longest"),
+		means("time from a step (fault: STEP) until all objects stay in their desired state; without a step, the longest"),
 	amount(RepairConvergence, "convergence after a repair", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
 		means("the same from the end of a step's fault (fault: STEP); without a step, the longest"),
 	amount(Throughput, "scheduling throughput", "pods/s", 1).by(ofWorkloads).better(Higher).

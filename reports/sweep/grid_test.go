@@ -27,7 +27,7 @@ func TestParseTakesTwoAxes(t *testing.T) {
 			cells = append(cells, p.CellName(i))
 		}
 		got := strings.Join(cells, ", ")
-		if err != nil {
+		if err = errors.Join(err, p.CheckCurves()); err != nil {
 			got = err.Error()
 		}
 		if got != want {

@@ -52,6 +52,17 @@ func Parse(texts ...string) (Plan, error) {
 
 const longestInError = 60
 
+// CheckCurves refuses an axis with a single value, which gives no curve.
+func (p Plan) CheckCurves() error {
+	for _, a := range p {
+		if len(a.Values) == 1 {
+			text := layout.Shorten(layout.OneLine(a.Name+"="+a.Values[0]), longestInError)
+			return fmt.Errorf("--vary %s: want at least two values; --set runs a single one", text)
+		}
+	}
+	return nil
+}
+
 // Cells returns the number of cells. Their order is that of a table, in which the first axis goes along each row.
 func (p Plan) Cells() int {
 	n := 1
@@ -85,8 +96,6 @@ func parseAxis(text string) (Axis, error) {
 	switch {
 	case !found || name == "" || slices.Contains(a.Values, ""):
 		return Axis{}, errors.New("want NAME=VALUE,VALUE,..., such as nodes=100,500,1000")
-	case len(a.Values) == 1:
-		return Axis{}, errors.New("want at least two values; --set runs a single one")
 	case len(a.Values) > MaxValues:
 		return Axis{}, fmt.Errorf("want at most %d values", MaxValues)
 	}

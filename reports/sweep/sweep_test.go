@@ -22,7 +22,7 @@ func TestParse(t *testing.T) {
 		"a=NaN,1e999999999,1":                   "[NaN 1e999999999 1] []",
 		"a=1m,60s":                              "1m and 60s are the same value",
 		"a=x,y,x":                               "the value x is given twice",
-		"a=1":                                   "want at least two values; --set runs a single one",
+		"a=1":                                   "[1] [1]",
 		"a=1,":                                  "want NAME=VALUE,VALUE,..., such as nodes=100,500,1000",
 		"a=1" + strings.Repeat(",1", MaxValues): "want at most 100 values",
 	} {

@@ -38,7 +38,9 @@ func (s *Clusters) decidingTime(scenario string) (catalogue.Figure, bool) {
 
 func (s *Clusters) runOptions(c Cell) scenarios.Options {
 	_, splits := s.decidingTime(c.Scenario)
-	return scenarios.Options{Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], Splits: splits, Pods: s.options.KeepPods}
+	return scenarios.Options{
+		Seed: c.Seed, VaryJobs: true, SecondRun: c.Seed == s.options.Seeds[0], Splits: splits, Pods: s.options.KeepPods,
+	}
 }
 
 // addFigures gives a run the values of the figures, and the split of the deciding time.

@@ -47,9 +47,9 @@ func TestAnyTimeOfARunRanks(t *testing.T) {
 		{"convergence_seconds", "", "longest convergence"},
 		{"convergence_seconds", "{metric: convergence_seconds, fault: up, max: 5m}", "convergence after up"},
 		{"convergence_seconds{fault=up}", "", "convergence after up"},
-		{"create_to_schedule", "", "wait for a node p99"},
+		{"create_to_schedule", "", "scheduling latency p99"},
 		{"pod_startup_p90", "", "start-up time of pods p90"},
-		{"pending_seconds_p50", "", "pending p50"},
+		{"pending_seconds_p50", "", "scheduling latency p50"},
 		{"pod-startup-latency", "{objective: pod-startup-latency, max: 1m}", "start-up time of stateless pods without pulls p99"},
 	} {
 		o := throttled(t, c.measures)

@@ -79,7 +79,8 @@ func (s *spool) add(c Cell, r *comparison.Run) {
 	}
 }
 
-// flush writes the rows of all runs. Journals and parts have no rows, so it repeats the runs that come from them with do, which must call add.
+// flush writes the rows of all runs. Journals and parts have no rows, so it repeats the runs that come from them with do,
+// which must call add.
 func (s *spool) flush(ctx context.Context, runs []comparison.Run, do func(context.Context, Cell) (comparison.Run, error)) error {
 	all := []io.Reader{strings.NewReader(s.header)}
 	for i := range runs {

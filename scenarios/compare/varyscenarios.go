@@ -21,7 +21,7 @@ type variedScenarios struct {
 
 func newVariedScenarios(k *Kind, o Options) (Subject, error) {
 	plan, err := sweep.Parse(o.Vary...)
-	if err != nil {
+	if err = errors.Join(err, plan.CheckCurves()); err != nil {
 		return nil, err
 	}
 	v := &variedScenarios{plan: plan}

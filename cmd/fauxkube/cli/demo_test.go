@@ -19,7 +19,7 @@ func TestDemoShowsLatencyAndConvergence(t *testing.T) {
 		t.Fatalf("%v:\n%s", err, output)
 	}
 	for _, row := range []string{
-		`p99 wait for a node, .* ms, from measured times\n`,
+		`p99 scheduling latency, .* ms, from measured times\n`,
 		`time to converge after step “crash”, .* [56]m\d+s\n`,
 	} {
 		if !regexp.MustCompile(row).MatchString(output) {

@@ -39,8 +39,9 @@ func (j *job) scrape() *openmetrics.Recorder {
 func noteLeftOut(r *reports.Report) {
 	for _, l := range r.Latencies {
 		if l.Name == catalogue.PodStartup && l.Unfinished > 0 {
-			r.AddNote(reports.Note{Kind: reports.Skipped, Code: "series-leave-out-pods", Message: "the start-up times in the exported series lack " +
-				layout.GroupedCount(l.Unfinished, "pod") + " that never ran, and the scheduler's times lack those that got no node"})
+			message := "the start-up times in the exported series lack " + layout.GroupedCount(l.Unfinished, "pod") +
+				" that never ran, and the scheduler's times lack those that got no node"
+			r.AddNote(reports.Note{Kind: reports.Skipped, Code: "series-leave-out-pods", Message: message})
 		}
 	}
 }

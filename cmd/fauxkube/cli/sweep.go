@@ -127,7 +127,7 @@ func (f *runFlags) with(settings []string) *runFlags {
 // sweepPlan reads --vary, and refuses the flags that contradict it.
 func (f *runFlags) sweepPlan() (sweep.Plan, error) {
 	plan, err := sweep.Parse(f.vary...)
-	switch {
+	switch err = errors.Join(err, plan.CheckCurves()); {
 	case err != nil:
 		return nil, err
 	case f.trace != "" || f.metrics != "" || len(f.explain) > 0:

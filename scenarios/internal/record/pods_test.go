@@ -66,7 +66,8 @@ func inPhase(phase corev1.PodPhase, containersStarted ...time.Duration) func(*co
 		p.Status.Phase = phase
 		for _, at := range containersStarted {
 			running := &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(tableEpoch.Add(at))}
-			p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{State: corev1.ContainerState{Running: running}})
+			status := corev1.ContainerStatus{State: corev1.ContainerState{Running: running}}
+			p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, status)
 		}
 	}
 }
@@ -115,7 +116,8 @@ func TestHowAPodCounts(t *testing.T) {
 		life                        func(*fedTable)
 		scheduling, startup, object string
 	}{
-		{"deleted while it waits", func(f *fedTable) { f.write(20*s, "a"); f.remove(50*s, "a") }, "30s in vain", "30s in vain", "30s in vain"},
+		{"deleted while it waits", func(f *fedTable) { f.write(20*s, "a"); f.remove(50*s, "a") },
+			"30s in vain", "30s in vain", "30s in vain"},
 		{"waits until the end", func(f *fedTable) { f.write(20*s, "a") }, "at least 1m20s", "at least 1m20s", "at least 1m20s"},
 		{"created with its node", func(f *fedTable) {
 			f.write(20*s, "a", bindPod)

@@ -45,7 +45,7 @@ type Result struct {
 	Simulated float64 `json:"simulated"`
 	Boot      float64 `json:"boot"`
 	Host      float64 `json:"host"` // seconds of this machine
-	// Convergence are the seconds from the end of each step until everything was as desired, by the step's name.
+	// Convergence are the seconds from each step until everything was as desired, by the step's name.
 	Convergence map[string]float64 `json:"convergence,omitempty"`
 	// Failed are the errors of steps that failed and may, by their names: faults that could not be injected.
 	Failed map[string]string `json:"failed,omitempty"`

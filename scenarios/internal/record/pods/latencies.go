@@ -13,7 +13,8 @@ type Latency struct {
 	Name string
 	// Goal says what a pod has done at the second moment, as in "8 pods never got a node".
 	Goal string
-	// span returns the two moments. The first is Never if the latency does not apply to the pod, and the second if the pod did not get there.
+	// span returns the two moments. The first is Never if the latency does not apply to the pod, and the second if the pod
+	// did not get there.
 	span func(*Pod) (from, to sim.Time)
 	// endsAtBinding chooses the critical path. withoutPulls subtracts image pulls and init containers.
 	endsAtBinding, withoutPulls bool

@@ -11,11 +11,14 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Disturbance is a moment from which a convergence counts.
 type Disturbance struct {
 	Start convergence.Start
+	// StepEnded is later than Start if the step has waited for the effects of its change.
+	StepEnded sim.Time
 	// Fault is nil if the disturbance shows in the objects at once.
 	Fault *convergence.Fault
 }
@@ -29,7 +32,7 @@ type Step struct {
 	Changes, Loads bool
 	// Unfinished is true if the step has begun, and has failed or not ended.
 	Unfinished bool
-	// Acts has the end of the step, and each later time at which one of its faults acted. Repairs are the ends of its faults.
+	// Acts has the step's change, and each later time at which one of its faults acted. Repairs are the ends of its faults.
 	Acts, Repairs []Disturbance
 	// AwaitsRepair is true if the run has ended before the duration of a fault.
 	AwaitsRepair bool
@@ -38,7 +41,8 @@ type Step struct {
 // longest returns the longest convergence after the disturbances in a scope, or nil if there are none.
 func (r *Result) longest(s *scope, all []Disturbance) (longest *convergence.Time) {
 	for _, d := range all {
-		if at := d.Start.At; s.from <= at && at < s.until || s.from <= at && at == s.until && d.Fault == nil {
+		if at := max(d.Start.At, d.StepEnded); s.from <= at && (at < s.until || at == s.until && d.Fault == nil) {
+			d.Start.At = max(d.Start.At, s.from)
 			longest = longer(longest, s.timeline.After(d.Start, d.Fault, r.EndedEarly))
 		}
 	}

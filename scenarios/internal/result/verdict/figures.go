@@ -58,8 +58,9 @@ func (r *Result) PodRows() []reports.Pod {
 	rows, index := make([]reports.Pod, len(r.Pods.All())), map[*pods.Pod]int{}
 	for i, p := range r.Pods.All() {
 		index[p], rows[i] = i, reports.Pod{
-			Namespace: p.Namespace, Name: p.Name, Node: p.Node, Workload: p.Workload, Step: cmp.Or(p.Step, "boot"), Created: *seconds(p.Created),
-			Bound: seconds(p.Bound), Running: seconds(p.Running), Ready: seconds(p.Ready), Ended: seconds(p.Ended), Gone: seconds(p.Gone),
+			Namespace: p.Namespace, Name: p.Name, Node: p.Node, Workload: p.Workload, Step: cmp.Or(p.Step, "boot"),
+			Created: *seconds(p.Created),
+			Bound:   seconds(p.Bound), Running: seconds(p.Running), Ready: seconds(p.Ready), Ended: seconds(p.Ended), Gone: seconds(p.Gone),
 		}
 	}
 	for w := range q.Waits(pods.Scheduling) {

@@ -94,7 +94,8 @@ func (r *Result) apiCallLatency(s *scope) (worst reading, err error) {
 		name := strings.Join(strings.Fields(strings.Join(kind[:], " ")), " ")
 		if len(waits) > 0 {
 			x.most, x.unfinished = max(x.value, answered.Most(q, len(waits))), int64(len(waits))
-			x.remark = fmt.Sprintf("%s of %s got no answer (%s)", layout.Grouped(x.unfinished), layout.GroupedCount(all.Count(), "call"), name)
+			x.remark = fmt.Sprintf("%s of %s got no answer (%s)",
+				layout.Grouped(x.unfinished), layout.GroupedCount(all.Count(), "call"), name)
 		} else if x.value > x.limit.Value {
 			x.remark = "the slowest kind is " + name
 		}
