@@ -122,11 +122,11 @@ func TestConvergenceAfterFaults(t *testing.T) {
 func TestConvergenceAfterChanges(t *testing.T) {
 	const task = "restartPolicy: Never, containers: [{name: main, image: 'task:1'}]"
 	checkFigures(t, []figureCase{
-		{name: "pods with a lifetime", spec: "cluster: {images: {w: {stopAfter: 20s}}}", steps: []string{
+		{name: "pods with a lifetime", spec: "cluster: {images: {w: {termination: 20s}}}", steps: []string{
 			"{name: churn, workload: {count: 30, arrival: {regular: {every: 1s}}, lifetime: 20s, manifest: " +
 				"\"{apiVersion: v1, kind: Pod, metadata: {name: w}, spec: {containers: [{name: main, image: 'w:1'}]}}\"}}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 5}}},
-		{name: "commands that wait", spec: "cluster: {images: {slow: {readyAfter: 1m, stopAfter: 20s}}}", steps: []string{
+		{name: "commands that wait", spec: "cluster: {images: {slow: {readyAfter: 1m, termination: 20s}}}", steps: []string{
 			"{name: up, kubectl: [create deployment web --image=slow:1, rollout status deployment/web]}",
 			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, after: delete+2m, kubectl: rollout status deployment/web}",
 		}, figures: []expectedFigure{
@@ -144,7 +144,7 @@ func TestConvergenceAfterChanges(t *testing.T) {
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: delete", low: 115, high: 200}}},
 		{name: "a taint that evicts later", steps: []string{
 			applyStep("up", strings.Replace(sizedWeb, "containers:",
-				"tolerations: [{key: k, operator: Exists, tolerationSeconds: 90}], containers:", 1)),
+				"tolerations: [{key: k, effect: NoExecute, value: v, tolerationSeconds: 90}], containers:", 1)),
 			"{name: taint, after: up+30s, kubectl: taint nodes node-0 node-1 k=v:NoExecute}", noteAfter + "taint+10s}",
 			"{name: untaint, after: taint+100s, kubectl: taint nodes node-0 node-1 k-}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: taint", low: 90, high: 120}}},
