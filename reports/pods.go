@@ -86,7 +86,7 @@ func (m *Measure) SlowestText() string {
 	for _, p := range m.Slowest {
 		text := p.Pod.Namespace + "/" + p.Pod.Name
 		if p.Step != "" {
-			text += " of step " + p.Step
+			text += " after step " + p.Step
 		}
 		if p.Unfinished {
 			all = append(all, text+" (waited "+layout.Seconds(p.Seconds)+" in vain)")

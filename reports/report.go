@@ -306,6 +306,13 @@ type Latency struct {
 	P90  float64 `json:"p90Ms"`
 	P99  float64 `json:"p99Ms"`
 	Max  float64 `json:"maxMs"`
+	// AtLeastFrom is the lowest of these percentiles that is only a lower bound, because pods still waited at the end. It may be 0.
+	AtLeastFrom float64 `json:"atLeastFromPercentile,omitempty"`
+}
+
+// IsLowerBound reports whether the percentile 50, 90, 99 or 100 could be higher in a longer run.
+func (l *Latency) IsLowerBound(percentile float64) bool {
+	return l.AtLeastFrom > 0 && percentile >= l.AtLeastFrom
 }
 
 // Stage summarises how long pods took for a part of their start. Mean and percentiles are in simulated milliseconds.

@@ -41,6 +41,9 @@ func checkFigures(t *testing.T, cases []figureCase) {
 				if m.Value != nil {
 					value = *m.Value
 				}
+				if split := r.SplitOfMeasure(m.ID); split != nil && split.Seconds < value/2 {
+					t.Errorf("%s is %v, but its split is about %v", m.Metric, value, split.Seconds)
+				}
 				held := want.verdict == ""
 				if held && (m.Verdict != reports.Held || m.Value == nil) || !held && m.Verdict != want.verdict ||
 					value < want.low || value > want.high || m.AtLeast != want.atLeast ||
@@ -112,6 +115,8 @@ func TestConvergenceAfterFaults(t *testing.T) {
 			{measure: afterCrash + ", max: 10m", low: 100, high: 120, atLeast: true, verdict: reports.NotSeen},
 			{measure: afterCrash + ", max: 1m", low: 100, high: 120, atLeast: true, verdict: reports.Failed},
 			{measure: afterCrash + ", min: 1m", low: 100, high: 120, atLeast: true},
+			{measure: "metric: unavailability_seconds, max: 1000", low: 100, high: 120, atLeast: true, verdict: reports.NotSeen},
+			{measure: "metric: unavailability_seconds, until: crash+30s, max: 1000", low: 29, high: 30},
 		}},
 		{name: "cut off before the fault shows", duration: 30 * time.Second, steps: []string{
 			webStep, strings.Replace(crashWebFor, "action: crash", "action: kubelet-stop", 1) + "3m}}}",
@@ -133,6 +138,11 @@ func TestConvergenceAfterChanges(t *testing.T) {
 			{measure: "metric: convergence_seconds, fault: up, max: 30s", low: 60, high: 80, verdict: reports.Failed},
 			{measure: "metric: convergence_seconds, fault: delete", low: 60, high: 80},
 		}},
+		{name: "a step while the pods of the boot start", steps: []string{"{name: cordon, kubectl: cordon node-1}", webStep},
+			figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: cordon"}}},
+		{name: "pods that outlive their workload", spec: "cluster: {images: {web: {termination: 25s}}}", steps: []string{
+			webStep, "{name: delete, kubectl: delete deployment web --wait=false}",
+		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: delete, labels: {workload: web}", low: 25, high: 30}}},
 		{name: "a Job that runs", spec: "cluster: {images: {task: {runFor: 5m}}}", steps: []string{
 			applyStep("job", "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, "+
 				"spec: {ttlSecondsAfterFinished: 10, template: {spec: {"+task+"}}}}"),
@@ -184,9 +194,15 @@ func TestNothingDropsOutOfALatency(t *testing.T) {
 			{measure: "metric: scheduler_schedule_attempts_total, labels: {result: scheduled}, until: grow", low: 2, high: 2},
 			{measure: "metric: unavailability_seconds", high: 0},
 		}},
+		{name: "the objective of five seconds", spec: "cluster: {images: {fast: {startup: 4500ms}, slow: {startup: 5100ms}}}", steps: []string{
+			"{name: up, kubectl: [create deployment fast --image=fast:1, create deployment slow --image=slow:1]}",
+		}, figures: []expectedFigure{
+			{measure: "objective: pod-startup-latency, labels: {workload: fast}", low: 4.5, high: 5},
+			{measure: "objective: pod-startup-latency", low: 5.1, high: 7, verdict: reports.Failed},
+		}},
 		{name: "paused API servers", steps: []string{webStep, allServers + "pause}}}"}, figures: []expectedFigure{
-			{measure: "objective: api-call-latency", low: 1, high: 200, atLeast: true, verdict: reports.Failed, unfinished: anyNumber},
 			{measure: "objective: api-call-latency, until: down", high: 1},
+			{measure: "objective: api-call-latency", low: 1, high: 200, atLeast: true, verdict: reports.Failed, unfinished: anyNumber},
 		}},
 		{name: "API servers that refuse connections", steps: []string{webStep, allServers + "kill}}}"}, figures: []expectedFigure{
 			{measure: "objective: api-call-latency, max: 1h", high: 200, atLeast: true, verdict: reports.Failed, unfinished: anyNumber},

@@ -116,8 +116,8 @@ func TestRegressions(t *testing.T) {
 		{"a later time is not worse by itself", runs(8, nil), runs(8, func(r *reports.Report) { *r.Expectations[0].At = 50 }), nil},
 		{"a part of a shorter start", runs(8, pods(10, 4)), runs(8, pods(8, 6)), nil},
 		{"a part of a start that takes as long", runs(8, pods(10, 4)), runs(8, pods(10, 6)), []string{
-			"shop: time from binding to running containers p50 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
-			"shop: time from binding to running containers p99 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
+			"shop: time from binding to a running pod p50 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
+			"shop: time from binding to a running pod p99 is 50 % worse than in the baseline: 6 s, was 4 s (8 seeds)",
 		}},
 		{"a throughput", runs(8, bounded("at least 10", 50)), runs(8, bounded("at least 10", 30)), []string{
 			"shop: throughput is 40 % worse than in the baseline: 30, was 50 (8 seeds)",
@@ -169,7 +169,8 @@ func TestRegressions(t *testing.T) {
 // pods start within so many seconds, of which the second number is a part.
 func pods(start, part float64) func(r *reports.Report) {
 	return func(r *reports.Report) {
-		r.Latencies = []reports.Latency{{Name: "pod_startup", P50: 1000 * start, P99: 1000 * start}, {Name: "schedule_to_run", P50: 1000 * part, P99: 1000 * part}}
+		r.Latencies = []reports.Latency{{Name: "pod_startup", P50: 1000 * start, P99: 1000 * start},
+			{Name: "schedule_to_watch", P50: 1000 * part, P99: 1000 * part}}
 	}
 }
 

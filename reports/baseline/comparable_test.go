@@ -50,8 +50,8 @@ func TestFiguresOfEdition2(t *testing.T) {
 		"convergence": {func(r *reports.Report, v float64) { r.Timeline[0].Convergence = &v }, true},
 		"a stage":     {func(r *reports.Report, v float64) { r.Starts = []reports.Stage{{Name: "queue", Mean: 1000 * v}} }, true},
 		"waiting":     {jobFigure("waiting_seconds_mean"), true}, "makespan": {jobFigure("makespan_seconds"), true},
-		"binding": {latency("create_to_schedule"), true}, "running": {latency("schedule_to_run"), true},
-		"watched": {latency("run_to_watch"), true}, "since binding": {latency("schedule_to_watch"), true},
+		"binding": {latency("create_to_schedule"), true}, "running": {measured("schedule_to_run p90"), true},
+		"watched": {measured("run_to_watch p90"), true}, "since binding": {latency("schedule_to_watch"), true},
 		"start-up": {latency("pod_startup"), true}, "a measure": {measured("create_to_schedule p90"), true},
 		"pending": {measured("pending_seconds_p99"), true}, "calls": {measured("api-call-latency p99"), true},
 		"objective": {measured("pod-startup-latency p99"), true}, "longest convergence": {measured("convergence_seconds"), true},
@@ -99,5 +99,15 @@ func measured(metric string) func(*reports.Report, float64) {
 func jobFigure(key string) func(*reports.Report, float64) {
 	return func(r *reports.Report, v float64) {
 		r.Jobs = []reports.ReplayedJobs{{Step: "week", Metrics: map[string]float64{key: v}}}
+	}
+}
+
+// The start of containers is known in whole seconds, so a step that comes half a second later moves time from one part to the other.
+func TestRoundedLatenciesAreNoRegression(t *testing.T) {
+	of := func(seconds float64) []*reports.Report {
+		return runs(8, func(r *reports.Report) { latency("run_to_watch")(r, seconds) })
+	}
+	if r := Compare(of(.1), of(.7), DefaultThreshold); r.Regressed() {
+		t.Errorf("%q", r.Lines())
 	}
 }

@@ -110,7 +110,7 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 			p := c.Points[0]
 			p.definitions, p.work = r.Definitions, works
 			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.atLeast}), p.AtLeast || m.atLeast
-			if s := splits[m.Name]; s != nil {
+			if s := splits[m.Name]; s != nil && !m.atLeast {
 				p.splits = append(p.splits, seedSplit{r.Seed, s})
 			}
 		}

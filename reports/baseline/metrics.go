@@ -120,7 +120,7 @@ func convergence(r *reports.Report) (all []Metric) {
 			if seconds, found := untilNextStep(s, disturbing); found {
 				m.Value, m.atLeast = seconds, true
 			}
-		case !slices.Contains(disturbing, s): // Requests have a convergence only in the runs in which they cause a change.
+		case s.Ended != nil && !s.Waits && !slices.Contains(disturbing, s): // Requests have a convergence only if they cause a change.
 			m.Value = 0
 		}
 		m.title = catalogue.Figure{Metric: catalogue.Convergence, Step: titles.of(s.ID)}.Title()
@@ -201,7 +201,10 @@ func starts(r *reports.Report) (all []Metric) {
 // podStartup is the latency whose stages isPart matches.
 const podStartup = catalogue.PodStartup
 
-var isPart = regexp.MustCompile(`^(create_to|schedule_to|run_to|scheduler)_`)
+var isPart = regexp.MustCompile(`^(create_to|schedule_to|scheduler)_`)
+
+// roundedLatencies begin or end at a whole second, so they change with the time of a step. Their sum, schedule_to_watch, is exact.
+var roundedLatencies = []string{"schedule_to_run", "run_to_watch"}
 
 // mainLatencies are those that sweeps and trends always draw.
 var mainLatencies = []string{
@@ -215,6 +218,9 @@ var isFailure = regexp.MustCompile(`result=(unschedulable|error)`)
 func latencies(r *reports.Report) (all []Metric) {
 	for i := range r.Latencies {
 		l := &r.Latencies[i]
+		if slices.Contains(roundedLatencies, l.Name) {
+			continue
+		}
 		name := reports.LatencyName(l.Name, l.Labels)
 		m := Metric{Unit: unitSeconds, Better: Lower, total: name, least: minLatency, part: isPart.MatchString(name), optional: isFailure.MatchString(name)}
 		if name != podStartup {
@@ -223,8 +229,10 @@ func latencies(r *reports.Report) (all []Metric) {
 		title := catalogue.TitleOf(name)
 		m.main, m.editions = slices.Contains(mainLatencies, name), editionsOf(l.Name)
 		m.Name, m.title, m.Value, m.median = name+" p50", title+" p50", l.P50/1000, true
+		m.atLeast = l.IsLowerBound(50)
 		all = append(all, m)
 		m.Name, m.title, m.Value, m.median = name+" p99", title+" p99", l.P99/1000, false
+		m.atLeast = l.IsLowerBound(99)
 		all = append(all, m)
 	}
 	return all

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -87,7 +88,12 @@ func (s *Spec) setIDs() {
 	}
 	for i := range s.Measure {
 		m := &s.Measure[i]
-		m.ID = ids.give(m.Objective, "measure", m.Metric+fmt.Sprint(m.Percentile)+m.Fault+m.From.String()+m.Until.String()+m.Selector)
+		content := m.Metric + fmt.Sprint(m.Percentile) + m.Fault + m.From.String() + m.Until.String() + m.Selector
+		if ids[m.Objective]++; m.Objective != "" && ids[m.Objective] == 1 {
+			m.ID = m.Objective
+		} else {
+			m.ID = ids.give("", cmp.Or(m.Objective, "measure"), content)
+		}
 	}
 }
 

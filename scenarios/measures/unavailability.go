@@ -38,6 +38,8 @@ type Missing struct {
 	Unavailability, Shortfall health.ReplicaTime
 	// Found is false if none of the workloads has existed.
 	Found bool
+	// Lasts is true if a replica is missing now.
+	Lasts bool
 }
 
 // Missing adds up the chosen Deployments, StatefulSets, DaemonSets, and ReplicaSets that belong to none of these.
@@ -45,7 +47,7 @@ func (w Workloads) Missing(record *health.Record) (m Missing) {
 	for _, one := range record.Replicated() {
 		if w.Covers(one.Ref, one.PodLabels) {
 			missing, short := one.Outage(record.Now())
-			m = Missing{m.Unavailability + missing, m.Shortfall + short, true}
+			m = Missing{m.Unavailability + missing, m.Shortfall + short, true, m.Lasts || one.Missing() > 0}
 		}
 	}
 	return m

@@ -54,6 +54,12 @@ func TestSecondReportKeepsTheVerdictsOfTheFirst(t *testing.T) {
 	if len(opening.Findings()) != 1 || len(opening.AllNotes()) == 0 {
 		t.Fatalf("want one finding and a note: %v, %v", opening.Findings(), opening.AllNotes())
 	}
+	// The first report ends before the cluster has converged after the last step.
+	first, second := &opening.Timeline[len(opening.Timeline)-1], &closing.Timeline[len(closing.Timeline)-1]
+	if first.ConvergenceAtLeast == nil || second.Convergence == nil || *second.Convergence < *first.ConvergenceAtLeast {
+		t.Errorf("the last step is %s, and then %s", encoded(t, first), encoded(t, second))
+	}
+	first.ConvergenceAtLeast, second.Convergence = nil, nil
 	verdicts := func(r *reports.Report) string {
 		return encoded(t, r.Expectations) + encoded(t, r.Timeline) + encoded(t, r.Findings()) + encoded(t, r.AllNotes())
 	}

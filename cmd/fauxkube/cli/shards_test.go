@@ -125,7 +125,7 @@ var sharedFlags = strings.Fields(`accept accept-inactive accept-unready all-hear
 
 func TestEachFlagOfASplitCommandHasASide(t *testing.T) {
 	a := newApp(nil, os.Stdout, os.Stderr)
-	refused := []string{"fail-fast", "jobs-csv", "openmetrics", "record", "replay"} // See checkShardable.
+	refused := []string{"fail-fast", "jobs-csv", "openmetrics", "pods-csv", "record", "replay"} // See checkShardable.
 	for _, c := range a.rootCommand().Commands() {
 		if takesPart := c.Flags().Lookup("part") != nil; takesPart != (splitCommand(a, c.Name()) != nil) {
 			t.Errorf("splitCommand does not agree with the flags of %s", c.Name())

@@ -170,6 +170,10 @@ const untraced = `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: 
   cluster: {images: {web: {runFor: 1s, exitCode: 1}}}, steps: [{kubectl: create deployment web --image=web}],
   expect: [{name: e, finally: "get('Deployment', 'default/web').metadata.name == 'a'"}]}}`
 
+// stuck is a scenario whose convergence is only a lower bound on one node.
+const stuck = `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: stuck}, spec: {
+  acceptUnready: [deployment/default/web], steps: [{kubectl: [cordon node-0, create deployment web --image=web]}]}}`
+
 var commonOutputs = []storedOutput{
 	{file: "report.json", line: "run scenario.yaml --csv new.csv --junit new.xml --json"},
 	{file: "findings.json", line: "run found.yaml --findings", status: statusFailed, further: "run untraced.yaml --findings"},
@@ -181,7 +185,8 @@ var commonOutputs = []storedOutput{
 	{file: "fit-replicas.json", line: "fit --cluster cluster.json deployment/default/web --json"},
 	{file: "fit-nodes.json", line: "fit --cluster cluster.json --tries 1 --json"},
 	{file: "tuning.json", line: "tune --cluster cluster.json --budget 88 --json", status: statusFailed},
-	{file: "sweep.json", line: "run scenario.yaml --vary nodes=1,2 --seed 1 --json"},
+	{file: "sweep.json", line: "run scenario.yaml --vary nodes=1,2 --seed 1 --json",
+		further: "run stuck.yaml --vary nodes=1,2 --seed 1 --json"},
 	{file: "trend.json", line: "report trend history --order name --json"},
 }
 
@@ -210,6 +215,7 @@ func (r storedRelease) checkOutputs(t *testing.T, s programFolder) {
 	}
 	s.write(t, "service.yaml", []byte("apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n"))
 	s.write(t, "untraced.yaml", []byte(untraced))
+	s.write(t, "stuck.yaml", []byte(stuck))
 	for _, o := range slices.Concat(commonOutputs, r.outputs) {
 		t.Run(o.file, func(t *testing.T) { o.check(t, s) })
 	}

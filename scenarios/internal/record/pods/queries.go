@@ -76,6 +76,18 @@ func (s *Sample) Mean() time.Duration {
 	return whole + rest/n
 }
 
+// Midpoint returns the quantile of the wait at which the sum of the waits up to it reaches half of the whole.
+// That wait is typical of the mean.
+func (s *Sample) Midpoint() float64 {
+	rest := s.Mean().Seconds() * float64(len(s.times)) / 2
+	for i, d := range s.times {
+		if rest -= d.Seconds(); rest <= 0 {
+			return (float64(i) + .5) / float64(len(s.times))
+		}
+	}
+	return 1
+}
+
 // Most returns the seconds that a quantile would have if the pods that still wait, and some absent ones, waited for ever.
 func (s *Sample) Most(q float64, absent int64) float64 {
 	rank, open := metrics.NearestRank(s.Count()+absent, q), s.open

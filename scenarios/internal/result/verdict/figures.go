@@ -34,7 +34,13 @@ func (r *Result) Latencies() (rows []reports.Latency, distributions []reports.Di
 	}
 	for _, l := range pods.Latencies {
 		if s := r.AllPods().Sample(l); s.Count() > 0 {
-			add(reports.Latency{Name: l.Name, Unfinished: int64(s.Unfinished), Mean: ms(s.Mean().Nanoseconds())}, s)
+			row := reports.Latency{Name: l.Name, Unfinished: int64(s.Unfinished), Mean: ms(s.Mean().Nanoseconds())}
+			for _, percentile := range []float64{100, 99, 90, 50} {
+				if s.Most(percentile/100, 0) > time.Duration(s.Quantile(percentile/100)).Seconds() {
+					row.AtLeastFrom = percentile
+				}
+			}
+			add(row, s)
 		}
 	}
 	for _, l := range ComponentLatencies {

@@ -14,20 +14,15 @@ func TestObjectivesHaveKubernetesBounds(t *testing.T) {
 		max       format.Bound
 		want      judged
 	}{
-		{objective: PodStartupObjective, latency: 5 * time.Second, want: holds("5")},
-		{objective: PodStartupObjective, latency: 5500 * time.Millisecond, want: breaks("5.5", "<=", "5")},
-		{objective: PodStartupObjective, latency: 6 * time.Second, max: bound(6), want: holds("6")},
-		{objective: PodStartupObjective, latency: time.Second, max: bound(0.5), want: breaks("1", "<=", "0.5")},
-		{objective: PodStartupObjective, latency: 4100 * time.Millisecond, max: bound(4.1), want: holds("4.1")},
+		{objective: NetworkProgrammingObjective, latency: 6 * time.Second, max: bound(6), want: holds("6")},
+		{objective: NetworkProgrammingObjective, latency: time.Second, max: bound(0.5), want: breaks("1", "<=", "0.5")},
+		{objective: NetworkProgrammingObjective, latency: 4100 * time.Millisecond, max: bound(4.1), want: holds("4.1")},
 		{objective: NetworkProgrammingObjective, latency: 30 * time.Second, want: holds("30")},
 		{objective: NetworkProgrammingObjective, latency: 30500 * time.Millisecond, want: breaks("30.5", "<=", "30")},
 		{objective: NetworkProgrammingObjective, latency: 2 * time.Second, max: bound(1), want: breaks("2", "<=", "1")},
 	} {
 		r := newResult(t)
-		h := r.Startup.SLI()
-		if c.objective == NetworkProgrammingObjective {
-			h = r.Cluster.Metrics().Histogram(NetworkProgrammingMetric)
-		}
+		h := r.Cluster.Metrics().Histogram(NetworkProgrammingMetric)
 		for range 98 {
 			h.Observe(0)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
@@ -73,7 +74,7 @@ func (r *Result) podLatency(s *scope, l *pods.Latency, percentile float64) (read
 	q := percentile / 100
 	x := reading{value: time.Duration(sample.Quantile(q)).Seconds(), most: sample.Most(q, absent)}
 	if percentile == 0 {
-		if q, x = .5, exactly(sample.Mean().Seconds()); math.IsInf(sample.Most(1, absent), 1) {
+		if q, x = sample.Midpoint(), exactly(sample.Mean().Seconds()); math.IsInf(sample.Most(1, absent), 1) {
 			x.most = math.Inf(1)
 		}
 	}
@@ -135,6 +136,8 @@ func (r *Result) series(s *scope) (reading, error) {
 	switch sum, found := r.growth(s); {
 	case found && isHistogram:
 		return r.percentile(s)
+	case found && m.Metric == measures.Unavailability && s.until == pods.Never && s.workloads.Missing(health.Of(r.Cluster)).Lasts:
+		return reading{value: sum, most: math.Inf(1), remark: "replicas were still missing when the run ended"}, nil
 	case found, !hasBound(m) && countsFromZero(m):
 		return exactly(sum), nil
 	case m.Metric == measures.NodeCost:
