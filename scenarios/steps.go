@@ -144,7 +144,6 @@ func (r *run) stepBegins(s *step) {
 			s.acts = []act{r.newAct(s)}
 		}
 	}
-	beginSettling(r, s)
 	r.countSince(s.ID)
 	r.beginDisturbance(s)
 	r.judge.StepBegan(s.ID)
@@ -153,6 +152,7 @@ func (r *run) stepBegins(s *step) {
 		r.records.StepBegan(s.BeginsGroup)
 		r.judge.StepBegan(s.BeginsGroup)
 	}
+	beginSettling(r, s) // The scopes that last until this step are closed by now, and so leave it out.
 }
 
 func (r *run) stepEnds(s *step) {

@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -24,32 +25,64 @@ func (t *Tracker) lags(k objectKey, o api.Object, desired bool) bool {
 	}
 	switch o := o.(type) {
 	case *batchv1.Job:
-		return !desired && !hasAllPods(o)
+		return !desired && !t.hasAllPods(o)
 	case *corev1.Pod:
-		if api.IsPodTerminal(o) { // The removal of a pod that has finished is no change of the cluster's work.
-			return !desired && t.Whole().lagging[k]
+		if isMirror(o) && !t.booted[k.key] {
+			return false
+		}
+		if api.IsPodTerminal(o) { // The removal of a pod that had finished before is no change of the cluster's work.
+			wasStopped := t.Whole().lagging[k] || api.Deref(o.DeletionGracePeriodSeconds, 0) > 0
+			return !desired && wasStopped && (o.Spec.NodeName == "" || t.up(o.Spec.NodeName))
 		}
 		return !desired && !isFinishing(o) || t.awaitsEviction(o)
 	}
 	return !desired
 }
 
-// hasAllPods reports whether a Job has finished, or has all the pods that it wants now.
-func hasAllPods(job *batchv1.Job) bool {
+func isMirror(pod *corev1.Pod) bool { return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" }
+
+// followMirrors notes the static pods that have been ready. Their first start belongs to the boot, but may show after the steps have begun.
+func (t *Tracker) followMirrors(change *cluster.Change) {
+	if old, _ := change.Old.(*corev1.Pod); old != nil && isMirror(old) && api.IsPodReady(old) {
+		t.booted[change.Key] = true
+	}
+}
+
+// hasAllPods reports whether a Job has finished, or has all the pods that it wants now. It counts the pods, because the status can be
+// out of date.
+func (t *Tracker) hasAllPods(job *batchv1.Job) bool {
 	s := &job.Status
 	if s.CompletionTime != nil || slices.ContainsFunc(s.Conditions, isSuccess) {
 		return true
 	}
-	succeeded, wanted := s.Succeeded, api.Deref(job.Spec.Parallelism, 1)
-	if s.UncountedTerminatedPods != nil {
-		succeeded += int32(len(s.UncountedTerminatedPods.Succeeded))
-	}
+	succeeded, wanted := max(t.succeeded[job.UID], succeededOf(job)), api.Deref(job.Spec.Parallelism, 1)
 	if job.Spec.Completions != nil {
 		wanted = min(wanted, *job.Spec.Completions-succeeded)
 	} else if succeeded > 0 {
 		wanted = 0
 	}
-	return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && s.Active >= wanted
+	return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && t.dependents[job.UID] >= int(wanted)
+}
+
+// succeededOf returns how many pods have succeeded, as far as the Job's controller has written that.
+func succeededOf(job *batchv1.Job) int32 {
+	if uncounted := job.Status.UncountedTerminatedPods; uncounted != nil {
+		return job.Status.Succeeded + int32(len(uncounted.Succeeded))
+	}
+	return job.Status.Succeeded
+}
+
+// followJobOf looks at a Job again after it has gained or lost a pod.
+func (t *Tracker) followJobOf(change *cluster.Change) {
+	job, isJob := health.ControllerOf(t.cluster.Store(), cmp.Or(change.Old, change.New)).(*batchv1.Job)
+	if !isJob {
+		return
+	}
+	if pod, _ := change.New.(*corev1.Pod); pod != nil && pod.Status.Phase == corev1.PodSucceeded {
+		t.succeeded[job.UID] = max(t.succeeded[job.UID], succeededOf(job)) + 1
+	}
+	k := objectKey{api.Jobs, api.KeyOf(job)}
+	t.setLagging(k, job, t.lags(k, job, !t.isUnsettled(k)), false)
 }
 
 func isSuccess(c batchv1.JobCondition) bool {
@@ -123,7 +156,10 @@ func (t *Tracker) followOwners(change *cluster.Change) {
 	if t.dependents[uid] > 0 && !t.expiring[uid] && t.turnover[uid] == nil {
 		t.setLagging(objectKey{key: string(uid)}, change.Old, true, false)
 	}
-	delete(t.expiring, uid)
+	if !change.Resource.HasPodTemplate() { // A controller that is behind may still create pods for a workload that is gone.
+		delete(t.expiring, uid)
+	}
+	delete(t.succeeded, uid)
 }
 
 func (t *Tracker) followDependent(change *cluster.Change) {
@@ -142,6 +178,23 @@ func (t *Tracker) followDependent(change *cluster.Change) {
 	} else if old != "" {
 		delete(t.dependents, old)
 		t.setLagging(objectKey{key: string(old)}, nil, false, false)
+	}
+	if change.Resource == api.Pods {
+		t.followJobOf(change)
+	}
+}
+
+// countDependents counts the pods and workloads that the cluster begins with.
+func (t *Tracker) countDependents() {
+	for _, r := range api.Resources() {
+		if r != api.Pods && !r.HasPodTemplate() {
+			continue
+		}
+		for _, o := range t.cluster.Store().List(r, "", nil) {
+			if owner := liveDependentOf(o); owner != "" {
+				t.dependents[owner]++
+			}
+		}
 	}
 }
 

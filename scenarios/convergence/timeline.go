@@ -83,6 +83,11 @@ func (t *Tracker) Start() Start { return Start{At: t.simulation.Now(), later: le
 // Later returns the later of two moments.
 func (s Start) Later(other Start) Start { return Start{max(s.At, other.At), max(s.later, other.later)} }
 
+// IsAfter reports whether a moment is later than another. Within one instant, the disturbances decide.
+func (s Start) IsAfter(other Start) bool {
+	return s.At > other.At || s.At == other.At && s.later > other.later
+}
+
 // Disturb records that the scenario acts on the cluster now. The tracker itself sees the writes of the administrator.
 func (t *Tracker) Disturb() { t.disturbances = append(t.disturbances, t.simulation.Now()) }
 

@@ -76,6 +76,10 @@ type Tracker struct {
 	expiring map[types.UID]bool
 	// dependents counts the pods and workloads of each controller that have not ended and are not being deleted.
 	dependents map[types.UID]int
+	// succeeded counts the pods of each Job that have succeeded, without waiting for its controller.
+	succeeded map[types.UID]int32
+	// booted has the keys of the mirror pods that have been ready.
+	booted map[string]bool
 	// evicting has the nodes with taints that evict pods, by name. The values have only these taints.
 	evicting map[string]*corev1.Node
 }
@@ -93,6 +97,8 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.mounts = mounts{}
 	t.expiring, t.dependents, t.evicting = map[types.UID]bool{}, map[types.UID]int{}, map[string]*corev1.Node{}
+	t.succeeded, t.booted = map[types.UID]int32{}, map[string]bool{}
+	t.countDependents()
 	t.Follow(nil)
 	t.health.OnChange(t.followReplicas)
 	t.FindsOrphans = s.Mode() == sim.Hunt
@@ -133,6 +139,7 @@ func (t *Tracker) Commit(c *cluster.Commit) {
 		change := &c.Changes[i]
 		t.followTurnover(change)
 		t.followOwners(change)
+		t.followMirrors(change)
 		k := objectKey{change.Resource, change.Key}
 		if change.Resource.ReadyWhen != "" || change.Resource.Custom || change.New != nil && change.New.GetDeletionTimestamp() != nil || t.isUnsettled(k) {
 			t.note(k, change.New, change.Old == nil)

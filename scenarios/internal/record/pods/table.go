@@ -72,14 +72,29 @@ type Table struct {
 	// all is in the order of creation, and existing has the rows of the pods that are not gone.
 	all      []*Pod
 	existing map[types.UID]*Pod
-	steps    steps
+	// workloads has the workload of each object with a pod template, even if it is gone.
+	workloads map[types.UID]reports.Ref
+	steps     steps
 	// origin is when the figures begin.
 	origin sim.Time
 }
 
 // New returns an empty table. It must see every commit.
 func New(s Source) *Table {
-	return &Table{source: s, existing: map[types.UID]*Pod{}, steps: steps{writers: map[reports.Ref]string{}}, origin: Never}
+	return &Table{
+		source: s, existing: map[types.UID]*Pod{}, workloads: map[types.UID]reports.Ref{},
+		steps: steps{writers: map[reports.Ref]string{}}, origin: Never,
+	}
+}
+
+// WorkloadOf returns the workload of a pod or of its controller. What a deleted workload leaves behind still belongs to it.
+func (t *Table) WorkloadOf(o api.Object) reports.Ref {
+	if controller := api.ControllerOf(api.Meta(o)); controller != nil {
+		if workload, known := t.workloads[controller.UID]; known {
+			return workload
+		}
+	}
+	return t.source.OwnerOf(o)
 }
 
 // Begin makes the figures count from a time. They leave out the pods that had a node or had ended by then.
@@ -102,7 +117,10 @@ func (t *Table) Commit(c *cluster.Commit) {
 		case change.Resource == api.Pods:
 			t.podChanged(change, c)
 		case change.Resource.HasPodTemplate():
-			t.steps.workloadChanged(change, c, t.source.OwnerOf)
+			if change.New != nil {
+				t.workloads[change.New.GetUID()] = t.WorkloadOf(change.New)
+			}
+			t.steps.workloadChanged(change, c, t.WorkloadOf)
 		default:
 			if e, ok := change.New.(*corev1.Event); ok {
 				t.recordPull(e, c.At)
@@ -134,7 +152,7 @@ func (t *Table) podChanged(change *cluster.Change, c *cluster.Commit) {
 
 func (t *Table) add(pod *corev1.Pod, c *cluster.Commit) *Pod {
 	p := &Pod{
-		Namespace: pod.Namespace, Name: pod.Name, Workload: t.source.OwnerOf(pod), Labels: pod.Labels,
+		Namespace: pod.Namespace, Name: pod.Name, Workload: t.WorkloadOf(pod), Labels: pod.Labels,
 		Created: c.At, Bound: Never, Running: Never, Ready: Never, Ended: Never, Gone: Never,
 		Scheduled: pod.Spec.NodeName == "", OfReplayedJob: pod.Annotations[jobinfo.AnnotationJob] != "",
 		attempted: c.At, pulling: Never, initializing: Never, existed: hasRun(pod), stateless: isStateless(pod),

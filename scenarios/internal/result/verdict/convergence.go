@@ -41,7 +41,8 @@ type Step struct {
 // longest returns the longest convergence after the disturbances in a scope, or nil if there are none.
 func (r *Result) longest(s *scope, all []Disturbance) (longest *convergence.Time) {
 	for _, d := range all {
-		if at := max(d.Start.At, d.StepEnded); s.from <= at && (at < s.until || at == s.until && d.Fault == nil) {
+		ended := d.Start
+		if ended.At = max(ended.At, d.StepEnded); s.from <= ended.At && (s.until == pods.Never || !ended.IsAfter(s.closed)) {
 			d.Start.At = max(d.Start.At, s.from)
 			longest = longer(longest, s.timeline.After(d.Start, d.Fault, r.EndedEarly))
 		}

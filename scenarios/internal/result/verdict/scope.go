@@ -38,6 +38,8 @@ type scope struct {
 	workloads measures.Workloads
 	// from and until are pods.Never until they have come.
 	from, until sim.Time
+	// closed is until, with its place among the disturbances of that instant.
+	closed convergence.Start
 	// timeline is that of the workloads, for a convergence.
 	timeline *convergence.Timeline
 	// histograms has the values between from and until, for a histogram of a component. It is nil if the scope is the whole run.
@@ -85,7 +87,7 @@ func (r *Records) covers(w measures.Workloads, o api.Object) bool {
 	} else {
 		return false
 	}
-	return w.Covers(health.OwnerOf(r.Cluster.Store(), o).Ref, podLabels)
+	return w.Covers(r.Pods.WorkloadOf(o), podLabels)
 }
 
 func (r *Records) scopeOf(m *format.Measure) *scope {
@@ -152,7 +154,7 @@ func (r *Records) open(s *scope) {
 }
 
 func (r *Records) close(s *scope) {
-	s.until = r.Cluster.Simulation().Now()
+	s.until, s.closed = r.Cluster.Simulation().Now(), r.Tracker.Start()
 	s.totalAtUntil, _ = r.total(s)
 	if s.stopCopying != nil {
 		s.stopCopying()

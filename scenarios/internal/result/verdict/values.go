@@ -132,6 +132,9 @@ func NodeCost(c *cluster.Cluster, pool string) (dollars float64, found bool) {
 // series reads a metric that exists throughout a run.
 func (r *Result) series(s *scope) (reading, error) {
 	m, isHistogram := s.measure, false
+	if max(s.from, r.origin) == s.until {
+		return reading{}, fmt.Errorf("until: %v came as soon as measuring began, so nothing was measured", m.Until)
+	}
 	r.Cluster.Metrics().EachOf(m.Metric, func(series *metrics.Series) { isHistogram = series.Kind() == metrics.KindHistogram })
 	switch sum, found := r.growth(s); {
 	case found && isHistogram:
