@@ -369,8 +369,8 @@ fuzz:
 	  done; test $$count -gt 0 && exit $$status; }
 
 # What takes too long for every change. Keep each part under 30 minutes on two cores. The workflow long.yaml runs each as a job.
-LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-heartbeats long-silence \
-  long-hunts long-operators long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers \
+LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-figures long-heartbeats \
+  long-silence long-hunts long-operators long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers \
   mutants known-bugs fuzz accuracy check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime \
   lint-conformance check-controllers race-controllers lint-controllers lint-kubernetes long-services lint-services
 .PHONY: list-long $(filter long-%,$(LONG))
@@ -403,7 +403,10 @@ long-seeds:
 	$(LONG_TEST) ./scenarios -run '$(MANY_SEEDS)'
 
 long-generated:
-	$(LONG_TEST) ./scenarios/generated -skip WithAndWithoutHeartbeats
+	$(LONG_TEST) ./scenarios/generated -skip 'WithAndWithoutHeartbeats|^TestFigures'
+
+long-figures:
+	$(LONG_TEST) ./scenarios/generated -run '^TestFigures' -rapid.checks=1000
 
 long-heartbeats:
 	$(LONG_TEST) ./scenarios/generated -run WithAndWithoutHeartbeats
