@@ -111,6 +111,9 @@ func (c *figureList) unfinished() {
 		if l.Unfinished > 0 {
 			c.row("unfinished", l.Name, "counted", nil, float64(l.Unfinished), "")
 		}
+		if l.AtLeastFrom > 0 {
+			c.row("lower bounds", l.Name, "from percentile", nil, l.AtLeastFrom, "")
+		}
 		if l.LeftOut > 0 {
 			c.row("unfinished", l.Name, "left out", nil, float64(l.LeftOut), "")
 		}

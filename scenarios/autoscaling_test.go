@@ -248,8 +248,9 @@ func TestBudgetsSlowDownTheClusterAutoscaler(t *testing.T) {
 	}
 }
 
-func TestReplicasThatWaitForNodesAreUnavailable(t *testing.T) {
-	if a := runWith(t, growing, "autoscaler=karpenter").Autoscaling; a.UnavailabilitySeconds < 4*30 {
-		t.Errorf("four pods wait for about a minute, and are unavailable for %v s", a.UnavailabilitySeconds)
+func TestNewReplicasThatWaitForNodesAreAShortfall(t *testing.T) {
+	if a := runWith(t, growing, "autoscaler=karpenter").Autoscaling; a.ShortfallSeconds < 4*30 || a.UnavailabilitySeconds != 0 {
+		t.Errorf("four pods wait for about a minute: the shortfall is %v s, the unavailability %v s",
+			a.ShortfallSeconds, a.UnavailabilitySeconds)
 	}
 }

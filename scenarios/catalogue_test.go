@@ -109,7 +109,7 @@ func TestUnavailability(t *testing.T) {
 	if m := r.Measures[0]; m.Verdict != reports.Held || *m.Value < away-.01 || *m.Value > away+.01 {
 		t.Errorf("%+v, want %v", *m.Value, away)
 	}
-	if m := r.Measures[1]; m.Verdict != reports.Failed || m.Message != "unavailability_seconds: no workload has the labels workload=other" {
+	if m := r.Measures[1]; m.Verdict != reports.Failed || m.Message != "unavailability_seconds: no workload matches (workload=other)" {
 		t.Errorf("%+v", m)
 	}
 }

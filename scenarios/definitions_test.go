@@ -131,7 +131,7 @@ func TestConvergenceAfterChanges(t *testing.T) {
 			"{name: churn, workload: {count: 30, arrival: {regular: {every: 1s}}, lifetime: 20s, manifest: " +
 				"\"{apiVersion: v1, kind: Pod, metadata: {name: w}, spec: {containers: [{name: main, image: 'w:1'}]}}\"}}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 5}}},
-		{name: "commands that wait", spec: "cluster: {images: {slow: {readyAfter: 1m, termination: 20s}}}", steps: []string{
+		{name: "commands that wait", spec: "cluster: {images: {slow: {startup: 1m, termination: 20s}}}", steps: []string{
 			"{name: up, kubectl: [create deployment web --image=slow:1, rollout status deployment/web]}",
 			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, after: delete+2m, kubectl: rollout status deployment/web}",
 		}, figures: []expectedFigure{
@@ -140,7 +140,7 @@ func TestConvergenceAfterChanges(t *testing.T) {
 		}},
 		{name: "a step while the pods of the boot start", steps: []string{"{name: cordon, kubectl: cordon node-1}", webStep},
 			figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: cordon"}}},
-		{name: "pods that outlive their workload", spec: "cluster: {images: {web: {termination: 25s}}}", steps: []string{
+		{name: "pods that outlive their workload", spec: "cluster: {images: {'w:1': {termination: 25s}}}", steps: []string{
 			webStep, "{name: delete, kubectl: delete deployment web --wait=false}",
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: delete, labels: {workload: web}", low: 25, high: 30}}},
 		{name: "a Job that runs", spec: "cluster: {images: {task: {runFor: 5m}}}", steps: []string{
@@ -194,10 +194,10 @@ func TestNothingDropsOutOfALatency(t *testing.T) {
 			{measure: "metric: scheduler_schedule_attempts_total, labels: {result: scheduled}, until: grow", low: 2, high: 2},
 			{measure: "metric: unavailability_seconds", high: 0},
 		}},
-		{name: "the objective of five seconds", spec: "cluster: {images: {fast: {startup: 4500ms}, slow: {startup: 5100ms}}}", steps: []string{
+		{name: "the objective of 5 s", spec: "cluster: {images: {fast: {startup: 3s}, slow: {startup: 5100ms}}}", steps: []string{
 			"{name: up, kubectl: [create deployment fast --image=fast:1, create deployment slow --image=slow:1]}",
 		}, figures: []expectedFigure{
-			{measure: "objective: pod-startup-latency, labels: {workload: fast}", low: 4.5, high: 5},
+			{measure: "objective: pod-startup-latency, labels: {workload: fast}", low: 3, high: 5},
 			{measure: "objective: pod-startup-latency", low: 5.1, high: 7, verdict: reports.Failed},
 		}},
 		{name: "paused API servers", steps: []string{webStep, allServers + "pause}}}"}, figures: []expectedFigure{

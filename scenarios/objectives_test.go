@@ -25,8 +25,8 @@ func TestObjectivesOfKubernetes(t *testing.T) {
     kubectl: apply -f -
     manifest: |
       {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {initContainers: [{name: i, image: "i:1"}], containers: [{name: w, image: "w:1"}]}}`, "pod-startup-latency", ""},
-		{"slow starts", "steps: [{name: up, kubectl: create deployment w --image=w:slow}]", "pod-startup-latency", "more than 5s: pods"},
-		{"no pods", "steps: [{name: up, kubectl: create configmap c}]", "pod-startup-latency", "nothing was measured"},
+		{"slow starts", "steps: [{name: up, kubectl: create deployment w --image=w:slow}]", "pod-startup-latency", "more than 5s; the slowest pods: default/w-"},
+		{"no pods", "steps: [{name: up, kubectl: create configmap c}]", "pod-startup-latency", "it applies to no pod"},
 		{"services", "steps: [{name: up, kubectl: [create deployment w --image=w:1, expose deployment w --port=80]}]", "network-programming-latency", ""},
 	} {
 		report := run(t, head+"  "+x.spec+"\n  measure: [{objective: "+x.objective+"}]\n", scenarios.Options{})
@@ -39,8 +39,9 @@ func TestObjectivesOfKubernetes(t *testing.T) {
 
 func TestUnknownObjectives(t *testing.T) {
 	for measure, want := range map[string]string{
-		"{objective: latency}": `"latency" is not an objective of Kubernetes: want one of api-call-latency`, "{objective: api-call-latency, percentile: 50}": "only max is possible",
-		"{objective: api-call-latency, max: 0s}": "want a positive duration",
+		"{objective: latency}":                          `"latency" is not an objective of Kubernetes: want one of api-call-latency`,
+		"{objective: api-call-latency, percentile: 50}": "only max and a scope are possible",
+		"{objective: api-call-latency, max: 0s}":        "want a positive duration",
 	} {
 		s := decode(t, "  steps: [{name: a, kubectl: get nodes}]\n  measure: ["+measure+"]\n")
 		if err := scenarios.Check(s); err == nil || !strings.Contains(err.Error(), want) {

@@ -178,8 +178,11 @@ func TestNodeCrash(t *testing.T) {
 	if !strings.HasPrefix(crash.Output, "node n-") || !strings.HasSuffix(crash.Output, " crashed") {
 		t.Errorf("the fault said %q", crash.Output)
 	}
-	if crash.Convergence == nil || *crash.Convergence > 60 {
-		t.Errorf("it settled %v s after the fault's end", crash.Convergence)
+	if crash.Convergence == nil || crash.Repair == nil {
+		t.Fatalf("a convergence is missing: %+v", crash)
+	}
+	if *crash.Convergence < 55 || *crash.Convergence > 90 || *crash.Repair > 60 {
+		t.Errorf("it converged %v s after the crash, and %v s after the repair", *crash.Convergence, *crash.Repair)
 	}
 }
 

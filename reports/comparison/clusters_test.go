@@ -69,7 +69,8 @@ func TestAssumedCostsAreMarked(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`\| latency, p99, ms \| 20 assumed \| 20 \|`, `- pack: packs. Its simulated scheduling latency is an assumed cost`, `(?m)^- spread: spreads.$`,
+		`\| latency, p99, ms \| 20 assumed \| 20 \|`, `(?m)^- spread: spreads.$`,
+		`- pack: packs. The duration of its scheduling attempts is an assumed cost`,
 	} {
 		if !regexp.MustCompile(want).Match(b.Bytes()) {
 			t.Errorf("no %s in\n%s", want, b.String())

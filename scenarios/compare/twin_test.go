@@ -84,7 +84,13 @@ func TestSchedulerThatPlacesNothingOnATwinCannotWin(t *testing.T) {
 		s.Spec.Timeout = format.Duration(time.Minute)
 		s.Spec.AcceptUnready = []string{"replicaset/default/*", "pod/default/*", "poddisruptionbudget/default/*"} // So that only the guard can exclude it.
 	})
-	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0, "pending_seconds_p99": 0}})
+	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0}})
+	for _, run := range d.Runs() {
+		isShort := func(m comparison.Measure) bool { return m.Metric == "pending_seconds_p99" && m.Value < 60 }
+		if run.Scheduler == file && slices.ContainsFunc(run.Measures, isShort) {
+			t.Errorf("pods wait for the whole minute, but the figures are %+v", run.Measures)
+		}
+	}
 	if len(d.Excluded) != 1 || d.Excluded[0].Scheduler != file || d.Excluded[0].Code != comparison.CodePlacesLess || d.Ranked("spread")[0] != "default" {
 		t.Errorf("excluded: %+v\n%s", d.Excluded, d.Brief())
 	}

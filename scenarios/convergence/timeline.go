@@ -164,7 +164,7 @@ func (l *Timeline) After(s Start, f *Fault, endedEarly bool) *Time {
 		for hasShown && first < len(l.periods) && l.periods[first].from < loss {
 			first++
 		}
-		mayStillShow = !hasShown && endedEarly && now < min(f.acted.Add(f.detection), l.tracker.showsUntil(f))
+		mayStillShow = !hasShown && endedEarly && now < l.tracker.showsUntil(f)
 	}
 	for _, p := range l.periods[first:] {
 		next, _ := slices.BinarySearch(later, p.from+1)

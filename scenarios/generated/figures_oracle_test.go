@@ -376,6 +376,8 @@ func (h *history) unavailability(m *format.Measure) (f figure) {
 			next := h.end
 			if i+1 < len(h.snapshots) {
 				next = h.snapshots[i+1].at
+			} else if n > 0 && until > h.end {
+				f.AtLeast = true
 			}
 			f.Seconds += float64(n) * max(min(next, until)-max(h.snapshots[i].at, from), 0).Seconds()
 		}

@@ -173,7 +173,7 @@ func checkSweep(t rapid.TB, r recorded, text string) {
 	}
 	runs := []recorded{r, record(t, larger, r.report.Seed)}
 	d := sweep.New(plan, []uint64{r.report.Seed}, [][]*reports.Report{{runs[0].report}, {runs[1].report}}, nil)
-	all, own := r.measuresByName(), r.measuresByName()
+	all := r.measuresByName()
 	for _, metric := range []string{"create_to_schedule", "pod_startup"} {
 		all[metric+" p50"] = &format.Measure{Metric: metric, Percentile: 50}
 		all[metric+" p99"] = &format.Measure{Metric: metric, Percentile: 99}
@@ -192,9 +192,6 @@ func checkSweep(t rapid.TB, r recorded, text string) {
 				got = figure{true, point.AtLeast, float64(point.Median)}
 			}
 			want := run.usualFigure(all[name], name == "unavailability_seconds")
-			if own[name] == nil && all[name].Fault == "" {
-				want.AtLeast = false // These curves come from the report's table of latencies, which cannot say "at least".
-			}
 			if !got.equals(want, all[name]) {
 				t.Errorf("in a sweep, with %d nodes, %s is %+v, but the writes give %+v", 3+i, name, got, want)
 			}
