@@ -25,7 +25,8 @@ func TestObjectivesOfKubernetes(t *testing.T) {
     kubectl: apply -f -
     manifest: |
       {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default}, spec: {initContainers: [{name: i, image: "i:1"}], containers: [{name: w, image: "w:1"}]}}`, "pod-startup-latency", ""},
-		{"slow starts", "steps: [{name: up, kubectl: create deployment w --image=w:slow}]", "pod-startup-latency", "more than 5s; the slowest pods: default/w-"},
+		{"slow starts", "steps: [{name: up, kubectl: create deployment w --image=w:slow}]", "pod-startup-latency",
+			"more than 5s; the slowest pods: default/w-"},
 		{"no pods", "steps: [{name: up, kubectl: create configmap c}]", "pod-startup-latency", "it applies to no pod"},
 		{"services", "steps: [{name: up, kubectl: [create deployment w --image=w:1, expose deployment w --port=80]}]", "network-programming-latency", ""},
 	} {
