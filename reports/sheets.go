@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -108,7 +109,7 @@ func (t *tables) whatHeld(r *Report) {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
 			measured = append(measured, []string{r.labelOf(m), m.amount() + m.remarkSuffix()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
-			rows = append(rows, []string{r.checkOf(m), m.amount() + r.basisOfMeasure(m) + m.remarkSuffix()})
+			rows = append(rows, []string{r.checkOf(m), m.amount() + cmp.Or(m.remarkSuffix(), r.basisOfMeasure(m))})
 		}
 	}
 	header := []string{"what held", "result"}

@@ -14,6 +14,8 @@ type Total struct {
 	Name  string  `json:"name"`
 	Count Numbers `json:"count"`
 	Nanos Numbers `json:"nanoseconds"`
+	// AtLeast is true for the unavailability if replicas were still missing when the run ended.
+	AtLeast bool `json:"atLeast,omitempty"`
 }
 
 // Total returns a total by name, or nil.

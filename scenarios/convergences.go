@@ -13,7 +13,7 @@ import (
 type settling struct {
 	// end is nil until the step is done.
 	end *convergence.Start
-	// change is the beginning of the last kubectl command that changes something. It is nil for other steps.
+	// change is the beginning of the last kubectl command that changes something, or else of the first. It is nil for other steps.
 	change *convergence.Start
 	// loads is true if the step began to send requests while the cluster was in its desired state.
 	loads bool
@@ -38,8 +38,7 @@ func beginSettling(r *run, s *step) {
 	}
 }
 
-// settleFrom records that a command which began at some time has changed the cluster. The time for which it and later commands wait
-// belongs to the step's convergence.
+// settleFrom records when a command began. The time for which it and later commands wait belongs to the step's convergence.
 func settleFrom(r *run, s *step, began sim.Time) {
 	s.settling.change = new(r.settling.Start())
 	s.settling.change.At = began

@@ -83,7 +83,8 @@ func TestConvergenceAfterFaults(t *testing.T) {
 			{measure: afterRepair + ", max: 1m", low: .1, high: 30},
 			{measure: "metric: convergence_seconds, fault: up", low: 1, high: 15},
 			{measure: "metric: convergence_seconds", low: 340, high: 360},
-			{measure: "metric: convergence_seconds, from: crash+1s", low: .1, high: 30},
+			{measure: "metric: convergence_seconds, from: crash+1m", low: 280, high: 300},
+			{measure: "metric: convergence_seconds, from: crash+7m", low: .1, high: 30},
 			{measure: "metric: convergence_seconds, until: crash", low: 1, high: 15},
 			{measure: "metric: convergence_seconds, from: up, until: crash", high: .1},
 			{measure: "metric: unavailability_seconds", low: 340, high: 360},
@@ -133,10 +134,11 @@ func TestConvergenceAfterChanges(t *testing.T) {
 		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 5}}},
 		{name: "commands that wait", spec: "cluster: {images: {slow: {startup: 1m, termination: 20s}}}", steps: []string{
 			"{name: up, kubectl: [create deployment web --image=slow:1, rollout status deployment/web]}",
-			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, after: delete+2m, kubectl: rollout status deployment/web}",
+			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, kubectl: rollout status deployment/web}",
 		}, figures: []expectedFigure{
 			{measure: "metric: convergence_seconds, fault: up, max: 30s", low: 60, high: 80, verdict: reports.Failed},
 			{measure: "metric: convergence_seconds, fault: delete", low: 60, high: 80},
+			{measure: "metric: convergence_seconds, fault: back", low: 35, high: 60},
 		}},
 		{name: "a step while the pods of the boot start", steps: []string{"{name: cordon, kubectl: cordon node-1}", webStep},
 			figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: cordon"}}},
@@ -226,5 +228,15 @@ func TestAMissedBoundNamesTheSlowestPodsWithTheirSteps(t *testing.T) {
 	}
 	if steps["slow"] != "first first " || steps["fast"] != "second second " {
 		t.Errorf("the table has the steps %q", steps)
+	}
+}
+
+// The API still shows the pod as ready when its machine has booted.
+func TestAnOutageGoesOnAfterAReboot(t *testing.T) {
+	r := runHeartbeats(t, "  cluster: {images: {web: {startup: 30s}}}\n  steps:\n"+
+		"  - {kubectl: [create deployment web --image=web:1, rollout status deployment/web]}\n  - "+crashWebFor+"20s}}}\n",
+		scenarios.Options{Seed: 1})
+	if len(r.Outages) != 1 || r.Outages[0].Seconds < 50 {
+		t.Errorf("the outages are %+v, want one of 20 s and 30 s together", r.Outages)
 	}
 }

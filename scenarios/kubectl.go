@@ -159,7 +159,7 @@ func (all commands) perform(r *run, t *sim.Task, s *step) (string, error) {
 				}
 			}
 			s.recordCommand(i)
-			if !c.OnlyLooks() {
+			if i == 0 || !c.OnlyLooks() {
 				settleFrom(r, s, began)
 			}
 			addQuotesOfCommand(freetext.QuotesOf(r.simulation), output, err)

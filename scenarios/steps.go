@@ -113,7 +113,7 @@ func (r *run) endOf(s *step) string {
 func (r *run) awaitTurn(t *sim.Task, s *step) {
 	turnWait := sim.GivenWait("the time until a later step", "")
 	if s.Name != "" {
-		turnWait.Name = "the time until step " + s.Name
+		turnWait.Name = "the pause before step " + s.Name
 	}
 	if s.previous == nil {
 		r.announceStep(s.At.Duration())

@@ -67,15 +67,18 @@ func (c *stepTotals) report(r *run) *reports.StepTotals {
 	for i, t := range totals {
 		totals[i].Count, totals[i].Nanos = slices.Clone(t.Count), slices.Clone(t.Nanos)
 	}
+	for i := range totals {
+		totals[i].AtLeast = totals[i].Name == reports.Unavailability && measures.Workloads{}.Missing(health.Of(r.cluster)).Lasts
+	}
 	return &reports.StepTotals{Steps: slices.Clone(c.steps), Totals: append(c.ofPods(r.records.AllPods()), totals...)}
 }
 
-// ofPods attributes each wait of a pod to the step during which it ended.
+// ofPods attributes each wait of a pod to the step during which it began.
 func (c *stepTotals) ofPods(q pods.Query) (all []reports.Total) {
 	add := func(name string, l *pods.Latency) {
 		t := reports.Total{Name: name, Count: make(reports.Numbers, len(c.steps)), Nanos: make(reports.Numbers, len(c.steps))}
 		for w := range q.Waits(l) {
-			next, _ := slices.BinarySearch(c.began, w.To+1)
+			next, _ := slices.BinarySearch(c.began, w.From+1)
 			t.Count[next-1]++
 			t.Nanos[next-1] += w.Time.Nanoseconds()
 		}

@@ -48,7 +48,7 @@ func TestFiguresOfEdition2(t *testing.T) {
 		redefined bool
 	}{
 		"convergence": {func(r *reports.Report, v float64) { r.Timeline[0].Convergence = &v }, true},
-		"a stage":     {func(r *reports.Report, v float64) { r.Starts = []reports.Stage{{Name: "queue", Mean: 1000 * v}} }, true},
+		"a stage":     {func(r *reports.Report, v float64) { r.Starts = []reports.Stage{{Name: "images", Mean: 1000 * v}} }, true},
 		"waiting":     {jobFigure("waiting_seconds_mean"), true}, "makespan": {jobFigure("makespan_seconds"), true},
 		"binding": {latency("create_to_schedule"), true}, "running": {measured("schedule_to_run p90"), true},
 		"watched": {measured("run_to_watch p90"), true}, "since binding": {latency("schedule_to_watch"), true},

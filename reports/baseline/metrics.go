@@ -180,7 +180,7 @@ func unavailability(r *reports.Report) []Metric {
 	_, nanos := t.Sum()
 	return []Metric{{
 		Name: t.Name, title: "unavailability of replicas", Value: float64(nanos) / 1e9, Unit: unitSeconds, Better: Lower,
-		total: t.Name, least: minConvergence, main: true, driver: withPods,
+		total: t.Name, least: minConvergence, main: true, driver: withPods, atLeast: t.AtLeast,
 	}}
 }
 
@@ -188,6 +188,9 @@ func starts(r *reports.Report) (all []Metric) {
 	for i, s := range r.Starts {
 		if i == 0 && s.Name == "scheduling" {
 			continue // In older reports this stage includes the queue.
+		}
+		if s.Name == "queue" {
+			continue // It is nearly all of the scheduling latency.
 		}
 		name := reports.StageName(s.Name)
 		all = append(all, Metric{

@@ -61,9 +61,9 @@ func madeRuns(h Header) []Run {
 				r := Run{Scheduler: s, Scenario: scenario.Name, Seed: seed, Host: time.Duration(1+seed) * time.Millisecond, Decisions: 100}
 				for at := 0.0; at <= 75; at++ {
 					share := min(1, at/50)
-					r.Measures = append(r.Measures, Measure{"fill", &at, fill * share}, Measure{"waste", &at, (95 - fill) * share})
+					r.Measures = append(r.Measures, Measure{"fill", &at, fill * share, false}, Measure{"waste", &at, (95 - fill) * share})
 				}
-				r.Measures = append(r.Measures, Measure{"failed", nil, 100 - fill}, Measure{"pods", nil, 1000})
+				r.Measures = append(r.Measures, Measure{"failed", nil, 100 - fill, false}, Measure{"pods", nil, 1000})
 				runs = append(runs, r)
 			}
 		}
@@ -137,8 +137,8 @@ func TestWhatRoundsToNothingIsNotBetter(t *testing.T) {
 		h := made(13, "a", "b").Header
 		var runs []Run
 		for i, seed := range h.Seeds {
-			runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i)}}},
-				Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i) + x.lead}}})
+			runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i), false}}},
+				Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i) + x.lead, false}}})
 		}
 		d := New(h, []Metric{{Name: "cost", Title: "cost", Unit: "$", Difference: "$", Better: Lower, Digits: 2}}, runs)
 		if v := d.Verdicts[0]; v.Decision != x.want {
@@ -160,8 +160,8 @@ func TestSeedBySeedDecides(t *testing.T) {
 		if i == 6 {
 			a = 6.3
 		}
-		runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, a}}},
-			Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, b}}})
+		runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, a, false}}},
+			Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, b, false}}})
 	}
 	higher := []Metric{{Name: "failed", Title: "score", Difference: "points", Better: Higher, Digits: 1}}
 	d := New(h, higher, runs)
@@ -365,7 +365,7 @@ func TestBounds(t *testing.T) {
 	h.Bounds = []string{"most"}
 	runs := without.Runs()
 	for _, seed := range h.Seeds {
-		runs = append(runs, Run{Scheduler: "most", Scenario: "small", Seed: seed, Measures: []Measure{{"fill", &half, 95}}})
+		runs = append(runs, Run{Scheduler: "most", Scenario: "small", Seed: seed, Measures: []Measure{{"fill", &half, 95, false}}})
 	}
 	d := New(h, metrics, runs)
 	if len(d.Verdicts) != len(without.Verdicts) {

@@ -32,7 +32,8 @@ func (t *RunTable) WriteCSV(w io.Writer) error {
 	out := csv.NewWriter(w)
 	write := func(parts ...[]string) { _ = out.Write(slices.Concat(parts...)) } // Error returns it at the end.
 	header, varied := t.variedColumns()
-	write([]string{"scenario", "candidate", "seed", "metric", "at", "value", "unit", "axis", "failed", "excluded", "reason"}, header)
+	write([]string{"scenario", "candidate", "seed"}, []string{"metric", "at", "value", "unit", "axis", "at_least"},
+		[]string{"failed", "excluded", "reason"}, header)
 	metrics := map[string]Metric{}
 	for _, m := range t.Metrics {
 		metrics[m.Name] = m
@@ -47,21 +48,21 @@ func (t *RunTable) WriteCSV(w io.Writer) error {
 			write(run, m.cells(metrics[m.Metric]), result, settings)
 		}
 		if len(r.Measures) == 0 {
-			write(run, []string{"", "", "", "", ""}, result, settings)
+			write(run, []string{"", "", "", "", "", ""}, result, settings)
 		}
 	}
 	out.Flush()
 	return out.Error()
 }
 
-// cells returns the columns metric, at, value, unit and axis.
+// cells returns the columns metric, at, value, unit, axis and at_least.
 func (m Measure) cells(of Metric) []string {
 	at, axis := "", ""
 	if m.At != nil {
 		at, axis = strconv.FormatFloat(*m.At, 'f', -1, 64), strings.TrimPrefix(of.Axis, percentileAxis)
 	}
 	value := strconv.FormatFloat(m.Value, 'f', -1, 64)
-	return []string{layout.TextCell(m.Metric), at, value, layout.TextCell(of.Unit), layout.TextCell(axis)}
+	return []string{layout.TextCell(m.Metric), at, value, layout.TextCell(of.Unit), layout.TextCell(axis), strconv.FormatBool(m.AtLeast)}
 }
 
 // variedColumns returns a header for each varied setting, and the cells of each scenario. The prefix keeps a setting from taking the name

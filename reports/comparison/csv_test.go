@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 )
 
-const csvHeader = "scenario,candidate,seed,metric,at,value,unit,axis,failed,excluded,reason"
+const csvHeader = "scenario,candidate,seed,metric,at,value,unit,axis,at_least,failed,excluded,reason"
 
 func csvOf(t *testing.T, d *Document) string {
 	t.Helper()
@@ -40,19 +40,19 @@ func TestCSVHasEachValueOfEachRun(t *testing.T) {
 		{Name: "start", Unit: "ms", Axis: "th percentile", JudgedAt: &p99},
 	}
 	d := New(h, described, []Run{
-		{Scheduler: "=a", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, -1.0 / 3}, {"start", &p99, 12345678.9}}},
-		{Scheduler: "b", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 1e-7}}},
-		{Scheduler: "before", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 3}}},
-		{Scheduler: "=a", Scenario: "s, t", Seed: 8, Measures: []Measure{{"cost", nil, 2}}},
+		{Scheduler: "=a", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, -1.0 / 3, false}, {"start", &p99, 12345678.9}}},
+		{Scheduler: "b", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 1e-7, false}}},
+		{Scheduler: "before", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 3, false}}},
+		{Scheduler: "=a", Scenario: "s, t", Seed: 8, Measures: []Measure{{"cost", nil, 2, false}}},
 		{Scheduler: "b", Scenario: "s, t", Seed: 8, Findings: []reports.Finding{{Code: "stuck"}}},
 	})
 	want := csvHeader + `,vary_seed,vary_image
-"s, t",'=a,7,cost,,-0.3333333333333333,$,,false,false,,20s,'@x
-"s, t",'=a,7,start,99,12345678.9,ms,percentile,false,false,,20s,'@x
-"s, t",b,7,cost,,0.0000001,$,,false,true,runs-fail,20s,'@x
-"s, t",before,7,cost,,3,$,,false,true,no-candidate,20s,'@x
-"s, t",'=a,8,cost,,2,$,,false,true,seed-incomplete,20s,'@x
-"s, t",b,8,,,,,,true,true,runs-fail,20s,'@x
+"s, t",'=a,7,cost,,-0.3333333333333333,$,,false,false,false,,20s,'@x
+"s, t",'=a,7,start,99,12345678.9,ms,percentile,false,false,false,,20s,'@x
+"s, t",b,7,cost,,0.0000001,$,,false,false,true,runs-fail,20s,'@x
+"s, t",before,7,cost,,3,$,,false,false,true,no-candidate,20s,'@x
+"s, t",'=a,8,cost,,2,$,,false,false,true,seed-incomplete,20s,'@x
+"s, t",b,8,,,,,,,true,true,runs-fail,20s,'@x
 `
 	for _, x := range []*Document{d, reread(t, d)} {
 		if got := csvOf(t, x); got != want {
@@ -66,11 +66,12 @@ func TestCSVOfAnOlderDocumentHasThePointOnTheAxis(t *testing.T) {
 		{Name: "small", Varied: "nodes", Value: 4}, {Name: "large", Varied: "nodes", Value: 8000, Label: "8k"},
 	}}
 	d := New(h, []Metric{{Name: "wait", Better: Lower}, {Name: metricNeverFit}}, []Run{
-		{Scheduler: "a", Scenario: "small", Seed: 1, Measures: []Measure{{metricNeverFit, nil, 2}}},
-		{Scheduler: "a", Scenario: "large", Seed: 1, Measures: []Measure{{"wait", nil, 5}}},
+		{Scheduler: "a", Scenario: "small", Seed: 1, Measures: []Measure{{metricNeverFit, nil, 2, false}}},
+		{Scheduler: "a", Scenario: "large", Seed: 1, Measures: []Measure{{"wait", nil, 5, false}}},
 	})
 	want := []string{
-		csvHeader + ",vary_nodes", "small,a,1,jobs_never_fit,,2,,,false,true,jobs-never-fit,4", "large,a,1,wait,,5,,,false,false,,8k",
+		csvHeader + ",vary_nodes", "small,a,1,jobs_never_fit,,2,,,false,false,true,jobs-never-fit,4",
+		"large,a,1,wait,,5,,,false,false,false,,8k",
 	}
 	if got := strings.Fields(csvOf(t, d)); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

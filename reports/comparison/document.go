@@ -148,6 +148,8 @@ type Measure struct {
 	Metric string   `json:"metric"`
 	At     *float64 `json:"at"`
 	Value  float64  `json:"value"`
+	// AtLeast is true if the run has ended before something that counts, so that Value is a lower bound.
+	AtLeast bool `json:"at_least,omitempty"`
 }
 
 // Run contains the measurements of one scheduler for one scenario and seed.

@@ -20,6 +20,7 @@ type Row struct {
 	Metric    string   `json:"metric"`
 	At        *float64 `json:"at"`
 	Value     float64  `json:"value"`
+	AtLeast   bool     `json:"at_least,omitempty"`
 }
 
 // rowLines returns the rows in JSON.
@@ -28,7 +29,7 @@ func (d *Document) rowLines() [][]byte {
 	for i := range d.runs {
 		r := &d.runs[i]
 		for _, m := range r.Measures {
-			lines = append(lines, encode(Row{r.Scheduler, r.Scenario, r.Seed, m.Metric, m.At, m.Value}))
+			lines = append(lines, encode(Row{r.Scheduler, r.Scenario, r.Seed, m.Metric, m.At, m.Value, m.AtLeast}))
 		}
 	}
 	return lines
@@ -156,7 +157,7 @@ func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 	}
 	for _, row := range rows {
 		r := run(key{row.Scheduler, row.Scenario, row.Seed})
-		r.Measures = append(r.Measures, Measure{row.Metric, row.At, row.Value})
+		r.Measures = append(r.Measures, Measure{row.Metric, row.At, row.Value, row.AtLeast})
 	}
 	for _, h := range hosts {
 		r := run(key{h.Scheduler, h.Scenario, h.Seed})

@@ -17,7 +17,8 @@ func cheapAndDear(t *testing.T, guard Metric, edit func(*Run)) *Document {
 	var runs []Run
 	for _, seed := range h.Seeds {
 		for i, name := range h.Schedulers {
-			r := Run{Scheduler: name, Scenario: "shop", Seed: seed, Measures: []Measure{{"cost", nil, float64(i + 1)}, {guard.Name, nil, 0}}}
+			r := Run{Scheduler: name, Scenario: "shop", Seed: seed,
+				Measures: []Measure{{"cost", nil, float64(i + 1), false}, {guard.Name, nil, 0}}}
 			edit(&r)
 			runs = append(runs, r)
 		}

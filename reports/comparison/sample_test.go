@@ -22,7 +22,8 @@ func drawn(trial, seeds uint64, means ...float64) *Document {
 		h.Seeds = append(h.Seeds, seed)
 		workload := 100 + 5*r.NormFloat64()
 		for i, name := range h.Schedulers {
-			runs = append(runs, Run{Scheduler: name, Scenario: "small", Seed: seed, Measures: []Measure{{"score", nil, workload + means[i] + r.NormFloat64()}}})
+			runs = append(runs, Run{Scheduler: name, Scenario: "small", Seed: seed,
+				Measures: []Measure{{"score", nil, workload + means[i] + r.NormFloat64(), false}}})
 		}
 	}
 	return New(h, []Metric{{Name: "score", Title: "score", Better: Higher, Digits: 2}}, runs)
@@ -143,8 +144,8 @@ func TestIdenticalLeadersNeedNoMoreSeeds(t *testing.T) {
 func TestALeadingBaselineShowsWhereItIsWorse(t *testing.T) {
 	h := Header{Schedulers: []string{"a", "b"}, Scenarios: []Scenario{{Name: "s", Exact: true}}, Seeds: []uint64{0}}
 	d := New(h, []Metric{{Name: "x", Better: Lower}, {Name: "y", Title: "cost", Better: Lower}}, []Run{
-		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1}, {"y", nil, 2}}},
-		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2}, {"y", nil, 1}}},
+		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1, false}, {"y", nil, 2}}},
+		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2, false}, {"y", nil, 1}}},
 	})
 	if got := fmt.Sprint(viewOf(d).remarks("s")); !strings.Contains(got, "a is worse than b in: cost") {
 		t.Error(got)

@@ -20,9 +20,10 @@ func tradeOff(change func(*Header, []Metric)) *Document {
 	for _, x := range h.Scenarios {
 		for _, seed := range h.Seeds {
 			for i, name := range h.Schedulers {
-				r := Run{Scheduler: name, Scenario: x.Name, Seed: seed, Measures: []Measure{{"cost", nil, float64(seed) + float64(100*i)}}}
+				r := Run{Scheduler: name, Scenario: x.Name, Seed: seed,
+					Measures: []Measure{{"cost", nil, float64(seed) + float64(100*i), false}}}
 				for _, m := range described[1:] {
-					r.Measures = append(r.Measures, Measure{m.Name, nil, float64(20 - 10*i)})
+					r.Measures = append(r.Measures, Measure{m.Name, nil, float64(20 - 10*i), false})
 				}
 				runs = append(runs, r)
 			}

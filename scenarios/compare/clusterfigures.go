@@ -46,6 +46,7 @@ func (s *Clusters) runOptions(c Cell) scenarios.Options {
 // addFigures gives a run the values of the figures, and the split of the deciding time.
 func (s *Clusters) addFigures(run *comparison.Run, r *reports.Report) {
 	s.figures.read(run, r)
+	noteLowerBounds(run)
 	if of, found := s.decidingTime(run.Scenario); found {
 		run.Split = splitOf(r, of)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
@@ -196,14 +197,34 @@ func (f *figures) ownMetrics(s *scenarios.Scenario) (names []string) {
 // read gives a run the values that its report has. It drops the note that convergence was not measured, unless the user has named it.
 func (f *figures) read(run *comparison.Run, r *reports.Report) {
 	for _, x := range f.all {
-		if row := rowOf(r, x.of); row != nil && row.Value != nil && !(row.AtLeast && x.of.IsConvergence()) {
-			run.Measures = append(run.Measures, comparison.Measure{Metric: x.metric.Name, Value: *row.Value})
-		} else if !x.asked && x.metric.Name == catalogue.Convergence {
+		switch row := rowOf(r, x.of); {
+		case row != nil && row.AtLeast && x.of.IsConvergence(): // Its value is only the length of the run.
+			noteLowerBound(run, x.metric.Name, "the cluster had not converged when the run ended, so "+x.of.Title()+" is not compared")
+		case row != nil && row.Value != nil:
+			run.Measures = append(run.Measures, comparison.Measure{Metric: x.metric.Name, Value: *row.Value, AtLeast: row.AtLeast})
+		case !x.asked && x.metric.Name == catalogue.Convergence:
 			run.Notes = slices.DeleteFunc(run.Notes, func(n reports.Note) bool {
 				return n.Code == reports.CodeNotMeasured && n.Subject == x.of.String()
 			})
 		}
 	}
+}
+
+// noteLowerBounds says which values of a run are lower bounds.
+func noteLowerBounds(run *comparison.Run) {
+	var names []string
+	for _, m := range run.Measures {
+		if m.AtLeast && !slices.Contains(names, m.Metric) {
+			names = append(names, m.Metric)
+		}
+	}
+	if list := strings.Join(names, ", "); list != "" {
+		noteLowerBound(run, list, "pods, replicas or calls were still missing when the run ended, so these are lower bounds: "+list)
+	}
+}
+
+func noteLowerBound(run *comparison.Run, subject, message string) {
+	run.Notes = append(run.Notes, reports.Note{Kind: reports.Remark, Code: "lower-bounds", Subject: subject, Message: message})
 }
 
 func rowOf(r *reports.Report, of catalogue.Figure) *reports.Measure {

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -125,6 +126,7 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 		if l.Name == podStartup || l.Name == attempts && l.Labels == "result=scheduled" {
 			for j, value := range []float64{l.P50, l.P90, l.P99} {
 				addAt(l.Name, percentiles[j], value)
+				all[len(all)-1].AtLeast = l.IsLowerBound(percentiles[j])
 			}
 		}
 	}
@@ -138,8 +140,11 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 
 // unavailability returns the figure that the report has.
 func unavailability(r *reports.Report) comparison.Measure {
-	_, nanos := r.StepTotals.Total(reports.Unavailability).Sum()
-	return comparison.Measure{Metric: catalogue.Unavailability, Value: time.Duration(nanos).Seconds()}
+	total := r.StepTotals.Total(reports.Unavailability)
+	_, nanos := total.Sum()
+	return comparison.Measure{
+		Metric: catalogue.Unavailability, Value: time.Duration(nanos).Seconds(), AtLeast: total != nil && total.AtLeast,
+	}
 }
 
 // schedulingLatency returns the mean and the percentiles. They are 0 if no pod was to be scheduled.
@@ -150,9 +155,10 @@ func schedulingLatency(q pods.Query) (all []comparison.Measure) {
 		switch percentile := verdict.SchedulingStatistics[name]; {
 		case sample.Count() == 0:
 		case percentile == 0:
-			m.Value = sample.Mean().Seconds()
+			m.Value, m.AtLeast = sample.Mean().Seconds(), math.IsInf(sample.Most(1, 0), 1)
 		default:
 			m.Value = time.Duration(sample.Quantile(percentile / 100)).Seconds()
+			m.AtLeast = sample.Most(percentile/100, 0) > m.Value
 		}
 		all = append(all, m)
 	}

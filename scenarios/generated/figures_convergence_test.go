@@ -202,8 +202,8 @@ func (h *history) longestConvergence(m *format.Measure) (longest figure) {
 	desired := h.desired(m)
 	from, until := h.window(m)
 	add := func(since, ended, notBefore time.Duration) {
-		if ended >= from && ended <= until {
-			f := h.convergence(desired, max(since, from), notBefore)
+		f := h.convergence(desired, max(since, from), notBefore)
+		if (ended >= from || f.Seconds > 0) && ended <= until && from <= until {
 			longest = figure{true, longest.AtLeast || f.AtLeast, max(longest.Seconds, f.Seconds)}
 		}
 	}
@@ -218,7 +218,7 @@ func (h *history) longestConvergence(m *format.Measure) (longest figure) {
 		case s.Fault:
 			add(ended, ended, h.shown(m, &s))
 		case h.commands[s.ID] > 1:
-			add(began, ended, max(h.lastWrite(began, ended), from-1))
+			add(began, ended, h.lastWrite(began, ended))
 		case h.commands[s.ID] == 1:
 			add(began, ended, ended-1)
 		default:

@@ -219,15 +219,15 @@ func checkComparison(t rapid.TB, r recorded, text string) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		var got figure
 		if i := slices.IndexFunc(row.Measures, func(m comparison.Measure) bool { return m.Metric == name }); i >= 0 {
-			got = figure{Exists: true, Seconds: row.Measures[i].Value}
+			got = figure{true, row.Measures[i].AtLeast, row.Measures[i].Value}
 		}
-		// A row cannot say "at least". It has a latency with the waits so far, and lacks a convergence that is not complete.
+		// A row lacks a convergence that is not complete.
 		isAlwaysShown := slices.Contains([]string{"unavailability_seconds", "pending_seconds_mean", "pending_seconds_p99"}, name)
 		want := r.usualFigure(all[name], isAlwaysShown)
 		if want.AtLeast && strings.Contains(name, "convergence") {
 			want = figure{}
 		}
-		if want.AtLeast = false; !got.equals(want, all[name]) {
+		if !got.equals(want, all[name]) {
 			t.Errorf("in a comparison, %s is %+v, but the writes give %+v", name, got, want)
 		}
 	}

@@ -161,6 +161,7 @@ var comparisons = []Row{
 	{Code: "queue-unknown", Meaning: "a configuration and a table of jobs do not name the same queues"},
 	{Code: "differ-in-both", Meaning: "two candidates differ in both [order and placement](jobs.md#try-another-order-and-placement)"},
 	{Code: "program-places", Level: Detail, Meaning: "a program has chosen the nodes of its jobs"},
+	{Code: "lower-bounds", Meaning: "figures of a comparison are [lower bounds](figures.md#lower-bounds), because a run ended first"},
 	{Code: "queue-grows", Meaning: "more and more jobs waited until the last ones came, so the waiting depends on the table's length"},
 	{Code: "column-missing", Meaning: "an order of priorities or queues runs on a table that has only one"},
 	{Code: "work-lost", Meaning: "with the nodes that `fit --trace` has found, preemptions or failures lose work"},

@@ -13,8 +13,9 @@ import (
 
 // downtime follows the periods in which a workload that has served has no replica that serves.
 type downtime struct {
-	open  bool
-	since sim.Time
+	open bool
+	// since is when the last period began, and closed when it ended.
+	since, closed sim.Time
 	// longest is the duration of the longest period that has ended. That period began at the time from.
 	longest time.Duration
 	from    sim.Time
@@ -32,7 +33,10 @@ func (r *Record) followDowntime(w *Workload) {
 	if d.open && !open && counts && now.Sub(d.since) > d.longest {
 		d.longest, d.from = now.Sub(d.since), d.since
 	}
-	if open && !d.open {
+	switch {
+	case d.open && !open:
+		d.closed = now
+	case open && !d.open && now != d.closed: // A replica that serves for no time does not end a period.
 		d.since = now
 	}
 	d.open = open

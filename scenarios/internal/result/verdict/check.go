@@ -37,6 +37,8 @@ func checkMetric(m *format.Measure) error {
 			catalogue.Convergence, catalogue.RepairConvergence)
 	case row.Kind == catalogue.Distribution && m.Percentile == 0 && (row.Source == catalogue.Run || !hasBound(m)):
 		return fmt.Errorf("%s requires a percentile", m.Metric)
+	case m.Percentile > 0 && m.Percentile < 1:
+		return fmt.Errorf("percentile %v is a share: write %.6g", m.Percentile, m.Percentile*100)
 	case m.Percentile != 0 && row.Kind != catalogue.Distribution && m.Metric != catalogue.Throughput:
 		return fmt.Errorf("%s is a single number, and has no percentile", m.Metric)
 	}

@@ -38,13 +38,17 @@ type Step struct {
 	AwaitsRepair bool
 }
 
-// longest returns the longest convergence after the disturbances in a scope, or nil if there are none.
+// longest returns the longest convergence after the disturbances in a scope, or nil if there are none. It includes the rest of each
+// convergence that goes on when the scope begins.
 func (r *Result) longest(s *scope, all []Disturbance) (longest *convergence.Time) {
 	for _, d := range all {
 		ended := d.Start
-		if ended.At = max(ended.At, d.StepEnded); s.from <= ended.At && (s.until == pods.Never || !ended.IsAfter(s.closed)) {
-			d.Start.At = max(d.Start.At, s.from)
-			longest = longer(longest, s.timeline.After(d.Start, d.Fault, r.EndedEarly))
+		if ended.At = max(ended.At, d.StepEnded); s.until != pods.Never && ended.IsAfter(s.closed) {
+			continue
+		}
+		if t := s.timeline.After(d.Start, d.Fault, r.EndedEarly); s.from <= ended.At || s.from < t.To {
+			t.From, t.To = max(t.From, s.from), max(t.To, s.from)
+			longest = longer(longest, t)
 		}
 	}
 	return longest
