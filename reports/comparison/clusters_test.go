@@ -32,9 +32,9 @@ func manyMetrics(seeds int) *Document {
 		for i, scheduler := range h.Schedulers {
 			pack, noise := float64(i), float64(seed)/100
 			r := Run{Scheduler: scheduler, Scenario: "small", Seed: seed, Measures: []Measure{
-				{"balance", nil, 5 + 10*pack + noise, false}, {"cost", nil, 8 - 4*pack + noise},
-				{"used", nil, 8 - 3*pack}, {"lost", nil, 0},
-				{"near", nil, 7 + pack/500, false}, {"latency", &p99, 20 + noise},
+				{"balance", nil, 5 + 10*pack + noise, false}, {"cost", nil, 8 - 4*pack + noise, false},
+				{"used", nil, 8 - 3*pack, false}, {"lost", nil, 0, false},
+				{"near", nil, 7 + pack/500, false}, {"latency", &p99, 20 + noise, false},
 			}}
 			for second := 0.0; second < 50+10*float64(seed); second += 10 {
 				r.Measures = append(r.Measures, Measure{"used", &second, 8 - 3*pack, false})

@@ -61,9 +61,10 @@ func madeRuns(h Header) []Run {
 				r := Run{Scheduler: s, Scenario: scenario.Name, Seed: seed, Host: time.Duration(1+seed) * time.Millisecond, Decisions: 100}
 				for at := 0.0; at <= 75; at++ {
 					share := min(1, at/50)
-					r.Measures = append(r.Measures, Measure{"fill", &at, fill * share, false}, Measure{"waste", &at, (95 - fill) * share})
+					r.Measures = append(r.Measures, Measure{"fill", &at, fill * share, false},
+						Measure{"waste", &at, (95 - fill) * share, false})
 				}
-				r.Measures = append(r.Measures, Measure{"failed", nil, 100 - fill, false}, Measure{"pods", nil, 1000})
+				r.Measures = append(r.Measures, Measure{"failed", nil, 100 - fill, false}, Measure{"pods", nil, 1000, false})
 				runs = append(runs, r)
 			}
 		}

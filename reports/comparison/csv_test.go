@@ -40,7 +40,8 @@ func TestCSVHasEachValueOfEachRun(t *testing.T) {
 		{Name: "start", Unit: "ms", Axis: "th percentile", JudgedAt: &p99},
 	}
 	d := New(h, described, []Run{
-		{Scheduler: "=a", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, -1.0 / 3, false}, {"start", &p99, 12345678.9}}},
+		{Scheduler: "=a", Scenario: "s, t", Seed: 7,
+			Measures: []Measure{{"cost", nil, -1.0 / 3, false}, {"start", &p99, 12345678.9, false}}},
 		{Scheduler: "b", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 1e-7, false}}},
 		{Scheduler: "before", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 3, false}}},
 		{Scheduler: "=a", Scenario: "s, t", Seed: 8, Measures: []Measure{{"cost", nil, 2, false}}},

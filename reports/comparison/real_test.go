@@ -33,7 +33,7 @@ func TestFreeComputationWinsNothing(t *testing.T) {
 		var runs []Run
 		for _, seed := range h.Seeds {
 			noise := float64(seed)
-			ofModel := []Measure{{m.Name, nil, c.model + noise, false}, {MetricDeciding, nil, 2}}
+			ofModel := []Measure{{m.Name, nil, c.model + noise, false}, {MetricDeciding, nil, 2, false}}
 			runs = append(runs,
 				Run{Scheduler: "default", Scenario: "shop", Seed: seed, Measures: ofModel},
 				Run{Scheduler: "fork", Scenario: "shop", Seed: seed, Measures: []Measure{{m.Name, nil, c.fork + noise, false}}})

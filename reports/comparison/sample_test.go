@@ -144,8 +144,8 @@ func TestIdenticalLeadersNeedNoMoreSeeds(t *testing.T) {
 func TestALeadingBaselineShowsWhereItIsWorse(t *testing.T) {
 	h := Header{Schedulers: []string{"a", "b"}, Scenarios: []Scenario{{Name: "s", Exact: true}}, Seeds: []uint64{0}}
 	d := New(h, []Metric{{Name: "x", Better: Lower}, {Name: "y", Title: "cost", Better: Lower}}, []Run{
-		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1, false}, {"y", nil, 2}}},
-		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2, false}, {"y", nil, 1}}},
+		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1, false}, {"y", nil, 2, false}}},
+		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2, false}, {"y", nil, 1, false}}},
 	})
 	if got := fmt.Sprint(viewOf(d).remarks("s")); !strings.Contains(got, "a is worse than b in: cost") {
 		t.Error(got)
