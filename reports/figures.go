@@ -216,6 +216,9 @@ func (c *figureList) stepTotals() {
 		return
 	}
 	for _, t := range totals.Totals {
+		if _, nanos := t.Sum(); t.AtLeast {
+			c.row("lower bounds", t.Name, "sum", nil, float64(nanos)/1e9, "s")
+		}
 		for i, step := range totals.Steps {
 			count, nanos := t.At(i)
 			if count != 0 {

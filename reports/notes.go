@@ -68,6 +68,7 @@ const (
 	codeUsageAssumed  Code = "usage-assumed"
 	codeImagesAssumed Code = "images-assumed"
 	codeHeldWithNote  Code = "expectation-note"
+	codeMeasureRemark Code = "measure-note"
 	// codePlainText is the code of a note that exists only as text, as in reports of older versions. The text is its subject.
 	codePlainText Code = "plain-text"
 )
@@ -134,6 +135,11 @@ func (r *Report) AllNotes() []Note {
 	for i := range r.Expectations {
 		if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
 			all = append(all, Note{Kind: Remark, Code: codeHeldWithNote, Subject: e.ID, Message: e.Title() + ": " + e.Message})
+		}
+	}
+	for i := range r.Measures {
+		if m := &r.Measures[i]; m.Verdict == Held && m.Remark != "" && !m.isUnbounded() {
+			all = append(all, Note{Kind: Remark, Code: codeMeasureRemark, Subject: m.ID, Message: m.Title() + " held, but " + m.Remark})
 		}
 	}
 	list(Assumed, codeImagesAssumed,

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -109,7 +108,7 @@ func (t *tables) whatHeld(r *Report) {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
 			measured = append(measured, []string{r.labelOf(m), m.amount() + m.remarkSuffix()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
-			rows = append(rows, []string{r.checkOf(m), m.amount() + cmp.Or(m.remarkSuffix(), r.basisOfMeasure(m))})
+			rows = append(rows, []string{r.checkOf(m), m.amount() + r.basisOfMeasure(m)})
 		}
 	}
 	header := []string{"what held", "result"}

@@ -48,6 +48,12 @@ func (r *Report) clearOriginOf(n Note) {
 		r.Cluster.AssumedUsage = nil
 	case codeImagesAssumed:
 		r.Cluster.DefaultImages = nil
+	case codeMeasureRemark:
+		for i := range r.Measures {
+			if m := &r.Measures[i]; m.ID == n.Subject {
+				m.Remark = ""
+			}
+		}
 	case codeHeldWithNote:
 		for i := range r.Expectations {
 			if e := &r.Expectations[i]; e.ID == n.Subject {

@@ -199,7 +199,8 @@ func (f *figures) read(run *comparison.Run, r *reports.Report) {
 	for _, x := range f.all {
 		switch row := rowOf(r, x.of); {
 		case row != nil && row.AtLeast && x.of.IsConvergence(): // Its value is only the length of the run.
-			noteLowerBound(run, x.metric.Name, "the cluster had not converged when the run ended, so "+x.of.Title()+" is not compared")
+			text := "the cluster had not converged when the run ended, so " + x.of.Title() + " is not compared"
+			addRemark(run, "convergence-not-compared", x.metric.Name, text)
 		case row != nil && row.Value != nil:
 			run.Measures = append(run.Measures, comparison.Measure{Metric: x.metric.Name, Value: *row.Value, AtLeast: row.AtLeast})
 		case !x.asked && x.metric.Name == catalogue.Convergence:
@@ -219,12 +220,12 @@ func noteLowerBounds(run *comparison.Run) {
 		}
 	}
 	if list := strings.Join(names, ", "); list != "" {
-		noteLowerBound(run, list, "pods, replicas or calls were still missing when the run ended, so these are lower bounds: "+list)
+		addRemark(run, "lower-bounds", list, "the run ended while pods, replicas or calls still waited, so these are lower bounds: "+list)
 	}
 }
 
-func noteLowerBound(run *comparison.Run, subject, message string) {
-	run.Notes = append(run.Notes, reports.Note{Kind: reports.Remark, Code: "lower-bounds", Subject: subject, Message: message})
+func addRemark(run *comparison.Run, code reports.Code, subject, message string) {
+	run.Notes = append(run.Notes, reports.Note{Kind: reports.Remark, Code: code, Subject: subject, Message: message})
 }
 
 func rowOf(r *reports.Report, of catalogue.Figure) *reports.Measure {

@@ -19,6 +19,7 @@ var runs = []Row{
 	{Code: "expectation-undecided", Kind: Finding, Meaning: "the run ended before an expectation could be decided"},
 	{Code: "expectation-never-judged", Kind: Finding, Meaning: "faults left too little time to decide an expectation with `outsideFaults`"},
 	{Code: "kind-never-defined", Kind: Finding, Meaning: "an expression reads a kind whose definition was never established"},
+	{Code: "measure-note", Meaning: "a measure held, although some pods, jobs or calls never got as far as it asks"},
 	{Code: "expectation-note", Level: Detail, Meaning: "an expectation held, and has a remark"},
 	{Code: "go-checks-missing", Meaning: "a property test has saved the scenario, which lacks the test's checks in Go"},
 	{Code: "judged-in-part", Level: Detail, Meaning: "an expectation with `outsideFaults` was judged for only a part of its time"},
