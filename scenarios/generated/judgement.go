@@ -87,6 +87,10 @@ func (d *draft) measure() format.Measure {
 	m := pick(d, format.Measure{Max: bound(10)}, format.Measure{Min: bound(1)}, format.Measure{Max: bound(.5), Min: bound(0)})
 	if len(d.names) > 0 && d.oneIn(2) {
 		m.Metric, m.Fault = "convergence_seconds", pick(d, d.names...)
+		if d.oneIn(4) {
+			m.From, m.Until = format.After{Step: d.names[0]}, format.After{Step: m.Fault, Pause: seconds(5)}
+			m.Fault, m.Selector = "", "app"
+		}
 		return m
 	}
 	m.Metric = "etcd_disk_wal_fsync_duration_seconds"

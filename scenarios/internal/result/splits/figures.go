@@ -33,7 +33,7 @@ type Figures struct {
 	Throughputs []string
 }
 
-// AddTo adds the splits of a report's convergences, latencies and measures.
+// AddTo adds the splits of a report's convergences, latencies and measures. What has not ended has no critical path.
 func (f *Figures) AddTo(report *reports.Report) {
 	add := func(x metrics.Example, about reports.Split) {
 		if s := reports.NewSplit(x); s.Seconds > 0 {
@@ -44,10 +44,10 @@ func (f *Figures) AddTo(report *reports.Report) {
 	for i := range f.End.Steps {
 		step := &f.End.Steps[i]
 		after, repair := f.End.Convergences(step)
-		if after != nil {
+		if after != nil && !after.AtLeast {
 			add(metrics.Example{Interval: after.Interval}, reports.Split{Metric: measures.Convergence, Step: step.IDs[0]})
 		}
-		if repair != nil {
+		if repair != nil && !repair.AtLeast {
 			add(metrics.Example{Interval: repair.Interval}, reports.Split{Metric: catalogue.RepairConvergence, Step: step.IDs[0]})
 		}
 	}

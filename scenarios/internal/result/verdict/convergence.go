@@ -117,6 +117,7 @@ func (r *Result) convergence(s *scope) (reading, error) {
 	x := exactly(t.Seconds())
 	x.step, x.example.Interval, x.hasExample = step, t.Interval, true
 	if t.AtLeast {
+		x.example.Interval = sim.Interval{}
 		x.most, x.remark = math.Inf(1), "the run ended before the cluster had converged"
 	}
 	q := r.AllPods()
