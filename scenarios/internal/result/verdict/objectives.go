@@ -119,7 +119,7 @@ func (x *reading) severity() float64 {
 
 // callKinds returns the kinds of the calls that were answered or not, in order.
 func (r *Result) callKinds(unanswered map[ledger.CallKind][]time.Duration) []ledger.CallKind {
-	all := slices.Collect(maps.Keys(unanswered))
+	all := slices.Collect(maps.Keys(unanswered)) //sim:unordered it is sorted below
 	r.Cluster.Metrics().EachOf(APICallMetric, func(s *metrics.Series) {
 		var kind ledger.CallKind
 		for i, label := range ledger.CallLabels {
