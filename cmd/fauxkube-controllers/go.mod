@@ -13,6 +13,7 @@ require (
 require (
 	github.com/fluxcd/pkg/envsubst v1.7.0 // indirect
 	github.com/gobwas/glob v0.2.3 // indirect
+	mvdan.cc/sh/v3 v3.12.0 // indirect
 )
 
 require (
