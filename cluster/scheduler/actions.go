@@ -71,8 +71,12 @@ func (a *actions) Activate(pods ...*corev1.Pod) { a.queue.Activate(pods...) }
 // AllowWaiting ends a plugin's wait for a pod at Permit.
 func (a *actions) AllowWaiting(pod types.UID, plugin string) { (*Scheduler)(a).allow(pod, plugin) }
 
-// PreemptWaiting returns a pod that waits at Permit to the queue. It returns false if the pod does not wait.
+// PreemptWaiting returns a pod that waits at Permit or PreBind to the queue. It returns false if the pod does not wait.
 func (a *actions) PreemptWaiting(pod types.UID, plugin string) bool {
+	if end := a.preBinding[pod]; end != nil {
+		end(framework.NewStatus(framework.Error, "preempted by "+plugin))
+		return true
+	}
 	w := a.waiting[pod]
 	if w != nil {
 		preemptedWaiting.Reach(a.process)

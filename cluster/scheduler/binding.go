@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/metrics"
@@ -62,7 +63,7 @@ func (a *attempt) permitted(busy []framework.PreBindPlugin, status *framework.St
 	}
 	a.s.queue.Done(a.pod.Pod.UID)
 	a.s.process.ChargeFunc(a.s.ops.bind, 1, func() {
-		a.fw.PreBind(busy, a.cycle, a.result.Node, func(status *framework.Status) {
+		a.preBind(busy, func(status *framework.Status) {
 			if !status.IsSuccess() {
 				a.bindingFailed(status)
 				return
@@ -74,6 +75,24 @@ func (a *attempt) permitted(busy []framework.PreBindPlugin, status *framework.St
 			a.sendBinding()
 		})
 	})
+}
+
+// preBind runs the PreBind plugins. From v1.36, a preemption can end that early, and their result is then ignored.
+func (a *attempt) preBind(busy []framework.PreBindPlugin, done func(*framework.Status)) {
+	if len(busy) == 0 || api.TableOf(a.s.process).Minor() < 36 {
+		a.fw.PreBind(busy, a.cycle, a.result.Node, done)
+		return
+	}
+	over := false
+	end := func(status *framework.Status) {
+		if !over {
+			over = true
+			delete(a.s.preBinding, a.pod.Pod.UID)
+			done(status)
+		}
+	}
+	a.s.preBinding[a.pod.Pod.UID] = end
+	a.fw.PreBind(busy, a.cycle, a.result.Node, end)
 }
 
 func (a *attempt) sendBinding() {

@@ -43,6 +43,8 @@ type Scheduler struct {
 	draws     *sim.Stream
 	extenders *extender.Poster
 	waiting   map[uid]*waitingPod
+	// preBinding has a function for each pod in PreBind, which ends that phase.
+	preBinding map[uid]func(*framework.Status)
 
 	ready     sim.Signal // set when the queue has a pod
 	flush     sim.Timer
@@ -88,14 +90,15 @@ func newScheduler(p *host.Process, c Config) *Scheduler {
 	s := &Scheduler{
 		process: p, config: c,
 		symbols: framework.NewSymbols(), names: framework.NewPluginNames(),
-		snapshot:  framework.NewSnapshot(),
-		draws:     p.Stream("scheduler/" + p.Name()),
-		waiting:   map[uid]*waitingPod{},
-		flushKind: p.Kind("scheduler.flush", flushQueue),
-		eventKind: p.Kind("scheduler.event", func(uint64, any) {}),
-		decided:   p.Kind("scheduler.decided", nil),
-		extenders: &extender.Poster{Process: p, Network: c.Network},
-		ops:       newOps(p),
+		snapshot:   framework.NewSnapshot(),
+		draws:      p.Stream("scheduler/" + p.Name()),
+		waiting:    map[uid]*waitingPod{},
+		preBinding: map[uid]func(*framework.Status){},
+		flushKind:  p.Kind("scheduler.flush", flushQueue),
+		eventKind:  p.Kind("scheduler.event", func(uint64, any) {}),
+		decided:    p.Kind("scheduler.decided", nil),
+		extenders:  &extender.Poster{Process: p, Network: c.Network},
+		ops:        newOps(p),
 	}
 	s.bugs, s.slowBinding = plantedIn(p), slowBinding.At(p, "")
 	s.beforeBind = beforeBind.In(p)

@@ -57,8 +57,11 @@ func (c *Controller) Start(env *controller.Env) {
 	c.autoscalers = env.Informers.For(api.HorizontalPodAutoscalers, client.Options{})
 	c.pods = env.Informers.For(api.Pods, client.Options{})
 	c.autoscalers.OnEvent(client.Handler{
-		Add:    func(o api.Object) { c.enqueue(api.KeyOf(o)) },
-		Update: func(_, o api.Object) { c.enqueue(api.KeyOf(o)) },
+		Add: func(o api.Object) { c.enqueue(api.KeyOf(o), true) },
+		Update: func(old, o api.Object) {
+			before, after := old.(*autoscalingv2.HorizontalPodAutoscaler), o.(*autoscalingv2.HorizontalPodAutoscaler)
+			c.enqueue(api.KeyOf(o), !equality.Semantic.DeepEqual(&before.Spec, &after.Spec))
+		},
 		Delete: func(o api.Object) { delete(c.selectors, api.KeyOf(o)) },
 	})
 	loop := controller.Workers[string]{Name: "horizontalpodautoscaler", Queue: c.queue, Count: c.settings.ConcurrentSyncs, Sync: c.sync}
@@ -66,13 +69,15 @@ func (c *Controller) Start(env *controller.Env) {
 	loop.Run(env.Process, env.Synced(c.autoscalers, c.pods))
 }
 
-// enqueue has an autoscaler synced one period from now, unless it is due earlier. Nothing makes it faster, not even a change of
-// the autoscaler.
-func (c *Controller) enqueue(key string) {
+// enqueue has an autoscaler synced one period from now, unless it is due earlier. From v1.37, one with a new spec is synced at once.
+func (c *Controller) enqueue(key string, hasNewSpec bool) {
 	wait := c.settings.SyncPeriod
 	if _, known := c.selectors[key]; !known {
 		c.selectors[key] = nil
 		wait = c.env.Process.FirstWait("podautoscaler "+key, wait)
+	}
+	if hasNewSpec && api.TableOf(c.env.Process).Minor() >= 37 {
+		wait = 0
 	}
 	c.queue.Delay(key, syncWait, wait)
 }

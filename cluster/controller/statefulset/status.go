@@ -45,8 +45,9 @@ func countPod(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus, pod *co
 }
 
 // completeRollout makes the updated revision the current one once all replicas have it and are ready.
-func completeRollout(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus) {
-	if set.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType && isComplete(set, status) {
+// Before v1.37, that never happens with the strategy OnDelete.
+func completeRollout(set *appsv1.StatefulSet, status *appsv1.StatefulSetStatus, minor int) {
+	if (minor >= 37 || set.Spec.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType) && isComplete(set, status) {
 		status.CurrentReplicas, status.CurrentRevision = status.UpdatedReplicas, status.UpdateRevision
 	}
 }

@@ -132,7 +132,7 @@ type Actions interface {
 	Activate(pods ...*corev1.Pod)
 	// AllowWaiting ends a plugin's wait for a pod at Permit.
 	AllowWaiting(pod types.UID, plugin string)
-	// PreemptWaiting returns a pod that waits at Permit to the queue. It returns false if the pod does not wait.
+	// PreemptWaiting returns a pod that waits at Permit or PreBind to the queue. It returns false if the pod does not wait.
 	PreemptWaiting(pod types.UID, plugin string) bool
 }
 

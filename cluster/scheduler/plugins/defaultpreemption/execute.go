@@ -143,7 +143,7 @@ type recorder interface {
 }
 
 // delete deletes a victim with its default grace period, after setting its DisruptionTarget condition. A victim that
-// waits at Permit is only returned to the queue.
+// waits at Permit or PreBind is only returned to the queue.
 func (e *execution) delete(victim *corev1.Pod, done func(error)) {
 	actions := e.plugin.handle.Actions
 	if r, records := actions.(recorder); records {
