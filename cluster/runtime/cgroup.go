@@ -233,5 +233,7 @@ func (s *Server) Allocate(bytes int64) {
 	}
 }
 
-// NearMemoryLimit reports whether the application has more than nine tenths of the memory that its limit leaves it.
-func (s *Server) NearMemoryLimit() bool { return s.memoryLimit > 0 && s.held > s.room/10*9 }
+// NearMemoryLimit reports whether, with further bytes, the application would have more than nine tenths of what its limit leaves it.
+func (s *Server) NearMemoryLimit(further int64) bool {
+	return s.memoryLimit > 0 && s.held+further > s.room/10*9
+}

@@ -109,25 +109,6 @@ func (a *aggregator) settle(d time.Duration) {
 	}
 }
 
-// holdMemory allocates what the skipped requests in progress would need: by Little's law, their number is that of the busy workers.
-func (a *aggregator) holdMemory(took time.Duration) {
-	for _, s := range a.traffic.servers {
-		if s.MemoryBytes > 0 && s.host.Machine.Up() {
-			s.held = int64(float64(s.MemoryBytes) * (s.sample.BusyNanos / float64(took)))
-			s.container.Allocate(s.held)
-		}
-	}
-}
-
-func (a *aggregator) releaseMemory() {
-	for _, s := range a.traffic.servers {
-		if s.held > 0 && s.host.Machine.Up() {
-			s.container.Allocate(-s.held)
-		}
-		s.held = 0
-	}
-}
-
 func (a *aggregator) redraw() {
 	for _, c := range a.traffic.clients {
 		c.draw()
@@ -273,7 +254,7 @@ func (a *aggregator) beginSample() {
 		c.sample = sample{rate: c.rate}
 	}
 	for _, s := range a.traffic.servers {
-		s.sample = s.total()
+		s.sample, s.memory.peak = s.total(), s.memory.open
 	}
 	for _, p := range a.traffic.programs {
 		p.sample, _ = p.CPU()
@@ -294,7 +275,8 @@ func (a *aggregator) endSample() {
 	}
 	limit := a.stretchLimit() // It must not depend on this sample, or calm ones would count more than busy ones.
 	a.utilization = a.busiest(took)
-	if float64(a.lookups) > mostLookups*float64(a.attempts) || limit == 0 || a.utilization > mostUtilization || slices.ContainsFunc(a.traffic.clients, func(c *Client) bool { return c.waitsSince(a.since) }) {
+	if float64(a.lookups) > mostLookups*float64(a.attempts) || limit == 0 || a.utilization > mostUtilization || a.mayExhaustMemory(took) ||
+		slices.ContainsFunc(a.traffic.clients, func(c *Client) bool { return c.waitsSince(a.since) }) {
 		a.stretch = 0
 		a.settle(SettleTime)
 		return

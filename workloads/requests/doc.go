@@ -13,7 +13,7 @@
 //	selection.go    the same for a part of the requests, such as those outside of faults
 //	history.go      the same over time, for charts and the log
 //	waits.go        where requests have waited, for the causes of failures
-//	aggregate.go    estimates in place of requests while nothing changes
+//	aggregate.go    estimates in place of requests while nothing changes; memory.go has the memory that they need
 //
 // The other pieces are those of the cluster: dns.ResolvConf resolves, podnetwork.Host connects, and runtime.Server provides the
 // CPU time and memory of a container. A request is a state machine on callbacks, and allocates nothing if it succeeds on kept
@@ -23,9 +23,9 @@
 //
 // A sample has at least 4,000 requests, and up to 48 times as many are skipped after it. They are assumed to have the sample's results, CPU
 // time, memory and leaks. Nothing is skipped around steps and changes of objects, during a fault or a pod's termination, when workers, CPU
-// or a queue are about three quarters full, when memory is near its limit, while more than a quarter of the attempts need a DNS lookup, or
-// if the scenario reads a metric nginx_* or coredns_*. Nor is anything skipped if connections are limited or probes make calls,
-// or while built programs answer.
+// or a queue are about three quarters full, when a peak could bring memory near its limit, while more than a quarter of the attempts need
+// a DNS lookup, or if the scenario reads a metric nginx_* or coredns_*. Nor is anything skipped if connections are limited or probes make
+// calls, or while built programs answer.
 //
 // Skipping also stops when an attempt fails for another reason than errorRate, or takes a second or half of its time-out. If no change
 // explains that, the next million attempts are simulated. It never begins if one request in a million would take half of the shortest

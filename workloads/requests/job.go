@@ -170,7 +170,7 @@ func (j *job) finish() {
 		s.work.Abandoned++
 	}
 	j.exchange.Reply(j.answer, j.answerBytes, j.err)
-	s.allocate(-s.MemoryBytes)
+	s.allocate(s.memory.add(-s.MemoryBytes))
 	s.traffic.jobs = append(s.traffic.jobs, j)
 	s.dispatch()
 }

@@ -30,8 +30,7 @@ type server struct {
 	work        Work
 	// sample is the work when the aggregator's sample began, and afterwards the work during the sample.
 	sample Work
-	// held is the memory of the requests that are being skipped, in bytes.
-	held int64
+	memory requestMemory
 	// received is work.Received at the last two scrapes, and rate the requests a second up to the last one.
 	received [2]float64
 	rate     float64
@@ -68,7 +67,7 @@ func (s *server) Serve(e runtime.Exchange) {
 		e.Reply(nil, requestBytes, s.status(http.StatusServiceUnavailable, errQueueFull, runtime.Overloaded))
 		return
 	}
-	s.allocate(s.MemoryBytes + s.LeakBytes)
+	s.allocate(s.memory.add(s.MemoryBytes) + s.LeakBytes)
 	if 4*(len(s.working)+len(s.queue)+1) > 3*(s.Concurrency+s.Queue) {
 		s.traffic.Disturb()
 	}
@@ -125,7 +124,7 @@ func (s *server) allocate(bytes int64) {
 	if bytes == 0 {
 		return
 	}
-	if s.container.Allocate(bytes); s.container.NearMemoryLimit() {
+	if s.container.Allocate(bytes); s.container.NearMemoryLimit(s.memory.reserve) {
 		s.traffic.Disturb()
 	}
 }
