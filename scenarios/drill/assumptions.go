@@ -21,6 +21,7 @@ const (
 	codeEnlarged         reports.Code = "cluster-enlarged"
 	codeRepairAssumed    reports.Code = "repair-assumed"
 	codeSameNode         reports.Code = "volume-not-moved"
+	codeLossesNotJudged  reports.Code = "losses-not-judged"
 )
 
 // stateAssumptions says what the planned trials take for granted.
@@ -59,6 +60,28 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 	if names := d.inventory.named(func(w *Workload) bool { return w.NotSimulated && !w.isPassive() }); len(names) > 0 {
 		assume(true, "operators", "these operators are not simulated, and are assumed to create lost pods again: "+abridge(names))
 		d.result.Notes[len(d.result.Notes)-1].Code = codeOperatorsAssumed
+	}
+}
+
+// markUncounted marks the workloads whose lost requests cannot be computed, and adds a warning for each reason.
+func markUncounted(d *drill) {
+	for _, reason := range []struct {
+		why    clients.Unknown
+		advice string
+	}{
+		{clients.HookLength, "to judge them, add a sleep to the hook, or give the image a preStop.takes in a scenario"},
+	} {
+		var names []string
+		note := reports.Note{Kind: reports.Skipped, Code: codeLossesNotJudged, Subject: string(reason.why)}
+		for _, u := range d.inventory.clients.Uncounted {
+			if w := d.inventory.find(u.Workload); u.Why == reason.why && w != nil && !w.isPassive() {
+				w.LossesNotJudged, names, note.Objects = string(u.Why), append(names, w.Name), append(note.Objects, w.ref)
+			}
+		}
+		if len(names) > 0 {
+			note.Message = fmt.Sprintf("the lost requests of %s are not judged, because %s; %s", abridge(names), reason.why, reason.advice)
+			d.result.Notes = append(d.result.Notes, note)
+		}
 	}
 }
 

@@ -134,8 +134,18 @@ func mostHarmedFirst(a, b *workloadRow) int {
 	return cmp.Or(compareBools(b.Fails, a.Fails), compareBools(y.Harm.isSerious(), x.Harm.isSerious()))
 }
 
+func (c *cell) lostText(w *Workload) string {
+	switch count := layout.Grouped(int64(c.LostRequests)); {
+	case w.LossesNotJudged == "":
+		return count
+	case c.LostRequests > 0:
+		return "at least " + count
+	}
+	return "not judged"
+}
+
 func (c *cell) cells(w *Workload) []sheet.Cell {
-	row := sheet.Cells(append(c.row(w.Name, w.Replicas), cmp.Or(c.Before, layout.Grouped(int64(c.LostRequests))))...)
+	row := sheet.Cells(append(c.row(w.Name, w.Replicas), cmp.Or(c.Before, c.lostText(w)))...)
 	row[1].Link = c.Link
 	if row[3].Text == notAffected && c.LostRequests > 0 {
 		row[3].Text = "stayed up"

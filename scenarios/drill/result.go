@@ -102,6 +102,8 @@ type Workload struct {
 	Wanted int `json:"wanted,omitempty"`
 	// NotSimulated is true if the pods belong to an operator that is not simulated.
 	NotSimulated bool `json:"notSimulated,omitempty"`
+	// LossesNotJudged says why the LostRequests of its outcomes are only lower bounds. It is empty if they are complete.
+	LossesNotJudged string `json:"lossesNotJudged,omitempty"`
 
 	ref reports.Ref
 	// object is one of the pods if ofOperator is true.

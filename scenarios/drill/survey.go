@@ -248,4 +248,5 @@ func (d *drill) takeStock(c *cluster.Cluster, before []api.Object) {
 	}
 	planner{d, c}.planTrials()
 	stateAssumptions(d, c)
+	markUncounted(d)
 }

@@ -33,6 +33,7 @@ var drills = []Row{
 	{Code: "unaffected", Level: Detail, Meaning: "a change cannot affect some workloads, so they are not tried"},
 	{Code: "equivalent-trials", Level: Detail, Meaning: "the loss of a node is covered by that of an equal node"},
 	{Code: "drill-assumes", Level: Detail, Class: Assumption, Meaning: "what every drill assumes, such as the requests of clients"},
+	{Code: "losses-not-judged", Class: Assumption, Topic: Unjudged, Meaning: "a drill cannot compute all lost requests of a workload"},
 	{Code: "answers-assumed", Class: Assumption, Meaning: "a built program is assumed to answer at a port for as long as it listens"},
 	{Code: "operators-assumed", Class: Assumption, Topic: StandIn, Meaning: "a drill assumes what these operators do with lost pods"},
 	{Code: "repair-assumed", Class: Assumption, Meaning: "a drill assumes that a MachineHealthCheck replaces lost machines"},

@@ -21,6 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/diff"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -139,6 +140,8 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 		return "it is now suspended, and no longer runs on its schedule"
 	case newlyDependsOnImageUser(api.PodSpecOf(r.object(row.Ref)), row.Fields):
 		return "it now has runAsNonRoot without runAsUser, so it starts only if its image names a user by number"
+	case slices.ContainsFunc(row.Fields, isOfPreStop) && r.started[row.Ref] && r.hasUncounted(row.Ref, clients.HookLength):
+		return string(clients.HookLength)
 	case slices.ContainsFunc(row.Fields, inTemplate):
 		return unless(r.started[row.Ref], noNewPod)
 	case diff.HasOnlySettings(row):
@@ -147,6 +150,15 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 		return "it is run once, whatever its schedule"
 	}
 	return ""
+}
+
+func isOfPreStop(f diff.Field) bool { return strings.Contains(f.Path, ".lifecycle.preStop") }
+
+func (r *Record) hasUncounted(workload reports.Ref, why clients.Unknown) bool {
+	if r.clients == nil {
+		r.clients = clients.Survey(r.cluster)
+	}
+	return slices.Contains(r.clients.Uncounted, clients.Uncounted{Workload: workload, Why: why})
 }
 
 // timingFields decide when a CronJob starts Jobs. A Job that is created by hand depends on none of them.

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/needs"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
@@ -34,6 +35,8 @@ type Record struct {
 	// stopped has the owners that have lost one of the old pods.
 	stopped map[reports.Ref]bool
 	deleted map[reports.Ref]api.Object
+	// clients is nil until a row needs it, after the run.
+	clients *clients.Map
 }
 
 // Watch begins to record, just before a change is deployed.

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -110,20 +111,42 @@ func (m *Meter) poll(s *service, b *backend, e endpoint, listens bool) {
 // plainSleep matches the commands of hooks whose length the kubelet knows.
 var plainSleep = regexp.MustCompile(`\bsleep[\s"']+[\d.]`)
 
-// isGraceful reports whether a deleted pod is assumed to answer for as long as it gets requests, although the simulation ends it at once:
-// its program is known to go on after SIGTERM, or nothing says how long its preStop hook takes.
-func (m *Meter) isGraceful(pod *corev1.Pod, port int32) bool {
-	c := &pod.Spec.Containers[max(0, slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+// ending says until when a deleted pod answers.
+type ending int
+
+const (
+	// simulated means that the container runtime knows.
+	simulated ending = iota
+	// drains means that the program is known to go on after SIGTERM.
+	drains
+	// unknownHook means that nothing says how long the preStop hook takes.
+	unknownHook
+)
+
+func endingOf(c *cluster.Cluster, pod *corev1.Pod, port int32) ending {
+	container := &pod.Spec.Containers[max(0, slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == port })
 	}))]
-	image, hook := m.cluster.Image(c.Image), api.Deref(c.Lifecycle, corev1.Lifecycle{}).PreStop
+	image, hook := c.Image(container.Image), api.Deref(container.Lifecycle, corev1.Lifecycle{}).PreStop
 	switch {
 	case image.Program != nil || image.PreStop.Takes > 0:
-		return false
-	case servesDNS(pod) || runs(pod, "coredns") || pod.Labels[routerLabel] != "" || strings.HasSuffix(runtime.Repository(c.Image), "/proxyv2"):
-		return true // CoreDNS is installed with lameduck. OpenShift's router and Istio's gateways drain.
-	case hook == nil:
-		return false
+		return simulated
+	case servesDNS(pod) || runs(pod, "coredns") || pod.Labels[routerLabel] != "",
+		strings.HasSuffix(runtime.Repository(container.Image), "/proxyv2"):
+		return drains // CoreDNS is installed with lameduck. OpenShift's router and Istio's gateways drain.
+	case hook != nil && (hook.HTTPGet != nil || hook.Exec != nil && !hasKnownLength(hook.Exec.Command)):
+		return unknownHook
 	}
-	return hook.HTTPGet != nil || hook.Exec != nil && !plainSleep.MatchString(strings.Join(hook.Exec.Command, " "))
+	return simulated
+}
+
+func hasKnownLength(command []string) bool {
+	isPlain := runtime.CommandOf(&corev1.PodSpec{}, &corev1.Container{Command: command}) != nil
+	return isPlain || plainSleep.MatchString(strings.Join(command, " "))
+}
+
+// isGraceful reports whether the meter counts no losses at a deleted pod, although the simulation ends it at once. If that is only
+// because they are unknown, Map.Uncounted says so.
+func (m *Meter) isGraceful(pod *corev1.Pod, port int32) bool {
+	return endingOf(m.cluster, pod, port) != simulated
 }

@@ -5,6 +5,7 @@
 // Only built programs get a sample of real requests, which decides what becomes of the share that they accept.
 //
 //	survey.go        entries
+//	uncounted.go     losses that cannot be counted
 //	retries.go       how often ingress controllers try
 //	dependencies.go  DNS, webhooks and servers of volumes; controllers.go has ingress controllers
 //	meter.go         follows changes, and adds up

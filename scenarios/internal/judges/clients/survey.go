@@ -28,6 +28,8 @@ type Map struct {
 	Entries int
 	// Notes say what the counts assume.
 	Notes []reports.Note
+	// Uncounted has the workloads whose losses are only a lower bound.
+	Uncounted []Uncounted
 
 	targets []*target
 	// starts is nil unless programs are assumed to listen late.
@@ -82,6 +84,7 @@ func Survey(c *cluster.Cluster, webhooks ...twin.PodWebhook) *Map {
 	s.findRoutes()
 	s.findWebhooks(webhooks)
 	s.findVolumeServers()
+	s.findUncounted(c)
 	for i, d := range s.Dependencies {
 		for _, t := range s.targets {
 			if (d.Kind == DNS || d.Kind == VolumeServer) && slices.Contains(d.Dependents, t.workload) {
@@ -92,7 +95,7 @@ func Survey(c *cluster.Cluster, webhooks ...twin.PodWebhook) *Map {
 	if s.Entries > 0 {
 		s.Notes = []reports.Note{{Kind: reports.Assumed, Code: "drill-assumes", Subject: "clients", Message: fmt.Sprintf(
 			"each Service, Ingress and route with backends gets %d requests a second; containers stop listening at SIGTERM unless they are "+
-				"described or known to go on, and preStop hooks of unknown length last long enough", Rate)}}
+				"described or known to go on", Rate)}}
 	}
 	return s.Map
 }

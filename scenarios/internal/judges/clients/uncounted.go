@@ -1,0 +1,50 @@
+package clients
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+)
+
+// Unknown says why a meter cannot count all lost requests of a workload.
+type Unknown string
+
+// Values of Unknown.
+const (
+	HookLength Unknown = "the length of the preStop hook is unknown"
+)
+
+// Uncounted is a workload that may lose more requests than a meter counts.
+type Uncounted struct {
+	Workload reports.Ref
+	Why      Unknown
+}
+
+func (s *surveyor) findUncounted(c *cluster.Cluster) {
+	parts := slicesByService(s.store)
+	for _, t := range s.targets {
+		if t.surveyed.Spec.ClusterIP == corev1.ClusterIPNone && len(t.routes) == 0 { // Its clients choose the pods themselves.
+			continue
+		}
+		for _, e := range endpointsOf(parts[t.key], t.port.Name) {
+			pod, exists := s.store.Get(api.Pods, api.Key(t.surveyed.Namespace, e.TargetRef.Name))
+			if !exists {
+				continue
+			}
+			if endingOf(c, pod.(*corev1.Pod), e.port) == unknownHook {
+				s.addUncounted(pod, HookLength)
+			}
+		}
+	}
+}
+
+func (s *surveyor) addUncounted(pod api.Object, why Unknown) {
+	if u := (Uncounted{health.OwnerOf(s.store, pod).Ref, why}); !slices.Contains(s.Uncounted, u) {
+		s.Uncounted = append(s.Uncounted, u)
+	}
+}
