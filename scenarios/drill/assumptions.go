@@ -70,6 +70,7 @@ func markUncounted(d *drill) {
 		advice string
 	}{
 		{clients.HookLength, "to judge them, add a sleep to the hook, or give the image a preStop.takes in a scenario"},
+		{clients.ClientNodes, "a client loses all requests while its node has no ready pod, which a scenario with requests can test"},
 	} {
 		var names []string
 		note := reports.Note{Kind: reports.Skipped, Code: codeLossesNotJudged, Subject: string(reason.why)}

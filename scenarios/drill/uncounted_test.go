@@ -28,3 +28,17 @@ func TestAChangeToAHookOfUnknownLengthIsNotJudged(t *testing.T) {
 	r := drillChange(t, changeOfTrees(t, plain(shop), plain(present)), Options{Skip: allBut(RollOut)})
 	checkShown(t, r, "nothing of the change can be judged", "the length of the preStop hook is unknown")
 }
+
+func TestLocalTrafficIsNotJudged(t *testing.T) {
+	local := with(shop, "spec: {selector: {app: web}, ports", "spec: {internalTrafficPolicy: Local, selector: {app: web}, ports")
+	for name, c := range map[string]struct{ old, present, says string }{
+		"new policy":     {shop, local, "nothing of the change can be judged"},
+		"fewer replicas": {local, with(local, "replicas: 3", "replicas: 2"), "nothing of the change can be judged"},
+		"new image":      {local, with(local, "web:1", "web:2"), "the lost requests of deployment/web are not judged"},
+		"policy removed": {local, shop, "!not judged"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkShown(t, drillChange(t, changeOfTrees(t, plain(c.old), plain(c.present)), Options{Skip: allBut(RollOut)}), c.says)
+		})
+	}
+}

@@ -84,6 +84,8 @@ func (r *Record) Judge(rows *manifests.Rows) {
 			row.NotJudged = "clients may still use its old hosts or paths"
 		case row.Ref.Kind == api.Services.Kind && losesPort(row):
 			row.NotJudged = "clients may still use its old ports"
+		case isNodeLocal(o) && row.Action == diff.Changed:
+			row.NotJudged = string(clients.ClientNodes)
 		default:
 			row.NotJudged = r.ofOther(o)
 		}
@@ -142,6 +144,8 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 		return "it now has runAsNonRoot without runAsUser, so it starts only if its image names a user by number"
 	case slices.ContainsFunc(row.Fields, isOfPreStop) && r.started[row.Ref] && r.hasUncounted(row.Ref, clients.HookLength):
 		return string(clients.HookLength)
+	case slices.ContainsFunc(row.Fields, placesPods) && r.hasUncounted(row.Ref, clients.ClientNodes):
+		return string(clients.ClientNodes)
 	case slices.ContainsFunc(row.Fields, inTemplate):
 		return unless(r.started[row.Ref], noNewPod)
 	case diff.HasOnlySettings(row):
@@ -151,6 +155,16 @@ func (r *Record) ofWorkload(row *diff.Object) string {
 	}
 	return ""
 }
+
+func isNodeLocal(o api.Object) bool {
+	service, is := o.(*corev1.Service)
+	return is && clients.IsNodeLocal(service)
+}
+
+var placement = regexp.MustCompile(`^spec\.(replicas|template\.spec\.(nodeSelector|affinity|tolerations|topologySpreadConstraints))`)
+
+// placesPods reports whether a field decides which nodes have a pod of a workload.
+func placesPods(f diff.Field) bool { return placement.MatchString(f.Path) }
 
 func isOfPreStop(f diff.Field) bool { return strings.Contains(f.Path, ".lifecycle.preStop") }
 

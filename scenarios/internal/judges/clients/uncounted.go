@@ -16,13 +16,20 @@ type Unknown string
 
 // Values of Unknown.
 const (
-	HookLength Unknown = "the length of the preStop hook is unknown"
+	HookLength  Unknown = "the length of the preStop hook is unknown"
+	ClientNodes Unknown = "internalTrafficPolicy is Local, and the nodes of the clients are unknown"
 )
 
 // Uncounted is a workload that may lose more requests than a meter counts.
 type Uncounted struct {
 	Workload reports.Ref
 	Why      Unknown
+}
+
+// IsNodeLocal reports whether clients in the cluster reach only those pods of a Service that are on their own node.
+func IsNodeLocal(s *corev1.Service) bool {
+	policy := api.Deref(s.Spec.InternalTrafficPolicy, "")
+	return policy == corev1.ServiceInternalTrafficPolicyLocal && s.Spec.ClusterIP != corev1.ClusterIPNone
 }
 
 func (s *surveyor) findUncounted(c *cluster.Cluster) {
@@ -38,6 +45,9 @@ func (s *surveyor) findUncounted(c *cluster.Cluster) {
 			}
 			if endingOf(c, pod.(*corev1.Pod), e.port) == unknownHook {
 				s.addUncounted(pod, HookLength)
+			}
+			if IsNodeLocal(t.surveyed) {
+				s.addUncounted(pod, ClientNodes)
 			}
 		}
 	}
