@@ -244,6 +244,11 @@ func (a *app) runJobs(f *runFlags, args []string) ([]job, error) {
 	if err := f.seedOfReplay(); err != nil {
 		return nil, err
 	}
+	if f.metrics != "" {
+		for i := range sources {
+			sources[i].simulateEverything()
+		}
+	}
 	jobs, err := f.jobs(sources)
 	if f.replay != "" && len(jobs) > 1 {
 		return nil, fmt.Errorf("--replay repeats one run, and this would be %d", len(jobs))

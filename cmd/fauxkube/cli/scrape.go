@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -10,11 +12,33 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/openmetrics"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
 // scrapeInterval is the interval that Grafana assumes by default.
 const scrapeInterval = 15 * time.Second
+
+// simulateEverything turns off the estimates of heartbeats and requests, which the series would lack. The command that repeats the run
+// gets flags with the same effect.
+func (s *source) simulateEverything() {
+	s.words = slices.Clone(s.words)
+	if spec := &s.scenario.Spec; !spec.AllHeartbeats {
+		spec.AllHeartbeats, s.words = true, append(s.words, "--all-heartbeats")
+	}
+	s.makeExact("spec", s.scenario.Spec.Steps)
+}
+
+func (s *source) makeExact(parent string, steps []format.Step) {
+	for i := range steps {
+		path := fmt.Sprintf("%s.steps[%d]", parent, i)
+		if q, sends := steps[i].Do.(scenarios.Requests); sends && !q.Exact {
+			q.Exact = true
+			steps[i].Do, s.words = q, append(s.words, "--set", path+".requests.exact=true")
+		}
+		s.makeExact(path, steps[i].Steps)
+	}
+}
 
 // scrape makes the job record its metrics periodically. That does not change the run.
 func (j *job) scrape() *openmetrics.Recorder {
