@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/assumptions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/rejections"
 )
 
@@ -58,6 +59,7 @@ func judgeTable(r *run, p *panel) []judgeRow {
 		{judge: judges.AtEnd(p.writes.CheckEndState), skipped: neverSettled},
 		{judge: judges.AtEndOf(r, noteRequests), skipped: neverSettled},
 		{judge: judges.Later(r, newAssumptionsJudge), skipped: neverSettled},
+		{judge: &assumptions.Scripts{Cluster: r.cluster}, skipped: neverSettled},
 		{judge: judges.AtEndOf(r, noteSteps), skipped: neverSettled},
 	}
 }
