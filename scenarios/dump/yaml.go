@@ -190,6 +190,9 @@ func convertAll(text []byte) ([]byte, error) {
 	if len(text) > format.MaxFileBytes { // The library takes many times as much memory.
 		return nil, &format.Error{Line: 1, What: fmt.Sprintf("the text that begins here has more than %d MiB, and is neither JSON nor a list as kubectl writes it", format.MaxFileBytes>>20)}
 	}
+	if err := format.CheckAliases("", text); err != nil {
+		return nil, err
+	}
 	converted, err := yaml.YAMLToJSON(text)
 	if err != nil {
 		return nil, err

@@ -70,6 +70,9 @@ func fileError(file string, err error) error {
 // steps.
 func Decode(file string, data []byte, kinds []Action) ([]*Scenario, error) {
 	data = Text(data)
+	if err := CheckAliases(file, data); err != nil {
+		return nil, err
+	}
 	var scenarios []*Scenario
 	err := eachDocument(file, data, func(n *yaml.Node) error {
 		s, err := decodeOne(file, n, kinds)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -34,9 +35,30 @@ func readFile(file string) ([]byte, error) {
 	return Text(data), err
 }
 
-// ReadAll reads r to its end, and returns the bytes as they are. It fails after MaxFileBytes, since a pipe may never end. name is the file name for error
-// messages.
-func ReadAll(name string, r io.Reader) ([]byte, error) { return readAtMost(name, r, MaxFileBytes) }
+// ReadAll reads r to its end, and returns the bytes as they are. It fails after MaxFileBytes, since a pipe may never end, and as
+// CheckAliases does. name is the file name for error messages.
+func ReadAll(name string, r io.Reader) ([]byte, error) {
+	data, err := readAtMost(name, r, MaxFileBytes)
+	if err == nil {
+		err = CheckAliases(name, Text(data))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return data, nil
+}
+
+// CheckAliases returns an *Error if the aliases of YAML expand a result of Text to more than MaxFileBytes.
+func CheckAliases(name string, text []byte) error {
+	if !IsText(text) {
+		return nil
+	}
+	if line := stream.Overflow(text, MaxFileBytes); line > 0 {
+		what := fmt.Sprintf("larger than %d MiB with its aliases expanded, which is the most that is read", MaxFileBytes>>20)
+		return &Error{File: name, Line: line, What: what}
+	}
+	return nil
+}
 
 // ReadReports reads a report file of at most MaxReportBytes, and decodes it with Text.
 func ReadReports(name string) ([]byte, error) {

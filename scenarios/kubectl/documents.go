@@ -48,6 +48,10 @@ func parseFile(path string, data []byte, generated bool) *parsedFile {
 		c.problems = append(c.problems, &format.Error{File: path, What: "this is not text in UTF-8 or UTF-16: want YAML or JSON"})
 		return c
 	}
+	if err := format.CheckAliases(path, data); err != nil {
+		c.problems = append(c.problems, err)
+		return c
+	}
 	for _, d := range stream.Split(data) {
 		at := origin{path: path, document: d, generated: generated}
 		if known := definitionIn(d); known != nil {
