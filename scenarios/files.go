@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -145,37 +146,14 @@ func write(s *Scenario, path string, data []byte) error {
 	if info, err := root.Lstat(name); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s exists and is not a plain file", path)
 	}
-	file, temporary, err := createBeside(root, name)
+	err = format.Replace(root, name, 0o600, func(w io.Writer) error { // A backup contains Secrets.
+		_, err := w.Write(data)
+		return err
+	})
 	if err != nil {
 		return errors.New(reason(err))
 	}
-	_, err = file.Write(data)
-	err = errors.Join(err, file.Close())
-	if err == nil {
-		err = root.Rename(temporary, name)
-	}
-	if err != nil {
-		return errors.Join(errors.New(reason(err)), ignoreMissing(root.Remove(temporary)))
-	}
 	return nil
-}
-
-// createBeside creates a file with a name of its own in the folder of another one. Several runs may write the same file.
-func createBeside(root *os.Root, name string) (*os.File, string, error) {
-	for i := 0; ; i++ {
-		temporary := filepath.Join(filepath.Dir(name), fmt.Sprintf(".%s.%d", filepath.Base(name), i))
-		file, err := root.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // A backup contains Secrets.
-		if !errors.Is(err, fs.ErrExist) {
-			return file, temporary, err
-		}
-	}
-}
-
-func ignoreMissing(err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
 }
 
 func openTarget(s *Scenario, path string) (*os.Root, string, error) {

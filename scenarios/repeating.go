@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -181,17 +182,11 @@ func (e *Execution) SaveRecording(path string) error {
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return fmt.Errorf("%s exists, and is not a plain file", path)
 	}
-	file, err := os.CreateTemp(filepath.Dir(path), ".recording-*")
+	root, err := os.OpenRoot(filepath.Dir(path))
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(e.WriteRecording(file), file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return nil
+	return errors.Join(format.Replace(root, filepath.Base(path), 0o600, e.WriteRecording), root.Close())
 }
 
 // CopyRecording replays a recording with a scenario that takes the same steps as the recorded one, such as a copy with another name, and

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/trials"
 )
 
@@ -107,15 +108,11 @@ func writeScenario(path, text string) (private bool, err error) {
 	if trials.SecretsOf(text).Empty() {
 		return false, writeFile(path, []byte(text), 0o666)
 	}
-	// An existing file would keep its mode, and others may have it open.
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return true, fmt.Errorf("%s cannot be replaced: %w", path, reason(err))
-	}
 	return true, writeFile(path, []byte(text), 0o600)
 }
 
 func writeFile(path string, text []byte, mode fs.FileMode) error {
-	if err := os.WriteFile(path, text, mode); err != nil {
+	if err := format.ReplaceFile(path, mode, text); err != nil {
 		return fmt.Errorf("%s cannot be written: %w", path, reason(err))
 	}
 	return nil

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // mark begins every kubeconfig of this program: it overwrites no other files.
@@ -64,18 +66,7 @@ func writeKubeconfig(path string, data []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(path), ".kubeconfig-*") // It is created for its owner alone.
-	if err != nil {
-		return err
-	}
-	_, err = temporary.Write(data)
-	if err = errors.Join(err, temporary.Close()); err == nil {
-		err = os.Rename(temporary.Name(), path)
-	}
-	if err != nil {
-		os.Remove(temporary.Name())
-	}
-	return err
+	return format.ReplaceFile(path, 0o600, data)
 }
 
 // removeKubeconfig removes the file, unless another server has replaced it.

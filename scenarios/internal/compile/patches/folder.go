@@ -37,25 +37,9 @@ func Write(folder string, all []Patch) error {
 		if bytes.Equal(files[name], earlier[name]) {
 			continue
 		}
-		if err := replaceFile(folder, name, files[name]); err != nil {
+		if err := format.ReplaceFile(filepath.Join(folder, name), 0o644, files[name]); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// replaceFile writes a file whole or not at all.
-func replaceFile(folder, name string, data []byte) error {
-	file, err := os.CreateTemp(folder, "."+name)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err = errors.Join(err, file.Chmod(0o644), file.Close()); err == nil {
-		err = os.Rename(file.Name(), filepath.Join(folder, name))
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
 	}
 	return nil
 }
