@@ -9,4 +9,5 @@
 //
 // An output is claimed as early as possible, opened later, and takes the place of the older file only when it is whole. A file that is
 // read in between is therefore still saved. After an interrupt or a bug, [Set.Expire] removes the older files that are left.
+// If an output cannot be written, the older files with a verdict are removed.
 package outfile

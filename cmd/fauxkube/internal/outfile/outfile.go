@@ -14,11 +14,14 @@ import (
 // until then it has another name in the same folder. What a symbolic link names is written, not the link. Devices, pipes
 // and sockets are written as they are.
 type File struct {
+	// to is nil until the temporary file is needed, so that a command that is killed leaves no empty one.
 	to io.WriteCloser
 	// path is the name that the user gave.
 	path string
 	// plain is the file to replace, and temporary what it is called until then; empty where there is nothing to replace.
 	plain, temporary string
+	// mode is that of the file to replace, or 0 if there is none. newMode is the one with which the temporary file is created.
+	mode, newMode os.FileMode
 	// err is the first error of a write.
 	err  error
 	done bool
@@ -38,6 +41,7 @@ func (s *Set) Open(out Output) (*File, error) {
 	}
 	err := o.open() // A pipe waits for its reader.
 	if err != nil {
+		s.expireVerdicts(o.claim)
 		return nil, fmt.Errorf("%s: %s cannot be written: %w", out.Flag, out.Path, Reason(err))
 	}
 	return o, nil
@@ -97,21 +101,40 @@ func (o *File) replace(mode os.FileMode) error {
 		}
 	}
 	o.plain, o.temporary = path, temporaryPrefix(path)+strconv.Itoa(os.Getpid())
-	file, err := o.createTemporary(0o666)
+	o.mode, o.newMode = mode, 0o666
+	err = o.probe()
 	if err != nil && mode != 0 { // The folder is closed, its file is not.
-		o.temporary = filepath.Join(os.TempDir(), filepath.Base(o.temporary))
-		file, err = o.createTemporary(PrivateMode)
+		o.temporary, o.newMode = filepath.Join(os.TempDir(), filepath.Base(o.temporary)), PrivateMode
+		err = o.probe()
 	}
+	return err
+}
+
+// probe finds out whether the temporary file can be created.
+func (o *File) probe() error {
+	file, err := o.createTemporary(o.newMode)
 	if err != nil {
 		return err
 	}
-	o.to = file
-	if mode != 0 {
-		err = file.Chmod(mode)
+	return errors.Join(file.Close(), os.Remove(o.temporary))
+}
+
+// begin creates the temporary file, unless there is something to write to. It returns the first error of a write.
+func (o *File) begin() error {
+	if o.to != nil || o.err != nil {
+		return o.err
 	}
-	if err != nil {
-		o.Discard()
+	if o.done {
+		return os.ErrClosed
 	}
+	file, err := o.createTemporary(o.newMode)
+	if err == nil {
+		o.to = file
+	}
+	if err == nil && o.mode != 0 {
+		err = file.Chmod(o.mode)
+	}
+	o.err = err
 	return err
 }
 
@@ -187,8 +210,8 @@ func Reason(err error) error {
 
 // Write implements io.Writer. An error is kept for commit, so that it cannot be missed.
 func (o *File) Write(data []byte) (int, error) {
-	if o.err != nil {
-		return 0, o.err
+	if err := o.begin(); err != nil {
+		return 0, err
 	}
 	n, err := o.to.Write(data)
 	o.err = err
@@ -214,19 +237,22 @@ func (o *File) Commit() error {
 	if err := o.discardIfRefused(); err != nil {
 		return err
 	}
-	if o.err != nil {
-		o.Discard()
-		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(o.err))
+	err := o.begin()
+	if err == nil {
+		err = o.to.Close()
 	}
-	o.done = true
-	err := o.to.Close()
 	if err == nil && o.plain != "" {
 		err = o.takePlace(o.renameOrCopy)
 	}
-	if err != nil {
-		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
+	if err == nil {
+		o.done = true
+		return nil
 	}
-	return nil
+	o.Discard()
+	if o.set != nil {
+		o.set.expireVerdicts(nil) // The command may end before it writes its other outputs.
+	}
+	return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
 }
 
 // Restrict lets only the owner read a plain file, because it will contain the values of Secrets.
@@ -234,7 +260,11 @@ func (o *File) Restrict() error {
 	if !o.Replaces() {
 		return nil
 	}
-	if err := os.Chmod(o.temporary, 0o600); err != nil {
+	err := o.begin()
+	if err == nil {
+		err = os.Chmod(o.temporary, PrivateMode)
+	}
+	if err != nil {
 		o.err = err // Nothing is written then.
 		return fmt.Errorf("%s cannot be written: %w", o.path, Reason(err))
 	}
@@ -280,7 +310,10 @@ func (o *File) copy() error {
 		return err
 	}
 	_, err = io.Copy(to, from)
-	return errors.Join(err, to.Close())
+	if err = errors.Join(err, to.Close()); err != nil {
+		removeOrEmpty(o.plain) // Half a file could pass for a whole one.
+	}
+	return err
 }
 
 // Discard leaves no file behind; after commit it does nothing.
@@ -289,8 +322,10 @@ func (o *File) Discard() {
 		return
 	}
 	o.done = true
-	_ = o.to.Close()
-	_ = o.remove()
+	if o.to != nil {
+		_ = o.to.Close()
+		_ = o.remove()
+	}
 }
 
 func (o *File) remove() error {
@@ -308,7 +343,7 @@ func (o *File) CommitPrivate() error {
 	if err := o.discardIfRefused(); err != nil {
 		return err
 	}
-	if o.Replaces() {
+	if o.Replaces() && o.begin() == nil {
 		err := os.Chmod(o.plain, PrivateMode)
 		if errors.Is(err, os.ErrNotExist) {
 			err = nil

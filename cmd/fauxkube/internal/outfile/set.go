@@ -265,9 +265,25 @@ func (s *Set) Abandon() {
 
 func (s *Set) expire() {
 	for _, c := range s.claims {
-		if c.refusal == nil && !c.Stays && !c.IsStream && c.Owns == nil && c.held != Empty && c.older.isUnchanged() {
-			removeOrEmpty(c.older.path)
+		c.expire()
+	}
+}
+
+// expireVerdicts is Expire after an output could not be written. It removes only files with the verdict of an earlier command, because
+// any other, such as an import, is still of use. only is the one output to look at, or nil for all.
+func (s *Set) expireVerdicts(only *claim) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for _, c := range s.claims {
+		if (only == nil || c == only) && slices.Contains([]Kind{Result, Report, Part}, c.held) {
+			c.expire()
 		}
+	}
+}
+
+func (c *claim) expire() {
+	if c.refusal == nil && !c.Stays && !c.IsStream && c.Owns == nil && c.held != Empty && c.older.isUnchanged() {
+		removeOrEmpty(c.older.path)
 	}
 }
 

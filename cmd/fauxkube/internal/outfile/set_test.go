@@ -2,6 +2,7 @@ package outfile
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"testing"
@@ -101,5 +102,39 @@ func TestOnlyOwnFilesAreHiddenInFolders(t *testing.T) {
 		if s.IsOutput(path) != want {
 			t.Errorf("%s is hidden: %v", path, !want)
 		}
+	}
+}
+
+func TestNoOlderVerdictStaysIfAResultCannotBeWritten(t *testing.T) {
+	inNewFolder(t)
+	const held = "## held: a\n"
+	must(t, errors.Join(os.WriteFile("first", []byte(held), 0o600), os.WriteFile("second", []byte(held), 0o600)))
+	var s Set
+	must(t, s.Claim(Output{Flag: "--markdown", Path: "second", Writes: Result}))
+	must(t, s.Claim(Output{Flag: "--csv", Path: "a/file", Writes: Result}))
+	file, err := s.Open(resultAt("first"))
+	must(t, err)
+	err = file.Fill(func(w io.Writer) error {
+		_, _ = io.WriteString(w, "## fai")
+		return io.ErrShortWrite
+	})
+	if !errors.Is(err, io.ErrShortWrite) {
+		t.Errorf("got %v", err)
+	}
+	wantText(t, "first", "")
+	wantText(t, "second", "")
+	wantText(t, "a/file", older)
+}
+
+func TestAnOutputHasNoFileUntilItIsWritten(t *testing.T) {
+	t.Chdir(t.TempDir())
+	file, err := new(Set).Open(resultAt("new"))
+	must(t, err)
+	if entries, _ := os.ReadDir("."); len(entries) > 0 {
+		t.Errorf("a kill would leave %v", entries)
+	}
+	must(t, file.Commit())
+	if entries, _ := os.ReadDir("."); len(entries) != 1 || entries[0].Name() != "new" {
+		t.Errorf("an empty output leaves %v", entries)
 	}
 }
