@@ -38,7 +38,7 @@ func (d *Duration) scan(text string) error {
 type Timestamp struct{ time.Time }
 
 func (t *Timestamp) scan(text string) error {
-	parsed, err := time.Parse(time.RFC3339, text)
+	parsed, err := time.Parse(time.RFC3339, strings.Replace(text, " ", "T", 1)) // RFC 3339 allows the space.
 	if err != nil {
 		return fmt.Errorf("%q is not a time: write it as 2026-01-05T08:00:00Z", text)
 	}

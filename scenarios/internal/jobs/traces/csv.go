@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/workloads/inputs/sheet"
 )
 
-func readCSV(b *builder, in io.Reader, firstLine string, given *Mapping) error {
+func readCSV(b *builder, in io.Reader, firstLine string, given *Mapping, order dateOrder) error {
 	if given == nil && alibabaTask.MatchString(firstLine) {
 		given = &alibabaTasks
 	}
@@ -24,6 +24,7 @@ func readCSV(b *builder, in io.Reader, firstLine string, given *Mapping) error {
 	if err != nil {
 		return err
 	}
+	r.calendar.order = cmp.Or(r.calendar.order, order)
 	b.table.Format = r.mapping.format
 	b.assume(r.mapping.assumption)
 	switch r.mapping.format {

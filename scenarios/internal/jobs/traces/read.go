@@ -63,9 +63,36 @@ func ReadFile(file string, o Options) (*jobs.Table, error) {
 
 // Read reads a trace that has at least one job. Errors begin with name.
 func Read(name string, r io.Reader, o Options) (*jobs.Table, error) {
+	table, err := readTable(name, r, o, "")
+	if file, ok := r.(io.ReadSeeker); ok && errors.Is(err, errTwoReadings) {
+		return readInOnlyOrder(name, file, o, err)
+	}
+	return table, err
+}
+
+// readInOnlyOrder reads a file again in which a date has two readings. It returns unclear unless a later date rules out one of them.
+func readInOnlyOrder(name string, file io.ReadSeeker, o Options, unclear error) (only *jobs.Table, onlyErr error) {
+	possible := 0
+	for _, order := range []dateOrder{dayFirst, monthFirst} {
+		if _, err := file.Seek(0, io.SeekStart); err != nil {
+			return nil, unclear // It is a pipe.
+		}
+		if table, err := readTable(name, file, o, order); !errors.Is(err, errOtherOrder) {
+			only, onlyErr = table, err
+			possible++
+		}
+	}
+	if possible != 1 {
+		return nil, unclear
+	}
+	return only, onlyErr
+}
+
+// readTable is Read with an order for the dates, if the options have none. It may be empty.
+func readTable(name string, r io.Reader, o Options, order dateOrder) (*jobs.Table, error) {
 	base := strings.TrimSuffix(filepath.Base(name), ".gz")
 	b := newBuilder(strings.TrimSuffix(base, filepath.Ext(base)), o.Nodes)
-	err := read(b, r, o)
+	err := read(b, r, o, order)
 	if err == nil {
 		err = b.finish()
 	}
@@ -75,7 +102,7 @@ func Read(name string, r io.Reader, o Options) (*jobs.Table, error) {
 	return b.table, nil
 }
 
-func read(b *builder, r io.Reader, o Options) error {
+func read(b *builder, r io.Reader, o Options, order dateOrder) error {
 	if err := checkSize(r); err != nil {
 		return err
 	}
@@ -87,7 +114,7 @@ func read(b *builder, r io.Reader, o Options) error {
 		return readSWF(b, text)
 	}
 	firstLine, _, _ := strings.Cut(head, "\n")
-	return readCSV(b, text, firstLine, o.Columns)
+	return readCSV(b, text, firstLine, o.Columns, order)
 }
 
 // openText returns the text of a trace, which fails at the limits of size, and its beginning.

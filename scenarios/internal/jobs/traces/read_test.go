@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -74,6 +75,20 @@ var samples = []struct{ text, mapping, want string }{
 	{"a,01/03/2024,90000,0.5\nb,02/03/2024,60000,2", "header: [name, At, took, gpus]\nsubmit: At\nduration: {column: took, unit: ms}\ndates: day-first", plainJobs},
 }
 
+func TestDatesWithOneReadingAreAccepted(t *testing.T) {
+	for dates, days := range map[string]int{
+		"05/05/2024 06/06/2024": 32, "05/05/2024 05/13/2024": 8, "05/05/2024 13/05/2024": 8,
+		"01/02/2024 13/02/2024": 12, "01/02/2024 01/13/2024": 11,
+	} {
+		table, err := readText("submit,duration,gpus\n"+strings.ReplaceAll(dates, " ", ",5,1\n")+",5,1", "")
+		if err != nil {
+			t.Errorf("%s: %v", dates, err)
+		} else if got := table.Jobs[1].Submit - table.Jobs[0].Submit; got != time.Duration(days)*24*time.Hour {
+			t.Errorf("%s are %v apart, want %d days", dates, got, days)
+		}
+	}
+}
+
 func TestFormatsAreRecognised(t *testing.T) {
 	for _, test := range samples {
 		for _, text := range []string{test.text, gzipped(test.text)} {
@@ -97,6 +112,9 @@ func TestErrorsNameTheCause(t *testing.T) {
 		{header + "0,-5,1", "", "duration: want a number that is not negative"},
 		{header + "0,\"1,200\",1", "", "may be a fraction or 1200"},
 		{header + "01/02/2024,5,1", "", "may begin with the day or the month"},
+		{header + "05/05/2024,5,1\n05/06/2024,5,1", "", "line 3: submit: \"05/06/2024\" may begin with the day or the month"},
+		{header + "01/02/2024,5,1\n13/02/2024,5,1\n02/13/2024,5,1", "", "may begin with the day or the month"},
+		{header + "13/02/2024,5,1\n02/13/2024,5,1", "", "another order than expected: want all dates day-first"},
 		{header + "45352.25,5,1", "", "a spreadsheet's date"},
 		{header + "1700000000000,5,1", "", "if it has another unit"},
 		{header + "2024-01-01,5,1\n7,5,1", "", "line 3: submit: \"7\" is not written like"},

@@ -2,6 +2,7 @@ package traces
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"strconv"
@@ -131,20 +132,34 @@ func (c *calendar) parse(text string) (time.Duration, error) {
 	return time.Duration(at.UnixNano()), nil
 }
 
+var (
+	errTwoReadings = errors.New("may begin with the day or the month")
+	errOtherOrder  = errors.New("has its day and month in another order than expected")
+)
+
 func (c *calendar) search(text string) (at time.Time, err error) {
 	var found dateLayout
+	hasOtherOrder := false
 	for _, l := range dateLayouts() {
 		t, err := time.Parse(l.text, text)
-		if err != nil || l.order != "" && c.order != "" && l.order != c.order {
+		switch {
+		case err != nil:
 			continue
-		}
-		if found.text != "" && found.order != l.order {
-			return at, fmt.Errorf("%q may begin with the day or the month: write the year first, or give --columns a file with `dates: %s` or `dates: %s`",
-				text, dayFirst, monthFirst)
+		case l.order != "" && c.order != "" && l.order != c.order:
+			hasOtherOrder = true
+			continue
+		case found.text != "" && found.order != l.order && t.Equal(at): // 05/05/2024 says nothing about the order.
+			return at, nil
+		case found.text != "" && found.order != l.order:
+			return at, fmt.Errorf("%q %w: write the year first, or give --columns a file with `dates: %s` or `dates: %s`",
+				text, errTwoReadings, dayFirst, monthFirst)
 		}
 		if found, at = l, t; l.order == "" {
 			break
 		}
+	}
+	if found.text == "" && hasOtherOrder {
+		return at, fmt.Errorf("%q %w: want all dates %s", text, errOtherOrder, c.order)
 	}
 	if found.text == "" {
 		return at, fmt.Errorf("want seconds, or a date such as 2024-03-31 14:05:00, got %q", text)
