@@ -190,7 +190,7 @@ func TestTrafficThatMakesNoSenseIsRefused(t *testing.T) {
 		{application: "cpuTime: fast", want: "spec.cluster.applications[0].cpuTime"},
 		{application: "calls: [{url: db}]", want: "applications[0].calls[0].url"},
 		{application: "files: {/a: [seek]}", want: `"seek" is not one of`},
-		{application: `calls: [{url: "http://db/?v=2"}]`, want: "a query or a user in a URL is not simulated"},
+		{application: `calls: [{url: "http://db/?v=2"}]`, want: `"http://db/": a query or a user in a URL is not simulated`},
 		{application: "errorRate: 5", want: "errorRate"},
 		{requests: "rate: 5, users: 3", want: "has 2 of every, rate, trace and users"},
 		{requests: "rate: 0", want: "want more than 0"},

@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -135,10 +136,10 @@ func Target(c format.Call, report reporter) requests.Target {
 func parseURL(text string) (requests.Target, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" || u.Hostname() == "" {
-		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", text)
+		return requests.Target{}, fmt.Errorf("%q: want a URL such as http://web.shop:80/", freetext.PublicAddress(text))
 	}
 	if u.RawQuery != "" || u.User != nil {
-		return requests.Target{}, fmt.Errorf("%q: a query or a user in a URL is not simulated", text)
+		return requests.Target{}, fmt.Errorf("%q: a query or a user in a URL is not simulated", freetext.PublicAddress(text))
 	}
 	port, err := strconv.ParseUint(cmp.Or(u.Port(), "80"), 10, 16)
 	if err != nil || port == 0 {

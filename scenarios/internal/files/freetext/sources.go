@@ -111,5 +111,5 @@ func (s *Secrets) RedactMessage(message string, own ...Quotation) string {
 			message = regexp.MustCompile(string(q)).ReplaceAllString(message, "${1}"+Mask+"${2}")
 		}
 	}
-	return s.Redact(message)
+	return s.Redact(queryInText.ReplaceAllStringFunc(message, withoutQuery))
 }

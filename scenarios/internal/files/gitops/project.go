@@ -45,7 +45,7 @@ func (f *follower) checkProject(u *Unit) error {
 	}
 	for i, s := range spec.sources() {
 		if !project.permitsRepository(s.RepoURL) {
-			return u.atSource(i, u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", canonical(s.RepoURL), ref))
+			return u.atSource(i, u.Problem("spec.source.repoURL", "%s is not among the sourceRepos of %s", publicName(s.RepoURL), ref))
 		}
 	}
 	c := contentCheck{known: f.known, units: f.units, exists: f.Exists}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // SkippedChart is what a unit says about a chart that is not rendered.
@@ -33,7 +35,7 @@ func (f *follower) addSkippedRelease(u *Unit, spec *releaseSpec, c Chart) {
 	}
 	if ref := spec.ChartRef; ref != nil && ref.Kind == "OCIRepository" {
 		_, s := f.describe(u, *ref, "")
-		skipped.Name = path.Base(s.url)
+		skipped.Name = path.Base(freetext.PublicAddress(s.url))
 		skipped.Version = s.revision
 	}
 	u.SkippedCharts = append(u.SkippedCharts, skipped)

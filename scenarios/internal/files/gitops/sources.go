@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -30,6 +31,9 @@ func canonical(url string) string {
 	host = strings.TrimSuffix(host[strings.LastIndex(host, "@")+1:], ":22")
 	return strings.TrimSuffix(strings.ToLower(strings.TrimRight(strings.Replace(host, ":", "/", 1)+"/"+path, "/")), ".git")
 }
+
+// publicName is canonical for outputs.
+func publicName(url string) string { return canonical(freetext.PublicAddress(url)) }
 
 // source is a repository, or a chart in a repository of charts. Only Flux's have a name.
 type source struct {
@@ -49,7 +53,7 @@ type source struct {
 }
 
 func (s source) address() string {
-	return path.Join(cmp.Or(canonical(s.url), s.name), strings.ToLower(s.chart))
+	return path.Join(cmp.Or(publicName(s.url), s.name), strings.ToLower(s.chart))
 }
 
 // open returns the files of a source, or errSkipped. A flag for a chart takes precedence over one for its repository.

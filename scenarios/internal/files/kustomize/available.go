@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/stream"
 )
 
@@ -208,7 +209,7 @@ func (p *pruner) pruneEntry(d *draft, list string, e *entry) {
 
 func (p *pruner) leaveOut(d *draft, e *entry, what string) {
 	e.omitted, d.incomplete = true, true
-	what = withoutCredentials(what)
+	what = freetext.PublicAddress(what)
 	if !slices.Contains(p.leftOut, what) {
 		p.leftOut = append(p.leftOut, what)
 	}

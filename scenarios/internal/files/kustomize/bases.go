@@ -21,7 +21,6 @@ var (
 		regexp.MustCompile(`^(.+?\.git)(.*)$`),
 		regexp.MustCompile(`^([^/]+/[^/]+)(.*)$`),
 	}
-	userInURL = regexp.MustCompile(`(?i)(https?://)[^/]*@`)
 )
 
 // parseBase follows NewRepoSpecFromURL in the library's package internal/git. The library first asks an HTTP server for a single file,
@@ -48,6 +47,3 @@ func parseBase(entry string) (Base, bool) {
 	}
 	return Base{}, false
 }
-
-// withoutCredentials returns an entry as outputs may show it.
-func withoutCredentials(entry string) string { return userInURL.ReplaceAllString(entry, "$1") }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 )
 
 // Remote provides what the library would get with git and helm.
@@ -125,7 +126,7 @@ func (o *overlay) localize(folder, entry string) (string, error) {
 	if !isRemote(entry) || !isBase {
 		return entry, nil
 	}
-	shown := withoutCredentials(entry)
+	shown := freetext.PublicAddress(entry)
 	name := fmt.Sprintf("remote-%.6x", sha256.Sum256([]byte(shown)))
 	if strings.Contains(folder, name) {
 		return "", &format.Error{File: outside(folder), Field: shown, What: "this remote base includes itself"}
