@@ -46,8 +46,8 @@ func addQuotesOf(warning *corev1.Event, c *cluster.Cluster) {
 func (p *plan) redactor(c *cluster.Cluster) (redact func(string) string, needed bool) {
 	quotes := freetext.QuotesOf(c.Simulation())
 	known := p.knownSecrets(c)
-	redact = func(text string) string { return known.Redact(quotes.Hide(text)) }
-	return redact, !quotes.Empty() || !known.Empty()
+	redact = func(text string) string { return known.Secrets.Redact(quotes.Hide(known.HideCommands(text))) }
+	return redact, !quotes.Empty() || !known.Empty() || known.HasCommands()
 }
 
 // knownSecrets returns the values of the Secrets in the scenario, in its files, and in the store up to now.

@@ -121,3 +121,15 @@ func TestFreeTextOfObjectsIsInNoReport(t *testing.T) {
 		}
 	}
 }
+
+func TestValuesOfCommandsAreInNoReport(t *testing.T) {
+	report := string(run(t, `
+  steps:
+  - kubectl: [create deployment web --image=a, create configmap a --from-literal=url=VALUE-1]
+  - kubectl: set env deploy/web TOKEN=VALUE-2
+  - kubectl: set env deploy/missing TOKEN=VALUE-3
+`, scenarios.Options{}).JSON())
+	if strings.Contains(report, "VALUE-") || !strings.Contains(report, "set env deploy/missing TOKEN=(redacted)") {
+		t.Errorf("the report is %s", report)
+	}
+}

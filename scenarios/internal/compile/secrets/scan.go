@@ -15,12 +15,29 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// Set contains the values of Secrets. The zero value is empty.
-type Set struct{ freetext.Secrets }
+// Set contains the values of Secrets, and the commands of steps that have free text. The zero value is empty.
+type Set struct {
+	freetext.Secrets
+	commands freetext.Quotes
+}
+
+// HasCommands reports whether a command has free text. Empty is only about Secrets.
+func (s *Set) HasCommands() bool { return !s.commands.Empty() }
+
+// HideCommands masks the free text of the commands in a text.
+func (s *Set) HideCommands(text string) string { return s.commands.Hide(text) }
+
+// Redact is HideCommands, and also replaces the values of Secrets.
+func (s *Set) Redact(text string) string { return s.Secrets.Redact(s.HideCommands(text)) }
 
 // Scan adds the values of the Secrets in a scenario or a manifest, in YAML or JSON. That includes manifests and kubectl commands
 // in the text's strings. It finds values that never reach the store, because their step is refused or does not run.
 func (s *Set) Scan(text string) {
+	s.scanSteps(text)
+	s.scanSecrets(text)
+}
+
+func (s *Set) scanSecrets(text string) {
 	if !strings.Contains(text, "ecret") {
 		return
 	}
@@ -33,6 +50,7 @@ func (s *Set) Scan(text string) {
 
 // ScanNode is Scan for the text of a node, without encoding and parsing it.
 func (s *Set) ScanNode(n *yaml.Node) {
+	s.walkSteps(n)
 	if mentionsSecret(n) {
 		s.walk(n, math.MaxInt)
 	}
@@ -68,7 +86,7 @@ func (s *Set) scan(text string) {
 func (s *Set) walk(n *yaml.Node, textBytes int) {
 	if n.Kind == yaml.ScalarNode && len(n.Value) < textBytes {
 		s.scanCommand(n.Value)
-		s.Scan(n.Value)
+		s.scanSecrets(n.Value)
 	}
 	if field(n, "kind").Value == "Secret" {
 		s.addData(n)
