@@ -188,14 +188,14 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)
 	}
-	if alreadyDone(r.cluster, p.verb, names) { // Not an error: the step that this one undoes may have been removed.
-		s.changedNothing = true
-		return fmt.Sprintf("%s %s: %s", p.verb, strings.Join(names, ", "), fault.ChangedNothing), nil
-	}
+	s.changedNothing = alreadyDone(r.cluster, p.verb, names) // Not an error: the step that this one undoes may have been removed.
 	for _, name := range names {
 		if err := r.actOnNode(t, p.verb, name); err != nil {
 			return "", err
 		}
+	}
+	if s.changedNothing {
+		return fmt.Sprintf("%s %s: %s", p.verb, strings.Join(names, ", "), fault.ChangedNothing), nil
 	}
 	return p.verb + " " + strings.Join(names, ", "), nil
 }
@@ -207,13 +207,14 @@ func alreadyDone(in *cluster.Cluster, action string, names []string) bool {
 		if m == nil {
 			return true // simulated by KWOK
 		}
+		wouldReturn := fault.SwitchOf(in, name).HasFaultWithEnd()
 		switch action {
 		case "crash":
-			return m.Up()
+			return m.Up() || wouldReturn
 		case "boot":
 			return !m.Up()
 		case "pause":
-			return m.Up() && !m.Paused()
+			return m.Up() && !m.Paused() || wouldReturn
 		case "resume":
 			return m.Paused()
 		}
@@ -222,7 +223,7 @@ func alreadyDone(in *cluster.Cluster, action string, names []string) bool {
 }
 
 func (r *run) actOnNode(t *sim.Task, action, name string) error {
-	m, _ := fault.Machine(r.cluster, name)
+	m := fault.SwitchOf(r.cluster, name)
 	switch action {
 	case "delete":
 		r.cluster.DeleteNode(name)

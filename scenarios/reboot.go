@@ -22,11 +22,11 @@ func (r *run) reboot(t *sim.Task, s *step, names []string) error {
 	began := r.simulation.Now()
 	returns := make([]*expressions.Program, 0, len(names))
 	for _, name := range names {
-		m, hardware := fault.Machine(r.cluster, name)
+		_, hardware := fault.Machine(r.cluster, name)
 		if program := returned(r.cluster, name, hardware != nil); program != nil {
 			returns = append(returns, program)
 		}
-		fault.Reboot(r.simulation, m, hardware, fault.RebootTakes)
+		fault.SwitchOf(r.cluster, name).Reboot()
 	}
 	t.Sleep(min(fault.RebootTakes, limit))
 	for _, program := range returns {

@@ -77,9 +77,14 @@ func (c *ControlPlaneChaos) inject(i *injection) error {
 		switch c.Action {
 		case "stale-cache":
 			i.done.harm.Processes = append(i.done.harm.Processes, p)
-			i.hit("watch cache of "+p.Name()+" stopped following the store", onRise(i.Cluster.Store().Revision, "nothing was written meanwhile"), i.Cluster.HoldWatchCache(p))
+			written := onRise(i.Cluster.Store().Revision, "nothing was written meanwhile")
+			lift := i.keep(ofProcess(p, staleCache), &hold{}, i.setStale(p))
+			i.hit("watch cache of "+p.Name()+" stopped following the store", written, lift)
 		case "rolling-restart":
-			i.process(p, "restart")
+			wasUp := p.IsUp()
+			if i.process(p, "restart"); !wasUp {
+				continue // It starts when the other faults on it have ended.
+			}
 			if err := i.awaitStart(p, c.Component); err != nil {
 				return err
 			}
@@ -88,6 +93,18 @@ func (c *ControlPlaneChaos) inject(i *injection) error {
 		}
 	}
 	return nil
+}
+
+// setStale holds the watch caches of each incarnation of an API server.
+func (i *injection) setStale(p *host.Process) setter {
+	release := func() {}
+	return whether(func(stale bool) {
+		if !stale {
+			release()
+		} else if p.IsUp() && !i.Cluster.HoldsWatchCache(p) {
+			release = i.Cluster.HoldWatchCache(p)
+		}
+	})
 }
 
 // startPatience is how long a rolling restart waits for a process.
@@ -104,7 +121,7 @@ func (i *injection) awaitStart(p *host.Process, component string) error {
 	return fmt.Errorf("%s does not become ready after its restart", p.Name())
 }
 
-// processes applies an action to the running processes on selected hosts.
+// processes applies an action to the processes on selected hosts.
 func (i *injection) processes(what string, all []*host.Process, s *Selector, c choice, action string) error {
 	chosen, err := i.running(what, all, s, c)
 	for _, p := range chosen {
@@ -113,17 +130,22 @@ func (i *injection) processes(what string, all []*host.Process, s *Selector, c c
 	return err
 }
 
-// running returns the running processes that a selector of hosts and a mode pick.
+// running returns the processes that a selector of hosts and a mode pick, among those that run or that a fault keeps down.
 func (i *injection) running(what string, all []*host.Process, s *Selector, c choice) ([]*host.Process, error) {
 	byHost := map[string]*host.Process{}
-	var hosts []string
+	var up, down []string
 	for _, p := range all {
-		if name := p.Machine().Name(); p.IsUp() && (s.empty() || s.matchesNode(i.World, name)) {
-			byHost[name] = p
-			hosts = append(hosts, name)
+		name := p.Machine().Name()
+		byHost[name] = p
+		switch {
+		case !s.empty() && !s.matchesNode(i.World, name):
+		case p.IsUp():
+			up = append(up, name)
+		case i.isKeptDown(p):
+			down = append(down, name)
 		}
 	}
-	chosen, err := i.choose(c, fmt.Sprintf("running %s", what), s, hosts)
+	chosen, err := i.chooseHosts(c, "running "+what, s, up, down)
 	var processes []*host.Process
 	for _, name := range chosen {
 		processes = append(processes, byHost[name])

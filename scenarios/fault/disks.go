@@ -29,42 +29,65 @@ func (e *EtcdChaos) slow(i *injection, p *host.Process) {
 	if extra == 0 {
 		extra = defaultSlowFsync
 	}
-	d.SlowSync(sim.Fixed(extra))
-	i.hit("fsync of "+p.Machine().Name()+" slowed down", onSync(d), func() { d.SlowSync(nil) })
+	i.hit("fsync of "+p.Machine().Name()+" slowed down", onSync(d), i.slowSyncs(p.Machine(), sim.Fixed(extra)))
 }
+
+// slowSyncs adds to the delays of other faults.
+func (i *injection) slowSyncs(m *host.Machine, extra sim.Distribution) (lift func()) {
+	return i.keep(ofMachine(m, slowSyncs), &hold{delay: extra}, func(all []*hold) {
+		var total sim.Distribution
+		for _, h := range all {
+			if total == nil {
+				total = h.delay
+			} else {
+				total = sum{total, h.delay}
+			}
+		}
+		m.Disk().SlowSync(total)
+	})
+}
+
+// sum is the distribution of two independent delays in a row.
+type sum struct{ a, b sim.Distribution }
+
+func (s sum) Sample(u uint64) time.Duration { return s.a.Sample(sim.Mix(u, 1)) + s.b.Sample(u) }
+func (s sum) String() string                { return s.a.String() + " + " + s.b.String() }
 
 func (e *EtcdChaos) stall(i *injection, p *host.Process) {
 	d := p.Machine().Disk()
 	d.Stall(time.Duration(e.Duration))
-	i.hit("disk of "+p.Machine().Name()+" stalled", onSync(d), d.Unstall)
+	set := whether(func(stalled bool) {
+		if !stalled {
+			d.Unstall()
+		}
+	})
+	i.hit("disk of "+p.Machine().Name()+" stalled", onSync(d), i.keep(ofMachine(p.Machine(), stalledDisk), &hold{}, set))
 }
 
 func (e *EtcdChaos) full(i *injection, p *host.Process) {
-	d := p.Machine().Disk()
-	d.SetFull(true)
-	i.hit("disk of "+p.Machine().Name()+" full", atOnce, func() { d.SetFull(false) })
+	i.hit("disk of "+p.Machine().Name()+" full", atOnce, i.fill(p.Machine()))
+}
+
+// fill leaves no space for what a member of the store writes.
+func (i *injection) fill(m *host.Machine) (lift func()) {
+	return i.keep(ofMachine(m, fullDisk), &hold{}, whether(m.Disk().SetFull))
 }
 
 // lie makes the disk acknowledge syncs without writing anything. Data is lost only if the machine then loses power.
 func (e *EtcdChaos) lie(i *injection, p *host.Process) {
-	d := p.Machine().Disk()
-	d.LoseSync(true)
-	i.hit("disk of "+p.Machine().Name()+" syncs nothing", onSync(d), func() { d.LoseSync(false) })
+	m := p.Machine()
+	i.hit("disk of "+m.Name()+" syncs nothing", onSync(m.Disk()), i.keep(ofMachine(m, lostSyncs), &hold{}, whether(m.Disk().LoseSync)))
 }
 
 // tear makes the machine lose power in the middle of a write.
 func (e *EtcdChaos) tear(i *injection, p *host.Process) {
 	m := p.Machine()
 	m.Disk().TearNext()
-	m.Crash()
-	boot := func() {
-		if !m.Up() {
-			m.Boot()
-		}
-	}
+	var boot func()
 	if e.Duration == 0 {
-		i.Simulation.World().For(downWait).After(RebootTakes, boot)
-		boot = nil
+		SwitchOf(i.Cluster, m.Name()).cutFor(RebootTakes)
+	} else {
+		boot = i.cut(m.Name())
 	}
 	i.hit("power of "+m.Name()+" lost in the middle of a write", atOnce, boot)
 }
@@ -79,28 +102,27 @@ func (e *EtcdChaos) rot(i *injection, p *host.Process) {
 		}
 	}
 	name, offset := m.Disk().RotSomewhere(prefix)
-	p.Restart(restartDelay)
+	i.restart(p)
 	i.hit(fmt.Sprintf("corrupted %s on %s at offset %d, member restarted", name, m.Name(), offset), atOnce, nil)
 }
 
 // lose deletes everything on a disk.
 func (e *EtcdChaos) lose(i *injection, p *host.Process) {
 	m := p.Machine()
-	m.Crash()
+	SwitchOf(i.Cluster, m.Name()).cutFor(RebootTakes)
 	d := m.Disk()
 	for _, name := range d.List("") {
 		if err := d.Remove(name); err != nil {
 			panic(fmt.Sprintf("fault: losing %s: %v", name, err))
 		}
 	}
-	i.Simulation.World().For(downWait).After(RebootTakes, m.Boot)
 	i.hit("disk of "+m.Name()+" lost", atOnce, nil)
 }
 
 func (e *EtcdChaos) skew(i *injection, p *host.Process) {
-	c := p.Machine().Clock()
-	c.SetDrift(int64(e.DriftPPM))
-	i.hit(fmt.Sprintf("clock of %s runs %d ppm fast", p.Machine().Name(), e.DriftPPM), atOnce, func() { c.SetDrift(0) })
+	m := p.Machine()
+	lift := i.keep(ofMachine(m, driftingClock), &hold{degree: int64(e.DriftPPM)}, strongest(m.Clock().SetDrift))
+	i.hit(fmt.Sprintf("clock of %s runs %d ppm fast", m.Name(), e.DriftPPM), atOnce, lift)
 }
 
 // compactPatience is how long a compaction is retried.

@@ -26,6 +26,9 @@
 //
 // A fault with a duration is lifted when the duration is over. Others last until the end of the run.
 //
+// Faults add up: a target is broken until the last fault on it has ended. The network, the runtimes and the clouds keep lists of their
+// faults. Whatever has a single state, such as the power of a machine, is changed only through the holds of holds.go.
+//
 // # Machines and single pods
 //
 // A fault is never larger or smaller than what its selector says. NetworkChaos with a selector that is only about nodes acts on

@@ -104,6 +104,7 @@ func (e *EtcdChaos) act(i *injection, p *host.Process, index int) error {
 		if err := i.Cluster.ReplaceMember(i.task, index); err != nil {
 			return err
 		}
+		i.breakages().renew(ofProcess(p, off))
 		i.hit("member on "+p.Machine().Name()+" replaced", atOnce, nil)
 		return nil
 	}

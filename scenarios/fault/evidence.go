@@ -43,9 +43,9 @@ func onSync(d *disk.Disk) evidence {
 	return onRise(func() int64 { return d.Stats().Syncs }, "nothing was written to such a disk meanwhile")
 }
 
-// onPower is the evidence of taking the power from a machine, or its time.
+// onPower is the evidence of taking the power from a machine, or its time. To keep down what another fault has taken down is an effect.
 func (i *injection) onPower(name string) evidence {
-	if up := i.Cluster.Node(name); up != nil && !up.Up() {
+	if up := i.Cluster.Node(name); up != nil && !up.Up() && !SwitchOf(i.Cluster, name).isHeld() {
 		return idle("the machines were down already")
 	}
 	return atOnce
@@ -66,6 +66,9 @@ func (i *Injected) ChangedNothing() bool { return len(i.Idle()) > 0 }
 func (i *Injected) Idle() (reasons []string) {
 	if i.lifted {
 		return i.idle
+	}
+	if i.shadowedBy != nil && !i.shadowedBy.ChangedNothing() {
+		return nil
 	}
 	for _, e := range i.evidence {
 		why := e()

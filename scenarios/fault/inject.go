@@ -34,7 +34,8 @@ type World struct {
 type Observer interface {
 	// Acts is called just before a fault acts. The function that it returns is called if the fault could be injected.
 	Acts() (acted func(*Injected))
-	// Lifts is called just before a fault that lasts is lifted.
+	// Lifts is called just before a fault that lasts is lifted. If other faults keep all its targets broken, it is called just before
+	// the first of these is repaired.
 	Lifts(*Injected)
 }
 
@@ -96,7 +97,10 @@ type Injected struct {
 	observer Observer
 
 	lifts    []func()
+	holds    []*hold
 	evidence []evidence
+	// shadowedBy, if set, is an equal fault that was in place before.
+	shadowedBy *Injected
 	// idle is what Idle returned when the fault was lifted.
 	idle   []string
 	lifted bool
@@ -116,7 +120,7 @@ func (i *Injected) Directions() (all []string) {
 // Lasts reports whether the fault goes on until it is lifted, and has not been.
 func (i *Injected) Lasts() bool { return len(i.lifts) > 0 }
 
-// Lift ends the fault and undoes its effects where that is possible. Further calls do nothing.
+// Lift ends the fault and undoes the effects that no other fault keeps up. Further calls do nothing.
 func (i *Injected) Lift() {
 	if !i.lifted {
 		i.idle, i.lifted = i.Idle(), true
@@ -125,7 +129,7 @@ func (i *Injected) Lift() {
 		i.harm.Lifted = i.now()
 	}
 	if i.Lasts() && i.observer != nil {
-		i.observer.Lifts(i)
+		i.tellRepair()
 	}
 	for _, lift := range i.lifts {
 		lift()
@@ -152,6 +156,7 @@ func (f *Fault) Inject(t *sim.Task, w *World, id, namespace string) (*Injected, 
 		i.done.Lift()
 		return nil, fmt.Errorf("%s: %w", f.name(), err)
 	}
+	i.joinEquals()
 	if !i.actsLater {
 		acted(&i.done)
 	}
@@ -169,6 +174,8 @@ type injection struct {
 	done      Injected
 	// actsLater is true if the fault tells the Observer itself when it acts.
 	actsLater bool
+	// endsItself is true if the fault has an end although its Duration is 0.
+	endsItself bool
 }
 
 // hit records a part of the fault: what was affected, how to tell whether that has changed anything, and how to undo it, if that is possible.
@@ -293,11 +300,6 @@ func Machine(c *cluster.Cluster, name string) (Power, *host.Machine) {
 	return nil, nil
 }
 
-func (i *injection) power(name string) Power {
-	power, _ := Machine(i.Cluster, name)
-	return power
-}
-
 func (i *injection) machine(name string) *host.Machine {
 	_, machine := Machine(i.Cluster, name)
 	return machine
@@ -317,30 +319,4 @@ func (i *injection) kubelet(name string) (*kubelet.Node, error) {
 		return k, nil
 	}
 	return nil, fmt.Errorf("node %s has no kubelet", name)
-}
-
-// revive starts a process that was killed, unless it runs again or its machine is down.
-func revive(p *host.Process) {
-	if !p.IsUp() && p.Machine().Up() {
-		p.Start()
-	}
-}
-
-// process stops, pauses or restarts a process.
-func (i *injection) process(p *host.Process, action string) {
-	name := p.Machine().Name() + "/" + p.Program()
-	i.done.harm.Processes = append(i.done.harm.Processes, p)
-	switch action {
-	case "kill", "leader-kill", "kubelet-stop":
-		p.Kill()
-		i.hit(name+" killed", atOnce, func() { revive(p) })
-	case "pause":
-		p.Pause()
-		i.hit(name+" paused", atOnce, p.Resume)
-	case "restart":
-		p.Restart(restartDelay)
-		i.hit(name+" restarted", atOnce, nil)
-	default:
-		panic("fault: no way to do this to a process: " + action)
-	}
 }

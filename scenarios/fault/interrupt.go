@@ -18,6 +18,7 @@ func (c *ControlPlaneChaos) interrupt(i *injection, all []*host.Process) error {
 	i.actsLater = true
 	left := c.AfterWrites
 	var ended *host.Process
+	var start func()
 	var removes []func()
 	for _, p := range processes {
 		removes = append(removes, client.OnWrite(p, func(r *api.Request) {
@@ -29,9 +30,11 @@ func (c *ControlPlaneChaos) interrupt(i *injection, all []*host.Process) error {
 			}
 			i.acts()(&i.done)
 			if ended = p; c.Action == "restart" {
-				p.Restart(restartDelay)
+				i.restart(p)
 			} else {
-				p.Kill()
+				h := &hold{}
+				start = func() { i.breakages().end(h) } // Killing the process may not return.
+				i.keep(ofProcess(p, off), h, setKilled(p))
 			}
 		}))
 	}
@@ -45,8 +48,8 @@ func (c *ControlPlaneChaos) interrupt(i *injection, all []*host.Process) error {
 		for _, remove := range removes {
 			remove()
 		}
-		if ended != nil {
-			revive(ended)
+		if start != nil {
+			start()
 		}
 	})
 	return nil

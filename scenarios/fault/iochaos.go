@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
-	"github.com/fauxkube/fauxkube/sim/disk"
+	"github.com/fauxkube/fauxkube/sim/host"
 )
 
 const ioChaosExample = `
@@ -123,7 +123,7 @@ func (c *IOChaos) inject(i *injection) error {
 			continue
 		}
 		i.markMachines([]string{pod.Spec.NodeName})
-		c.act(i, api.KeyOf(pod), i.machine(pod.Spec.NodeName).Disk())
+		c.act(i, api.KeyOf(pod), i.machine(pod.Spec.NodeName))
 	}
 	return nil
 }
@@ -141,24 +141,25 @@ func (c *IOChaos) check(i *injection, pod *corev1.Pod) error {
 	return nil
 }
 
-func (c *IOChaos) act(i *injection, pod string, d *disk.Disk) {
+func (c *IOChaos) act(i *injection, pod string, m *host.Machine) {
+	d := m.Disk()
 	ppm := uint32(c.Percent) * 10_000
 	if ppm == 0 {
 		ppm = 1_000_000
 	}
+	some := func(p property, set func(ppm uint32)) (lift func()) {
+		return i.keep(ofMachine(m, p), &hold{degree: int64(ppm)}, strongest(func(most int64) { set(uint32(most)) }))
+	}
 	switch {
 	case c.Action == "latency":
-		d.SlowSync(sim.WithTail(sim.Fixed(0), ppm, sim.Fixed(time.Duration(c.Delay))))
-		i.hit("fsync of pod "+pod+" slowed down", onSync(d), func() { d.SlowSync(nil) })
+		extra := sim.WithTail(sim.Fixed(0), ppm, sim.Fixed(time.Duration(c.Delay)))
+		i.hit("fsync of pod "+pod+" slowed down", onSync(d), i.slowSyncs(m, extra))
 	case c.Action == "mistake":
-		d.DamageWrites(ppm)
-		i.hit("pod "+pod+" writes wrong data", onSync(d), func() { d.DamageWrites(0) })
+		i.hit("pod "+pod+" writes wrong data", onSync(d), some(damagedWrites, d.DamageWrites))
 	case c.Errno == errnoNoSpace:
-		d.SetFull(true)
-		i.hit("volume of pod "+pod+" full", atOnce, func() { d.SetFull(false) })
+		i.hit("volume of pod "+pod+" full", atOnce, i.fill(m))
 	case c.Action == "fault":
-		d.FailSomeSyncs(ppm)
-		i.hit("fsync of pod "+pod+" fails", onSync(d), func() { d.FailSomeSyncs(0) })
+		i.hit("fsync of pod "+pod+" fails", onSync(d), some(failedSyncs, d.FailSomeSyncs))
 	default:
 		panic("fault: IOChaos does not implement the action " + c.Action)
 	}

@@ -95,9 +95,8 @@ func (n *NodeChaos) act(i *injection, name string) error {
 		n.crash(i, name)
 		return nil
 	case "pause":
-		e := i.onPower(name)
-		i.power(name).Pause()
-		i.hit("node "+name+" paused", e, i.power(name).Resume)
+		s, e := SwitchOf(i.Cluster, name), i.onPower(name)
+		i.hit("node "+name+" paused", e, i.keep(s.frozen, &hold{}, s.setFrozen))
 		return nil
 	}
 	if n.Action == "shutdown" {
@@ -114,12 +113,11 @@ func (n *NodeChaos) act(i *injection, name string) error {
 		if err != nil {
 			return err
 		}
-		setFull := func(full bool) {
-			kubelet.FillDisk(full)
-			machine.Disk().SetFull(full) // What a member of the store writes.
-		}
-		setFull(true)
-		i.hit("disk of "+name+" full", atOnce, func() { setFull(false) })
+		freeImages, free := i.keep(ofMachine(machine, fullImageDisk), &hold{}, whether(kubelet.FillDisk)), i.fill(machine)
+		i.hit("disk of "+name+" full", atOnce, func() {
+			freeImages()
+			free()
+		})
 	case "kubelet-stop":
 		kubelet := machine.Process("kubelet")
 		if kubelet == nil {
@@ -127,9 +125,9 @@ func (n *NodeChaos) act(i *injection, name string) error {
 		}
 		i.process(kubelet, n.Action)
 	case "slow":
-		percent := cmp.Or(n.SpeedPercent, defaultSlowPercent)
-		machine.SetSpeed(percent * 10)
-		i.hit("node "+name+" slowed down", atOnce, func() { machine.SetSpeed(1000) })
+		lost := &hold{degree: int64(100 - cmp.Or(n.SpeedPercent, defaultSlowPercent))}
+		set := strongest(func(percent int64) { machine.SetSpeed(int(100-percent) * 10) })
+		i.hit("node "+name+" slowed down", atOnce, i.keep(ofMachine(machine, slowCPU), lost, set))
 	default:
 		panic("fault: NodeChaos does not implement the action " + n.Action)
 	}
@@ -138,72 +136,39 @@ func (n *NodeChaos) act(i *injection, name string) error {
 
 // crash powers a machine off. A rebooted machine starts again by itself.
 func (n *NodeChaos) crash(i *injection, name string) {
-	p, m := i.power(name), i.machine(name)
 	if n.Action == "crash" {
 		e := i.onPower(name)
-		p.Crash()
-		i.hit("node "+name+" crashed", e, func() {
-			if m == nil || !m.Up() {
-				p.Boot()
-			}
-		})
+		i.hit("node "+name+" crashed", e, i.cut(name))
 		return
 	}
-	after := time.Duration(n.Duration)
-	if after == 0 {
-		after = RebootTakes
-	}
-	Reboot(i.Simulation, p, m, after)
+	SwitchOf(i.Cluster, name).reboot(cmp.Or(time.Duration(n.Duration), RebootTakes))
 	i.hit("node "+name+" rebooted", atOnce, nil)
 }
 
 // shutDown shuts a machine down, which its kubelet can delay. Nodes simulated by KWOK have no pods to terminate.
 func (n *NodeChaos) shutDown(i *injection, name string) {
-	p, m, e := i.power(name), i.machine(name), i.onPower(name)
-	if m == nil {
-		p.Crash()
-	} else {
-		m.Shutdown()
-	}
+	s, e := SwitchOf(i.Cluster, name), i.onPower(name)
+	lift := i.keep(s.off, &hold{graceful: true}, s.setOff)
 	i.hit("node "+name+" shut down", e, func() {
-		p.Crash() // It may still be shutting down.
-		p.Boot()
+		if len(s.all.holdsOn(s.off)) == 1 {
+			s.power.Crash() // It may still be shutting down.
+		}
+		lift()
 	})
-}
-
-// Power controls the machine of a node, including nodes simulated by KWOK.
-type Power interface {
-	Crash()
-	Boot()
-	Pause()
-	Resume()
-}
-
-// Reboot powers a node off, and on again after a while. machine is nil if the node is simulated by KWOK.
-func Reboot(s *sim.Simulation, p Power, machine *host.Machine, after time.Duration) {
-	if machine != nil {
-		machine.Reboot(after) // A crash in the meantime cancels the boot.
-		return
-	}
-	p.Crash()
-	s.World().For(downWait).After(after, p.Boot)
 }
 
 // takeZone powers off all machines in a zone, in the order of their creation.
 func (n *NodeChaos) takeZone(i *injection) error {
 	machines := slices.Clone(host.FleetOf(i.Simulation).Zone(n.Zone))
-	machines = slices.DeleteFunc(machines, func(m *host.Machine) bool { return i.machine(m.Name()) == nil || !m.Up() })
+	machines = slices.DeleteFunc(machines, func(m *host.Machine) bool {
+		return i.machine(m.Name()) == nil || !m.Up() && !i.breakages().has(ofMachine(m, off))
+	})
 	if len(machines) == 0 {
 		return noMachine(n.Zone)
 	}
-	machines.Crash()
 	for _, m := range machines {
 		i.done.harm.Machines = append(i.done.harm.Machines, m.Name())
-		i.hit("node "+m.Name()+" crashed", atOnce, func() {
-			if !m.Up() && i.machine(m.Name()) != nil { // It may have been terminated since.
-				m.Boot()
-			}
-		})
+		i.hit("node "+m.Name()+" crashed", atOnce, i.cut(m.Name()))
 	}
 	return nil
 }

@@ -44,11 +44,12 @@ func (i *injection) replaceImages(pods []*corev1.Pod) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		e := whileRunning(pod)
-		if len(images) == 0 {
+		e, failed, h := whileRunning(pod), target{property: replacedImages, name: string(pod.UID)}, &hold{}
+		if len(images) == 0 && !i.breakages().has(failed) {
 			e = idle("another fault had replaced the images already")
 		}
-		i.hit(name+" fails", e, func() { i.restoreImages(pod, images) })
+		i.hit(name+" fails", e, i.keep(failed, h, func([]*hold) {}))
+		h.of.onRepair = append(h.of.onRepair, func() { i.restoreImages(pod, images) })
 	}
 	return nil
 }

@@ -149,7 +149,11 @@ func (i *injection) cutPower(pods []string) {
 	var nodes []string
 	for _, key := range pods {
 		stored, _ := i.Cluster.Store().Get(api.Pods, key)
-		if pod, exists := stored.(*corev1.Pod); exists && i.machine(pod.Spec.NodeName) != nil && i.machine(pod.Spec.NodeName).Up() {
+		pod, exists := stored.(*corev1.Pod)
+		if !exists {
+			continue
+		}
+		if m := i.machine(pod.Spec.NodeName); m != nil && (m.Up() || i.breakages().has(ofMachine(m, off))) {
 			nodes = append(nodes, pod.Spec.NodeName)
 		}
 	}

@@ -86,7 +86,7 @@ func (c *ProgramChaos) await(i *injection, programs cluster.ProgramSelection) {
 	missed := func() string {
 		return idle(fmt.Sprintf("the moment %v did not come within %v (matching operations: %d)", c.At, within, w.seen))()
 	}
-	i.actsLater = true
+	i.actsLater, i.endsItself = true, true
 	i.hit(fmt.Sprintf("%s of %s %v", c.Action, strings.Join(programs.Pods, ", "), c.At), missed, disarm)
 	w.endAfter(within)
 }

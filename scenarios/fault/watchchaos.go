@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -79,18 +80,20 @@ func parseWatchChaos(d *document) (Spec, error) {
 
 func (w *WatchChaos) inject(i *injection) error {
 	byMachine := map[string][]*host.Process{}
-	var names []string
+	var up, down []string
 	for _, m := range w.machines(i) {
 		for _, program := range watchers[w.Component] {
-			if p := m.Process(program); p != nil && p.IsUp() {
+			if p := m.Process(program); p != nil && (p.IsUp() || i.isKeptDown(p)) {
 				byMachine[m.Name()] = append(byMachine[m.Name()], p)
 			}
 		}
-		if len(byMachine[m.Name()]) > 0 {
-			names = append(names, m.Name())
+		if all := byMachine[m.Name()]; slices.ContainsFunc(all, (*host.Process).IsUp) {
+			up = append(up, m.Name())
+		} else if len(all) > 0 {
+			down = append(down, m.Name())
 		}
 	}
-	chosen, err := i.choose(w.choice, "machine with a running "+strings.Join(watchers[w.Component], ", "), &w.Selector, names)
+	chosen, err := i.chooseHosts(w.choice, "machine with a running "+strings.Join(watchers[w.Component], ", "), &w.Selector, up, down)
 	if err != nil {
 		return err
 	}
@@ -130,6 +133,19 @@ func (w *WatchChaos) act(i *injection, p *host.Process) {
 	default:
 		f := &client.WatchFault{Resources: w.resources, Delay: time.Duration(w.Delay), Coalesce: w.Action == "coalesce"}
 		what := map[string]string{"delay": " delayed", "freeze": " frozen", "coalesce": " coalesced"}[w.Action]
-		i.hit(name+what, onRise(f.Changes, "no change was to be told to these watches meanwhile"), i.Cluster.HoldWatches(p, f))
+		held := ofProcess(p, heldWatches)
+		held.name = fmt.Sprint(w.Action, w.Delay, slices.Sorted(slices.Values(w.Resources)))
+		e := onRise(f.Changes, "no change was to be told to these watches meanwhile")
+		if i.breakages().has(held) {
+			e = atOnce
+		}
+		var release func()
+		i.hit(name+what, e, i.keep(held, &hold{}, whether(func(holds bool) {
+			if !holds {
+				release()
+			} else if release == nil {
+				release = i.Cluster.HoldWatches(p, f)
+			}
+		})))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -17,7 +18,8 @@ type failingNode struct {
 	node    *cluster.Node
 	uptimes *jobs.Uptimes
 	timer   sim.Timer
-	down    bool
+	// repair is nil unless the node has failed.
+	repair func()
 }
 
 func (p *Player) awaitFailures() {
@@ -46,8 +48,7 @@ func (n *failingNode) fail() {
 		n.awaitFailure()
 		return
 	}
-	n.down = true
-	n.node.Crash()
+	n.repair = fault.SwitchOf(p.cluster, n.node.Name).Fail()
 	p.ledger.nodeFailed(n.node.Name, p.now())
 	for _, key := range api.SortedKeys(p.attempts) {
 		if a := p.attempts[key]; slices.ContainsFunc(a.bound, n.hasStay) {
@@ -66,13 +67,11 @@ func (n *failingNode) hasStay(stay int) bool {
 }
 
 func (n *failingNode) boot() {
-	if n.down && n.player.cluster.Node(n.node.Name) == n.node && !n.node.Up() {
-		n.node.Boot()
-	}
-	if n.down {
+	if n.repair != nil {
+		n.repair()
 		n.player.ledger.nodeRepaired(n.node.Name, n.player.now())
 	}
-	n.down = false
+	n.repair = nil
 }
 
 // repairAll ends the failures, and boots the nodes that are down.
@@ -84,7 +83,7 @@ func (p *Player) repairAll() {
 }
 
 func (p *Player) isDown(node string) bool {
-	return slices.ContainsFunc(p.failing, func(n *failingNode) bool { return n.down && n.node.Name == node })
+	return slices.ContainsFunc(p.failing, func(n *failingNode) bool { return n.repair != nil && n.node.Name == node })
 }
 
 // nodeFailed ends the stays on a node, whose pods the API shows for longer. The node offers nothing until its repair.

@@ -137,7 +137,7 @@ func (r *Result) convergenceOfStep(s *scope) (*convergence.Time, string, error) 
 	case r.Steps[i].AwaitsRepair:
 		return nil, id, fmt.Errorf("the run ended before the fault of step %s", id)
 	case len(r.Steps[i].Repairs) == 0:
-		return nil, id, fmt.Errorf("step %s has no fault that was repaired: a fault needs a duration for that", id)
+		return nil, id, fmt.Errorf("step %s has no fault that was repaired: all faults on its target need a duration for that", id)
 	}
 	return r.longest(s, r.Steps[i].Repairs), id, nil
 }
