@@ -58,6 +58,7 @@ var actions = []Action{
 	{Kind: "NodeChaos", Name: "swizzle-clog", OnStore: true},
 
 	{Kind: "ControlPlaneChaos", Name: "kill"},
+	{Kind: "ControlPlaneChaos", Name: "leader-kill"},
 	{Kind: "ControlPlaneChaos", Name: "pause"},
 	{Kind: "ControlPlaneChaos", Name: "restart"},
 	{Kind: "ControlPlaneChaos", Name: "rolling-restart"},
@@ -128,6 +129,8 @@ func (a Action) NotHunted() string {
 		return "they destroy data, so nothing has to recover when they end"
 	case a.Composed:
 		return "they only repeat and combine other faults"
+	case a.Kind == "ControlPlaneChaos" && a.Name == "leader-kill":
+		return "they draw kill, which hits the leader too"
 	}
 	return ""
 }

@@ -47,6 +47,10 @@ func parseControlPlaneChaos(d *document) (Spec, error) {
 		return nil, d.fail("spec.selector", "selects pods: components are selected by nodes and nodeSelectors of their hosts")
 	case c.Action == "stale-cache" && c.Component != "apiserver":
 		return nil, d.fail("spec.component", "only an apiserver has a watch cache, not a %s", c.Component)
+	case c.Action == "leader-kill" && c.Component == "apiserver":
+		return nil, d.fail("spec.component", "API servers have no leader: want scheduler or controller-manager")
+	case c.Action == "leader-kill" && (c.Mode != "" || !c.Selector.empty()):
+		return nil, d.fail("spec.action", "leader-kill always affects the leader: remove selector and mode")
 	case c.AfterWrites > 0 && c.Action != "kill" && c.Action != "restart":
 		return nil, d.fail("spec.afterWrites", "only valid with the actions kill and restart")
 	case c.AfterWrites > 0 && c.Component == "apiserver":
@@ -69,10 +73,11 @@ func (c *ControlPlaneChaos) inject(i *injection) error {
 	if c.AfterWrites > 0 {
 		return c.interrupt(i, all)
 	}
-	chosen, err := i.running(c.Component, all, &c.Selector, c.choice)
+	chosen, err := c.victims(i, all)
 	if err != nil {
 		return err
 	}
+	i.noteStandbys(c.Component, chosen)
 	for _, p := range chosen {
 		switch c.Action {
 		case "stale-cache":
@@ -93,6 +98,17 @@ func (c *ControlPlaneChaos) inject(i *injection) error {
 		}
 	}
 	return nil
+}
+
+func (c *ControlPlaneChaos) victims(i *injection, all []*host.Process) ([]*host.Process, error) {
+	if c.Action != "leader-kill" {
+		return i.running(c.Component, all, &c.Selector, c.choice)
+	}
+	leader, err := i.awaitLeader("the "+c.Component, func() int { return i.leaderAmong(c.Component, all) })
+	if err != nil {
+		return nil, err
+	}
+	return all[leader : leader+1], nil
 }
 
 // setStale holds the watch caches of each incarnation of an API server.

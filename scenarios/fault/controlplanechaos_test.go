@@ -1,10 +1,12 @@
 package fault
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -86,5 +88,34 @@ func TestWorkIsInterrupted(t *testing.T) {
 		if up := countUp(w.Cluster.ControllerManagerProcesses()); up != 3 {
 			t.Errorf("%s: %d controller managers run in the end", action, up)
 		}
+	}
+}
+
+// Each leader-kill hits the process that works, also after an election. A fault that misses it says so.
+func TestLeadersAndStandbys(t *testing.T) {
+	w := newWorld(t)
+	for _, component := range []string{"scheduler", "controller-manager"} {
+		leader := func() string {
+			stored, _ := w.Cluster.Store().Get(api.Leases, "kube-system/kube-"+component)
+			name, _, _ := strings.Cut(*stored.(*coordinationv1.Lease).Spec.HolderIdentity, "_")
+			return name
+		}
+		spec := "kind: ControlPlaneChaos\nspec: {component: " + component
+		for _, name := range []string{"cp-0", "cp-1", "cp-2"} {
+			done := w.inject(spec + ", action: pause, selector: {nodes: [" + name + "]}}")
+			done.Lift()
+			if says := listed(done.Notes()) == "fault-weakened standby"; says != (name != leader()) {
+				t.Errorf("the %s on %s leads, and a pause on %s has the notes %v", component, leader(), name, done.Notes())
+			}
+		}
+		for range 2 {
+			done := w.inject(spec + ", action: leader-kill}")
+			if want := leader() + "/kube-" + component + " killed"; done.Victims[0] != want || len(done.Notes()) > 0 {
+				t.Errorf("the victims are %q with the notes %v, want %s", done.Victims, done.Notes(), want)
+			}
+		}
+	}
+	if a, b := countUp(w.Cluster.SchedulerProcesses()), countUp(w.Cluster.ControllerManagerProcesses()); a != 1 || b != 1 {
+		t.Errorf("%d schedulers and %d controller managers run, want one of each", a, b)
 	}
 }

@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"errors"
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -17,9 +16,6 @@ spec: {action: slow-fsync, mode: all, delay: 50ms, duration: 2m}
 
 // defaultSlowFsync is the default delay of slow-fsync: ten times the p99 that etcd recommends.
 const defaultSlowFsync = 100 * time.Millisecond
-
-// leaderPatience is how long leader-kill waits for a leader. The election timeout is 1 s.
-const leaderPatience = 30 * time.Second
 
 // EtcdChaos acts on members of the store, their disks and their clocks.
 type EtcdChaos struct {
@@ -67,7 +63,7 @@ func (e *EtcdChaos) inject(i *injection) error {
 	members := i.Cluster.EtcdProcesses()
 	switch e.Action {
 	case "leader-kill":
-		leader, err := i.leader()
+		leader, err := i.awaitLeader("etcd", i.Cluster.EtcdLeader)
 		if err != nil {
 			return err
 		}
@@ -114,16 +110,4 @@ func (e *EtcdChaos) act(i *injection, p *host.Process, index int) error {
 	}
 	diskActions[e.Action](e, i, p)
 	return nil
-}
-
-// leader returns the index of the leading member. It waits for an election if necessary.
-func (i *injection) leader() (int, error) {
-	const look = 100 * time.Millisecond
-	for waited := time.Duration(0); waited < leaderPatience; waited += look {
-		if leader := i.Cluster.EtcdLeader(); leader >= 0 {
-			return leader, nil
-		}
-		i.task.Sleep(look)
-	}
-	return 0, errors.New("etcd has no leader")
 }

@@ -107,6 +107,8 @@ func TestMistakesAreNamed(t *testing.T) {
 		{"kind: NetworkChaos\nspec: {action: delay, direction: from, mode: all, selector: {}, externalTargets: [example.com]}", `they need the direction to`},
 		{"kind: ControlPlaneChaos\nspec: {action: kill}", `spec.component: is missing`},
 		{"kind: ControlPlaneChaos\nspec: {action: kill, component: kubelet}", `"kubelet" is not one of apiserver, scheduler, controller-manager`},
+		{"kind: ControlPlaneChaos\nspec: {action: leader-kill, component: apiserver}", `API servers have no leader`},
+		{"kind: ControlPlaneChaos\nspec: {action: leader-kill, component: scheduler, mode: all}", `leader-kill always affects the leader`},
 		{"kind: EtcdChaos\nspec: {action: leader-kill, mode: all}", `leader-kill always affects the leader`},
 		{"kind: EtcdChaos\nspec: {action: disk-stall}", `disk-stall requires spec.duration`},
 		{"kind: EtcdChaos\nspec: {action: kill, selector: {labelSelectors: {a: b}}}", `members are selected by nodes`},

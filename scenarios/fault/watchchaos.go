@@ -97,10 +97,13 @@ func (w *WatchChaos) inject(i *injection) error {
 	if err != nil {
 		return err
 	}
+	var victims []*host.Process
 	for _, name := range chosen {
-		for _, p := range byMachine[name] {
-			w.act(i, p)
-		}
+		victims = append(victims, byMachine[name]...)
+	}
+	i.noteStandbys(w.Component, victims)
+	for _, p := range victims {
+		w.act(i, p)
 	}
 	return nil
 }

@@ -207,6 +207,8 @@ func (f *chaos) controlPlaneChaos() fault.Spec {
 	c.Mode, c.Value, _ = f.victims(min(f.hosts, 3))
 	c.Component = pick(f.draft, "apiserver", "scheduler", "controller-manager")
 	switch {
+	case f.action == "leader-kill":
+		return &fault.ControlPlaneChaos{Action: f.action, Duration: f.duration, Component: pick(f.draft, "scheduler", "controller-manager")}
 	case f.action == "stale-cache":
 		c.Component = "apiserver"
 	case c.Component != "apiserver" && (f.action == "kill" || f.action == "restart") && f.maybe():
