@@ -53,7 +53,7 @@ func TestExpressionsReadCustomKinds(t *testing.T) {
       d.spec.users[0].name == 'u' && d.metadata.name == 'a' && d.kind == 'DB' && !has(d.status.phase))
   - {eventually: "get('example.com/v1/DB', 'default/a').status.x == {'z': 1} && 'x' in get('DB', 'default/a').status", view: apiserver-0, within: 10s}
   - {eventually: "list('Cache').size() == 3 && list('Cache').all(c, c.spec.size == 0)", within: 10s}
-  - {never: "get('DB', 'default/a').status.phase == 'Failed'"}
+  - {never: "get('DB', 'default/a').status.phase == 'Failed'", until: remove}
   - {finally: "list('DB').size() + list('Cache').size() == 0", allowEmpty: true}
   - {finally: "!exists('DB', 'default/a')", view: apiserver-0}`), scenarios.Options{Seed: 1})
 	if !r.Held() {

@@ -14,17 +14,18 @@
 //
 // A pause, as in ready+15s, moves a bound. The first violation decides always and never, and is what the report
 // shows: when, what had just been committed, and both sides of every comparison; the rest of the window tells how bad it
-// was, and for how long. If an object does not exist, always fails, never holds, and eventually and waits continue to
-// wait. Any other evaluation error fails the expectation.
+// was, and for how long. If an object does not exist, always fails, and eventually and waits continue to wait. A never
+// holds until the object first exists, and fails if it is deleted later. Any other evaluation error fails the expectation.
 //
 // An eventually that is false when its window opens holds as soon as it has been true for the time stable. If it is already
 // true when the window opens, that proves nothing: for example, a dead node may not have been noticed yet. Then it must also
 // be true when the window ends, and the run continues until then. If the cluster may not have noticed a fault by then, it must stay
 // true for longer (unnoticed.go).
 //
-// An expectation fails as vacuous if no get or list in it found anything during the whole run, unless allowEmpty is set. For
-// never, only get counts. It also fails if a list was always empty of which it says that all have a property, or that there are at
-// most so many. That there are none of something may be said without allowEmpty beside something that was found. Waits are exempt.
+// An expectation fails as vacuous if no get or list in it found anything during the whole run, unless allowEmpty is set. A never
+// that only asks whether objects exist is exempt. It also fails if a list was always empty of which it says that all have a property, that
+// never one has it, or that there are at most so many.
+// That there are none of something may be said without allowEmpty beside something that was found. Waits are exempt.
 //
 // An expectation with outsideFaults is not evaluated during disturbances and their recovery time, and does not see the requests,
 // Events and failed pods of that time (outside.go, calmview.go). If that leaves nothing to judge, it is not decided.

@@ -144,7 +144,9 @@ func (j *Judge) Expect(e *format.Expectation, p *expressions.Program) error {
 	default:
 		t.kind, t.result.Kind = eventually, "eventually"
 	}
-	t.ranges = p.Ranges(t.kind != never)
+	if t.ranges = p.Ranges(t.kind != never); t.kind == never {
+		p.Found.TrackGone()
+	}
 	j.trials = append(j.trials, t)
 	return nil
 }

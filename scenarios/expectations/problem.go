@@ -41,6 +41,9 @@ func (t *trial) reading(code reports.Code) *reports.Reading {
 		return nil
 	}
 	r := t.watch.reading(t.kind != never, t.lastProblem)
+	if t.kind == never && t.lastProblem != "" {
+		r = &reports.Reading{Seen: t.lastProblem}
+	}
 	now := t.judge.simulation.Now()
 	switch t.kind {
 	case eventually:

@@ -132,10 +132,13 @@ func (t *trial) look() {
 		return
 	}
 	ok, err := t.watch.program.Eval(t.watch.view)
-	var absent *expressions.AbsentError
+	var absent, deleted *expressions.AbsentError
+	if errors.As(err, &absent) {
+		deleted = t.deleted()
+	}
 	if !errors.Is(err, expressions.ErrInterrupted) {
-		met := err == nil && ok != (t.kind == never) || errors.As(err, &absent) && t.kind == never
-		if (err == nil || errors.As(err, &absent)) && !t.counts(met) {
+		met := err == nil && ok != (t.kind == never) || absent != nil && t.kind == never && deleted == nil
+		if (err == nil || absent != nil) && !t.counts(met) {
 			return
 		}
 		t.spans.note(t.judge.simulation.Now(), met, t.judge.revision)
@@ -146,8 +149,15 @@ func (t *trial) look() {
 	case t.breach != nil:
 		t.followBreach(ok, err)
 		return
-	case errors.As(err, &absent):
-		t.lastProblem = absent.What
+	case deleted != nil:
+		t.lastProblem = deleted.What
+		t.fail(reports.CodeExpectationViolated, "lost its object at %s (%s): %s; if that is intended, set until, or test exists() first",
+			t.now(), t.judge.cause, deleted.What)
+		return
+	case absent != nil:
+		if t.lastProblem = absent.What; t.kind == never {
+			t.ranges.Note(t.watch.view)
+		}
 	case err != nil:
 		t.fail(reports.CodeExpectationError, "cannot be evaluated at %s: %v", t.now(), err)
 		t.result.Sides = append(t.result.Sides, t.watch.program.Objects(t.watch.view)...)
@@ -169,6 +179,17 @@ func (t *trial) look() {
 	case eventually:
 		t.concludeEventually(ok)
 	}
+}
+
+// deleted names an object that a never has read before and now misses, or is nil. It asks the store, because a view can also lose an object
+// that exists.
+func (t *trial) deleted() *expressions.AbsentError {
+	for _, call := range t.watch.program.Found.Gone() {
+		if _, exists := t.judge.sources[""].Get(call.Resource, call.Key); !exists {
+			return &expressions.AbsentError{What: fmt.Sprintf("%s %s was deleted", call.Resource.Kind, call.Key)}
+		}
+	}
+	return nil
 }
 
 func (t *trial) violated(what string, absent *expressions.AbsentError) {

@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// rejectVacuous fails what held only because everything that it looked for was missing for the whole run. An object that is
-// not there violates no never, and an empty list is what many a never is about, so that only get counts for it.
+// rejectVacuous fails what held only because everything that it looked for was missing for the whole run. A never that only
+// asks whether objects exist is exempt.
 func (t *trial) rejectVacuous() {
 	if t.result.Verdict != reports.Held || t.spec.AllowEmpty {
 		return
@@ -34,7 +34,11 @@ func (t *trial) rejectVacuous() {
 		}
 	}
 	found := &t.watch.program.Found
-	if missing := found.Vacuous(t.kind == never); len(missing) > 0 {
+	missing := found.Vacuous(t.kind == never)
+	if len(missing) == 0 && t.ranges.Searches {
+		missing = found.Vacuous(false)
+	}
+	if len(missing) > 0 {
 		t.result.Verdict, t.result.Problem = reports.Failed, t.problem(reports.CodeExpectationVacuous, "NothingFound")
 		t.result.Message = fmt.Sprintf("passed only because no object was ever found: during the whole run, nothing matched %s; if that is intended, set allowEmpty: true",
 			t.judge.describe(t.watch.view, missing))
@@ -51,9 +55,6 @@ func (t *trial) rejectVacuous() {
 		t.result.Message = strings.Join(append([]string{fmt.Sprintf("passed only because %s was empty whenever it was looked at; if that is intended, set allowEmpty: true",
 			strings.Join(empty, " and "))}, doubts...), "; ")
 		return
-	}
-	if gone := found.Gone(); t.kind == never && len(gone) > 0 {
-		doubts = append(doubts, fmt.Sprintf("at the end no object was left for %s, and a missing object cannot violate never", t.judge.describe(nil, gone)))
 	}
 	if t.result.Message != "" {
 		doubts = append([]string{t.result.Message}, doubts...)
@@ -106,13 +107,11 @@ func (w *Wait) Unfound() string {
 	return strings.Join(w.judge.doubts(w.watch, false, "while it waited"), "; ")
 }
 
-// describe names lookups that found nothing, each with what was probably meant, unless v is nil.
+// describe names lookups that found nothing, each with what was probably meant.
 func (j *Judge) describe(v expressions.View, missing []expressions.Lookup) string {
 	parts := make([]string, len(missing))
 	for i, lookup := range missing {
-		if parts[i] = lookup.String(); v != nil {
-			parts[i] += j.hint(v, lookup)
-		}
+		parts[i] = lookup.String() + j.hint(v, lookup)
 	}
 	return strings.Join(parts, ", ")
 }

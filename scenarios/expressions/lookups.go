@@ -46,6 +46,27 @@ type Lookups struct {
 	fields map[Lookup]bool
 	// needed says of each service account and namespace that a call of can names whether it has ever existed.
 	needed map[Lookup]bool
+	// got has the objects that get has found. It is nil unless TrackGone was called.
+	got map[Lookup]bool
+	// gone are those of them that the last evaluation did not find.
+	gone []Lookup
+}
+
+// TrackGone makes Gone work. It must be called before the first evaluation.
+func (l *Lookups) TrackGone() { l.got = map[Lookup]bool{} }
+
+// Gone returns the calls of get that found nothing at the last evaluation, and an object at an earlier one.
+func (l *Lookups) Gone() []Lookup { return l.gone }
+
+func (l *Lookups) noteGet(what Lookup, found bool) {
+	l.gets.note(what, found)
+	switch {
+	case l.got == nil:
+	case found:
+		l.got[what] = true
+	case l.got[what]:
+		l.gone = append(l.gone, what)
+	}
 }
 
 func (l *Lookups) noteNeeded(what Lookup, found bool) {
@@ -81,8 +102,8 @@ type lookups struct {
 
 type call struct {
 	Lookup
-	// found says that it has found something, and last that it did so at the last evaluation.
-	found, last bool
+	// found says that it has ever found something.
+	found bool
 }
 
 // keptCalls is the maximum length of calls, which are only used for messages.
@@ -92,12 +113,12 @@ func (l *lookups) note(what Lookup, found bool) {
 	l.found = l.found || found
 	for i := range l.calls {
 		if c := &l.calls[i]; c.Lookup == what {
-			c.found, c.last = c.found || found, found
+			c.found = c.found || found
 			return
 		}
 	}
 	if len(l.calls) < keptCalls {
-		l.calls = append(l.calls, call{what, found, found})
+		l.calls = append(l.calls, call{what, found})
 	}
 }
 
@@ -143,13 +164,3 @@ func (l *Lookups) Missed() []Lookup { return append(l.gets.missed(), l.lists.mis
 
 // MissedExists returns the calls of exists that have always been false.
 func (l *Lookups) MissedExists() []Lookup { return l.exists.missed() }
-
-// Gone returns the calls of get that found an object at first and none at the last evaluation.
-func (l *Lookups) Gone() (gone []Lookup) {
-	for _, c := range l.gets.calls {
-		if c.found && !c.last {
-			gone = append(gone, c.Lookup)
-		}
-	}
-	return gone
-}

@@ -204,7 +204,7 @@ func kindFunctions(r *api.Resource, object *cel.Type, convert converter) []cel.E
 	get := func(args ...ref.Val) ref.Val {
 		key, found := string(args[1].(types.String)), args[0].(viewValue).found
 		o, ok := viewOf(args[0]).Get(r, key)
-		found.gets.note(Lookup{Resource: r, Key: key}, ok)
+		found.noteGet(Lookup{Resource: r, Key: key}, ok)
 		if ok && convert != nil {
 			return convert(o, found)
 		}
@@ -446,6 +446,7 @@ func (p *Program) inspectCall(call ast.CallExpr) {
 // Eval evaluates the expression. The error is an *AbsentError if an object or field does not exist, a *CostError if the
 // evaluation was too expensive, and ErrInterrupted if the context passed to Until has ended.
 func (p *Program) Eval(v View) (bool, error) {
+	p.Found.gone = nil
 	if p.conjunction != nil {
 		return p.conjunction.eval(v, &p.Found)
 	}

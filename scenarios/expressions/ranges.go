@@ -1,6 +1,7 @@
 package expressions
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/google/cel-go/common/ast"
@@ -13,6 +14,8 @@ import (
 type Ranges struct {
 	program *Program
 	all     []*watchedRange
+	// Searches reports whether an expression that should be false has a condition on the objects of a list.
+	Searches bool
 }
 
 // watchedRange has the text of a list, and a program for its size.
@@ -31,7 +34,8 @@ func (p *Program) Ranges(want bool) *Ranges {
 		}
 	}
 	r.collect(p.checked.NativeRep().Expr(), want)
-	if !want { // An expectation with never is often about a list that should stay empty.
+	if !want {
+		r.collectSearched(p.checked.NativeRep().Expr(), false)
 		return r
 	}
 	r.collectBounded(p.checked.NativeRep().Expr())
@@ -102,6 +106,9 @@ func sizeOf(e ast.Expr) ast.Expr {
 
 func (r *Ranges) add(e ast.Expr) {
 	text := r.program.text(e)
+	if slices.ContainsFunc(r.all, func(w *watchedRange) bool { return w.text == text }) {
+		return
+	}
 	if s, ok := compileOperand(r.program.env, "size("+text+")"); ok {
 		r.all = append(r.all, &watchedRange{side: side{text, s.program}})
 	}

@@ -13,6 +13,7 @@ spec:
   expect:
   - name: the primary and its standby never share a node
     never: >-
+      exists('Pod', 'default/store-0') && exists('Pod', 'default/store-1') &&
       ready(get('Pod', 'default/store-0')) && ready(get('Pod', 'default/store-1')) &&
       get('Pod', 'default/store-0').spec.nodeName == get('Pod', 'default/store-1').spec.nodeName
     from: ready
