@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"slices"
+
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
@@ -86,7 +88,13 @@ func newReview(r *run) *review.Inactive {
 }
 
 func newObjectsJudge(r *run, i *review.Inactive) judges.Judge {
-	return &objects.Judge{Run: viewOf(r), Tracker: r.settling, Inactive: i, Tolerated: r.plan.tolerated, HasLifetime: r.hasLifetime}
+	return &objects.Judge{
+		Run: viewOf(r), Tracker: r.settling, Inactive: i, Tolerated: r.plan.tolerated, HasLifetime: r.hasLifetime,
+		TriesCronJobs: slices.ContainsFunc(r.plan.steps, isOfManifests),
+		AwaitsAll: func() bool { // A hunt sets the time limits of its runs itself.
+			return r.closing.begun && !r.options.EndWhenQuiet && r.causes.firstFailed == nil && r.simulation.Mode() != sim.Hunt
+		},
+	}
 }
 
 func newAssumptionsJudge(r *run) judges.Reporter {

@@ -96,7 +96,7 @@ func TestNothingIsLeftUnready(t *testing.T) {
 		{"a paused Deployment", cluster + "  steps: [{name: up, kubectl: apply -f -, manifest: '{apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {paused: true, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: a}]}}}}'}]\n",
 			"spec.paused is true", ""},
 		{"a CronJob that works", cron("*/5 * * * *", ""), "", ""},
-		{"a CronJob whose time does not come", cron("0 0 1 7 *", ""), "", "cronjob default/report: it never ran: its first schedule is after the run's end"},
+		{"a CronJob whose time does not come", cron("0 0 1 7 *", ""), "cronjob default/report: it is first due", ""},
 		{"a CronJob whose Jobs get no pod", cron("*/5 * * * *", "serviceAccountName: robot, "), "FailedCreate", ""},
 		{"an unnamed drain that a budget blocks", cluster + "  timeout: 5m\n" + blocked, "step kubectl drain n-0 n-1: was still running when the scenario's timeout of 5m0s was reached; node n-0 is not drained: pod default/web-", ""},
 		{"the budget that blocks a drain", cluster + "  timeout: 5m\n" + blocked, "The disruption budget web needs 2 healthy pods", ""},

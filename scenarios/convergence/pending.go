@@ -44,7 +44,7 @@ func (t *Tracker) Disturbed(at sim.Time) { t.disturbed = max(t.disturbed, at) }
 // Goal says what a caller of Pending waits for. By default, that is a verdict on the whole cluster.
 type Goal struct {
 	// Horizon is the time up to which a cluster that is as desired keeps running for what is scheduled in it. An open doubt, such as a
-	// first death, is followed beyond it.
+	// first death or a leak, is followed beyond it.
 	Horizon sim.Time
 	// StateOnly waits for nothing more once the desired state has held for the quiet period.
 	StateOnly bool
@@ -73,6 +73,7 @@ func (t *Tracker) Pending(a *judges.Agenda, g Goal) {
 		if !deaths.KeepsDying() {
 			changed = t.lastSettled
 			a.Add(t.Scheduled(horizon), "a CronJob is due")
+			t.leaksAhead(a)
 		}
 		changed = max(changed, t.disturbed)
 		a.Watch(max(changed.Add(t.Quiet()), min(changed.Add(t.Hesitation()), horizon)), reacts)

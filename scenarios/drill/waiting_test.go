@@ -89,7 +89,7 @@ func TestOnlyTheUsersTimeoutCutsADoubt(t *testing.T) {
 		longest                    time.Duration
 	}{
 		{leak, "", "OOMKilled", time.Hour},
-		{leak, "timeout: 30m,", "", 31 * time.Minute},
+		{leak, "timeout: 30m,", "reaches its memory limit", 31 * time.Minute},
 		{cronJob("45 * * * *", `"false"`), "", "BackoffLimitExceeded", time.Hour},
 		{cronJob("45 * * * *", `"true"`), "", "", time.Hour},
 		{cronJob("*/5 * * * *", "sleep, infinity"), "", "", 35 * time.Minute},

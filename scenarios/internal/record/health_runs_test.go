@@ -109,7 +109,7 @@ func TestVerdictsFollowWhatHappened(t *testing.T) {
 		"Jobs that fail after a fault": {trial{object: cronJob(everyMinute, "Forbid", "OnFailure"), steps: []string{
 			"{at: 3m, chaos: {kind: RuntimeChaos, spec: {action: start-error, mode: all, selector: {nodes: [n-0, n-1]}}}}",
 		}}, "report-", ""},
-		"a leak that is seen once":    {trial{cluster: leak(20 * time.Minute), object: web}, "", "too soon to tell"},
+		"a leak that is seen once":    {trial{cluster: leak(20 * time.Minute), object: web}, "its memory limit", "too soon to tell"},
 		"a leak that a release fixes": {trial{cluster: leak(time.Minute), object: web, steps: []string{"{at: 5m, kubectl: set image deployment/web c=next}"}}, "", "has ceased"},
 		"a leak beside a small fault": {trial{cluster: "images: {app: {usage: {memory: {0s: 1Gi, 8m: 5Gi}}}, other: {usage: {memory: 10Mi}}}", object: unlimited, steps: []string{neighbours, stress("1m", "10MB", "other")}}, "again and again", ""},
 		"faults that exhaust a limit": {trial{cluster: steady, object: web, steps: []string{stress("9m", "1GB", "web"), stress("18m", "1GB", "web"), stress("27m", "1GB", "web")}}, "", ""},

@@ -23,6 +23,10 @@ type Judge struct {
 	Tolerated []convergence.Pattern
 	// HasLifetime reports whether the scenario deletes an object after some time.
 	HasLifetime func(api.Object) bool
+	// AwaitsAll reports whether the run was meant to last until all that is known to come has happened.
+	AwaitsAll func() bool
+	// TriesCronJobs is true if the steps were made from manifests. These steps try each CronJob that is to be judged.
+	TriesCronJobs bool
 }
 
 // Observe implements judges.Judge.
@@ -47,6 +51,11 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	findings = slices.Concat(t.Stopped(tolerated), t.Blind(tolerated), t.Unrouted(tolerated), inactive[:first], unready, inactive[first:])
 	if t.FindsOrphans && j.Closing() && !j.Failed() {
 		findings = append(findings, t.Orphans(tolerated)...)
+	}
+	if len(findings) == 0 && !early && j.AwaitsAll() {
+		if findings = t.UnreachedLimits(tolerated); !j.TriesCronJobs {
+			findings = append(findings, t.UntriedCronJobs(tolerated)...)
+		}
 	}
 	return findings, slices.Concat(lost, t.Unreplaced(), t.InTurnover(), t.Notes(), tolerated.Report(), doubts)
 }

@@ -1,0 +1,56 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+func TestARunDoesNotEndBeforeWhatIsComing(t *testing.T) {
+	web := func(usage, limit string) string {
+		return fmt.Sprintf(`  cluster: {nodePools: [{name: n, count: 1, capacity: {memory: 4Gi}}], images: {web: {usage: {%s}}}}
+  steps: [{kubectl: [create deployment web --image=web:1, set resources deployment web --limits=%s, rollout status deployment/web]}]
+  expect:
+  - always: list('Pod', 'default').all(p, p.status.containerStatuses.all(c, c.restartCount == 0))
+  - never: events().exists(e, e.reason == 'Evicted')
+`, usage, limit)
+	}
+	leak := web("memory: {0s: 100Mi, 2h: 1Gi}", "memory=512Mi")
+	nightly := small + `  startTime: "2026-01-01T09:00:00Z"
+  steps:
+  - kubectl: apply -f -
+    manifest: '{apiVersion: batch/v1, kind: CronJob, metadata: {name: night}, spec: {schedule: "0 2 * * *",
+      jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: a}]}}}}}}'
+`
+	const undecided reports.Code = "still-to-come"
+	for _, c := range []struct {
+		name, spec string
+		mode       sim.Mode
+		want       reports.Code
+		minutes    float64 // the longest that the run may take
+	}{
+		{name: "a leak is simulated", spec: leak, want: reports.CodeExpectationViolated, minutes: 60},
+		{name: "an eviction", spec: web("memory: {0s: 1Gi, 1h: 5Gi}", "cpu=1"), want: reports.CodeExpectationViolated, minutes: 60},
+		{name: "a leak beyond the timeout", spec: leak + "  timeout: 20m\n", want: undecided, minutes: 5},
+		{name: "a leak of days", spec: web("memory: {0s: 100Mi, 72h: 1Gi}", "memory=512Mi"), want: undecided, minutes: 5},
+		{name: "an accepted leak", spec: leak + "  timeout: 20m\n  acceptUnready: [deployment/default/web]\n", minutes: 5},
+		{name: "growth below the limit", spec: web("memory: {0s: 100Mi, 40m: 200Mi}", "memory=512Mi"), minutes: 45},
+		{name: "CPU is no leak", spec: web("cpu: {0s: 100m, 2h: 200m}", "memory=512Mi"), minutes: 5},
+		{name: "a CronJob that is not due", spec: nightly, want: undecided, minutes: 5},
+		{name: "a CronJob that is tried", spec: nightly + "  - kubectl: create job trial -n default --from=cronjob/night\n", minutes: 5},
+		{name: "a CronJob in a hunt", spec: nightly, mode: sim.Hunt, minutes: 5},
+	} {
+		r := run(t, c.spec, scenarios.Options{Seed: 1, Mode: c.mode})
+		var first reports.Finding
+		if all := r.Findings(); len(all) > 0 {
+			first = all[0]
+		}
+		isRight := first.Code == c.want && first.Undecided == (c.want == undecided)
+		if !isRight || r.Held() != (c.want == "") || r.SimulatedSeconds > 60*c.minutes {
+			t.Errorf("%s: found %q after %.0f s, want %q", c.name, messages(r), r.SimulatedSeconds, c.want)
+		}
+	}
+}
