@@ -41,7 +41,7 @@ func (f faultRun) Acts() func(*fault.Injected) {
 		detection := tracker.Detection(done.Objects, done.Lasts())
 		acted := tracker.DisturbBy(a.at, detection, done.Lasts())
 		f.step.settling.effects = append(f.step.settling.effects, effect{verdict.Disturbance{Start: tracker.Start(), Fault: acted}, done})
-		f.run.judge.FaultActed(detection)
+		f.run.judge.FaultActed(done.Objects, detection)
 	}
 }
 

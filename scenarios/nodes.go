@@ -183,7 +183,7 @@ func (p nodeAction) perform(r *run, t *sim.Task, s *step) (string, error) {
 		}
 	}
 	if slices.Contains([]string{"delete", "terminate", "crash", "reboot", "pause"}, p.verb) {
-		r.judge.FaultActed(r.settling.Quiet())
+		r.judge.FaultActed(s.touched, r.settling.Quiet())
 	}
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), r.reboot(t, s, names)

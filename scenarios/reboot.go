@@ -34,7 +34,7 @@ func (r *run) reboot(t *sim.Task, s *step, names []string) error {
 		if limit != sim.Forever {
 			left = max(limit-(r.simulation.Now().Duration()-began.Duration()), 0)
 		}
-		if err := r.awaitProgram(t, s, program, left); err != nil {
+		if err := s.await(t, r.judge.Await(program), left); err != nil {
 			return err
 		}
 	}

@@ -67,8 +67,30 @@ func TestExpressionsBeforeACrashIsNoticed(t *testing.T) {
 			t.Errorf("%s: %s", e.Text, e.Message)
 		}
 	}
-	if note, _ := noteOf(r, "passed-early"); note.Subject != "early" {
-		t.Errorf("want a note about step early, got %+v", r.AllNotes())
+	if unaffected, early := r.Timeline[3], r.Timeline[4]; *unaffected.Ended != *unaffected.Started || *early.Ended < 300 {
+		t.Errorf("the waits ended at %v and %v s, want at once and after the pod was replaced", *unaffected.Ended, *early.Ended)
+	}
+}
+
+func TestAWaitDoesNotPassOnAStatusFromBeforeTheFault(t *testing.T) {
+	const down = "  acceptUnready: ['node/*', 'pod/*/*', 'deployment/*/*', 'replicaset/*/*']\n"
+	for _, c := range []struct {
+		action, wait, within string
+		want                 reports.Verdict
+	}{
+		{"crash", webIsAvailable, "30s", reports.Failed},
+		{"kubelet-stop", webIsAvailable, "2m", reports.Failed},
+		{"a step of nodes", "list('Pod', 'default').all(p, ready(p))", "30s", reports.Failed},
+		{"a step of nodes", "ready(get('Node', 'n-0'))", "30s", reports.Failed},
+		{"crash", webIsAvailable, "10m", reports.Held},
+		{"pause, duration: 5s", webIsAvailable, "1s", reports.Held},
+		{"crash", "get('Deployment', 'default/web').status.availableReplicas >= 1", "1s", reports.Held},
+	} {
+		wait := fmt.Sprintf("  - {wait: %q, within: %s}\n", c.wait, c.within)
+		r := run(t, webWithNodeFault(c.action)+wait+down, scenarios.Options{Seed: 1})
+		if got := r.Timeline[3]; got.Verdict != c.want {
+			t.Errorf("%s, %s within %s: %s %s", c.action, c.wait, c.within, got.Verdict, got.Error)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/roles"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -58,13 +59,19 @@ func (c condition) perform(r *run, t *sim.Task, s *step) (string, error) {
 	if limit == 0 {
 		limit = sim.Forever
 	}
-	return "", r.awaitProgram(t, s, c.Program, limit)
+	began, wait := r.simulation.Now(), r.judge.Await(c.Program)
+	if wait.IsSet() && wait.Refuted(t) {
+		if wait = r.judge.Await(c.Program); limit != sim.Forever {
+			limit = max(limit-r.simulation.Now().Sub(began), 0)
+		}
+	}
+	return "", s.await(t, wait, limit)
 }
 
-// awaitProgram waits until an expression holds, for as long as limit.
-func (r *run) awaitProgram(t *sim.Task, s *step, program *expressions.Program, limit time.Duration) error {
-	s.waiting = r.judge.Await(program)
-	atOnce := s.waiting.IsSet()
+// await waits until an expression holds, for as long as limit.
+func (s *step) await(t *sim.Task, wait *expectations.Wait, limit time.Duration) error {
+	s.waiting = wait
+	program, atOnce := wait.Program(), wait.IsSet()
 	if t.Wait(limit, s.waiting) < 0 {
 		s.waiting.Look() // The time alone may have changed its value.
 	}

@@ -55,7 +55,9 @@ type Judge struct {
 	// noticedBy is when the cluster has had the time to notice the last fault.
 	noticedBy    sim.Time
 	disturbances int // counts the calls of Disturbing
-	notes        []reports.Note
+	// hit has the objects that faults have hit, each with the time by which the cluster has noticed that.
+	hit   map[reports.Ref]sim.Time
+	notes []reports.Note
 	// undecided is the index of the trial that Undecided asks first: the one that needed time when it was called last.
 	undecided int
 	// outside has the state of the expectations with outsideFaults.
@@ -105,6 +107,7 @@ type watch struct {
 // New returns a judge without expectations. store is what expressions see that name no view.
 func New(s *sim.Simulation, store Source) *Judge {
 	j := &Judge{simulation: s, steps: map[string]*stepTimes{}, sources: map[string]*source{}, namespaces: map[string]bool{}}
+	j.hit = map[reports.Ref]sim.Time{}
 	j.AddView("", store)
 	return j
 }

@@ -16,9 +16,13 @@ import (
 // codePassedEarly is the code of the note about a wait or an eventually that passed on a state from before a fault.
 const codePassedEarly reports.Code = "passed-early"
 
-// FaultActed must be called when a fault acts. detection is how long the cluster may take to notice it.
-func (j *Judge) FaultActed(detection time.Duration) {
-	j.noticedBy = max(j.noticedBy, j.simulation.Now().Add(detection))
+// FaultActed must be called when a fault acts on some objects. detection is how long the cluster may take to notice it.
+func (j *Judge) FaultActed(hit []reports.Ref, detection time.Duration) {
+	by := j.simulation.Now().Add(detection)
+	j.noticedBy = max(j.noticedBy, by)
+	for _, ref := range hit {
+		j.hit[ref] = max(j.hit[ref], by)
+	}
 }
 
 // Notes returns the warnings about what passed before the cluster had noticed a fault.

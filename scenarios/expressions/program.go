@@ -59,6 +59,8 @@ type Program struct {
 	ReadsTime, ReadsMetrics bool
 	// ReadsServing reports whether there is a call of serving.
 	ReadsServing bool
+	// ReadsStatus reports whether the expression reads a status or endpoints, which can lag behind a fault.
+	ReadsStatus bool
 	// Steps are the arguments of all calls of since.
 	Steps []string
 	// Requests are the calls of requests.
@@ -395,7 +397,10 @@ func (p *Program) inspect(e ast.Expr) {
 		switch e.Kind() {
 		case ast.IdentKind:
 			p.ReadsTime = p.ReadsTime || e.AsIdent() == "now"
+		case ast.SelectKind:
+			p.ReadsStatus = p.ReadsStatus || slices.Contains([]string{"status", "endpoints", "subsets"}, e.AsSelect().FieldName())
 		case ast.CallKind:
+			p.ReadsStatus = p.ReadsStatus || e.AsCall().FunctionName() == "ready"
 			p.inspectCall(e.AsCall())
 		}
 	}))

@@ -1,0 +1,104 @@
+package expectations
+
+import (
+	"errors"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/sim"
+)
+
+// Refuted reports whether a wait that has just passed did so on a status from before a fault. If it has read such a status, the task waits
+// until the expression becomes false, or until the cluster has had the time to notice the fault.
+func (w *Wait) Refuted(t *sim.Task) bool {
+	j, p := w.judge, w.watch.program
+	if w.Err != nil || !p.ReadsStatus || !j.mayBeStale(p) {
+		return false
+	}
+	outdated := j.outdated(p.Found.Calls())
+	if len(outdated) == 0 {
+		return false
+	}
+	var isFalse sim.Signal
+	refuted := false
+	w.watch.active, w.watch.look = true, func() {
+		var absent *expressions.AbsentError
+		if ok, err := p.Eval(w.watch.view); !ok && (err == nil || errors.As(err, &absent)) {
+			refuted = slices.ContainsFunc(outdated, j.hasChanged) // Otherwise the expression was true for a reason of its own.
+			w.Stop()
+			isFalse.Set()
+		}
+	}
+	t.Wait(j.noticedBy.Sub(j.simulation.Now()), &isFalse)
+	w.Stop()
+	return refuted
+}
+
+func (j *Judge) hasChanged(o api.Object) bool {
+	now, exists := j.sources[""].Get(api.ResourceOf(o), api.KeyOf(o))
+	return !exists || now.GetResourceVersion() != o.GetResourceVersion()
+}
+
+// outdated returns the objects of some lookups that still look healthy, although a fault has hit them or their pods.
+func (j *Judge) outdated(calls []expressions.Lookup) []api.Object {
+	store := j.sources[""]
+	var read []api.Object
+	for _, call := range calls {
+		if call.Key != "" {
+			if o, exists := store.Get(call.Resource, call.Key); exists {
+				read = append(read, o)
+			}
+		} else if selector, err := labels.Parse(call.Selector); err == nil {
+			read = append(read, store.List(call.Resource, call.Namespace, selector)...)
+		}
+	}
+	affected, namespaces := j.hitPods()
+	return slices.DeleteFunc(read, func(o api.Object) bool {
+		switch api.ResourceOf(o) {
+		case api.Nodes:
+			return !api.Nodes.IsReady(o) || j.hit[refs.Of(o)] <= j.simulation.Now()
+		case api.EndpointSlices, api.Endpoints, api.PodDisruptionBudgets:
+			return !namespaces[o.GetNamespace()]
+		}
+		return !affected[o.GetUID()] && !j.countsLostPods(o)
+	})
+}
+
+// hitPods returns the ready pods that a fault has hit directly or through their node, with their owners, and the namespaces of those pods.
+func (j *Judge) hitPods() (affected map[types.UID]bool, namespaces map[string]bool) {
+	store := j.sources[""]
+	affected, namespaces = map[types.UID]bool{}, map[string]bool{}
+	for _, pod := range api.Items[*corev1.Pod](store.List(api.Pods, "", labels.Everything())) {
+		if !api.IsPodReady(pod) || max(j.hit[refs.Of(pod)], j.hit[refs.To(api.Nodes, pod.Spec.NodeName)]) <= j.simulation.Now() {
+			continue
+		}
+		affected[pod.UID], namespaces[pod.Namespace] = true, true
+		owner := api.ControllerOf(&pod.ObjectMeta)
+		if owner == nil {
+			continue
+		}
+		affected[owner.UID] = true
+		if set, exists := store.Get(api.ReplicaSets, api.Key(pod.Namespace, owner.Name)); exists && set.GetUID() == owner.UID {
+			if top := api.ControllerOf(api.Meta(set)); top != nil {
+				affected[top.UID] = true
+			}
+		}
+	}
+	return affected, namespaces
+}
+
+// countsLostPods reports whether the status of a workload counts more replicas than serve.
+func (j *Judge) countsLostPods(o api.Object) bool {
+	replicas, keepsPods := api.ReplicasOf(o)
+	if !keepsPods {
+		return false
+	}
+	serving, known := view{judge: j}.Serving(o)
+	return known && serving < int(replicas.Available)
+}
