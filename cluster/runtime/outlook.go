@@ -20,6 +20,13 @@ type Due struct {
 	AfterChange bool
 }
 
+// The values of Due.What that decide when a run may end.
+const (
+	DueEnd       = "ends"
+	DueLimit     = "reaches its memory limit"
+	DueLastUsage = "reaches the last usage that its image describes"
+)
+
 // Outlook calls visit for what is scheduled for the containers of a pod.
 func (r *Runtime) Outlook(uid types.UID, visit func(Due)) {
 	p, now := r.pods[uid], r.shims.Monotonic()
@@ -42,11 +49,11 @@ func (r *Runtime) Outlook(uid types.UID, visit func(Due)) {
 			if n.startIsHeld() {
 				add(n.server.start.endsBy, "finishes the calls of its start")
 			}
-			add(n.endsAt, "ends")
-			add(n.workEndsAt(), "ends")
-			add(n.oomAt, "reaches its memory limit")
+			add(n.endsAt, DueEnd)
+			add(n.workEndsAt(), DueEnd)
+			add(n.oomAt, DueLimit)
 			if settles := cmp.Or(n.described, n.image).Settles(); settles > 0 {
-				add(n.started.Add(settles), "reaches the last usage that its image describes")
+				add(n.started.Add(settles), DueLastUsage)
 			}
 		}
 	}

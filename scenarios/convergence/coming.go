@@ -21,13 +21,6 @@ import (
 
 const codeStillToCome reports.Code = "still-to-come"
 
-// These are values of runtime.Due.What.
-const (
-	dueEnd       = "ends"
-	dueLimit     = "reaches its memory limit"
-	dueLastUsage = "reaches the last usage that its image describes"
-)
-
 // leaks calls visit for each container that will reach its memory limit, or whose memory or files still change as described. It leaves out
 // what comes after the container's own end, and the pods of CronJobs, which are judged by their Jobs.
 func (t *Tracker) leaks(visit func(*health.Replica, runtime.Due)) {
@@ -39,8 +32,9 @@ func (t *Tracker) leaks(visit func(*health.Replica, runtime.Due)) {
 		var all []runtime.Due
 		node.Outlook(health.KubeletUID(pod), func(d runtime.Due) { all = append(all, d) })
 		for _, d := range all {
-			endsBefore := func(e runtime.Due) bool { return e.Container == d.Container && e.What == dueEnd && e.In < d.In }
-			if (d.What == dueLimit || d.What == dueLastUsage && t.fills(pod, d.Container)) && !slices.ContainsFunc(all, endsBefore) {
+			endsBefore := func(e runtime.Due) bool { return e.Container == d.Container && e.What == runtime.DueEnd && e.In < d.In }
+			leaks := d.What == runtime.DueLimit || d.What == runtime.DueLastUsage && t.fills(pod, d.Container)
+			if leaks && !slices.ContainsFunc(all, endsBefore) {
 				visit(p, d)
 			}
 		}
@@ -72,7 +66,7 @@ func (t *Tracker) leaksAhead(a *judges.Agenda) {
 func (t *Tracker) UnreachedLimits(tolerated *Tolerated) (findings []reports.Finding) {
 	reported := map[*health.Workload]bool{}
 	t.leaks(func(p *health.Replica, d runtime.Due) {
-		if d.What != dueLimit || reported[p.Workload] || tolerated.Excuses(p.Pod) {
+		if d.What != runtime.DueLimit || reported[p.Workload] || tolerated.Excuses(p.Pod) {
 			return
 		}
 		reported[p.Workload] = true
