@@ -76,7 +76,10 @@ func (c *call) written(o *operation, obj api.Object, err error) {
 		r.Object = withVersion(o.outcome.Response, obj)
 	case !o.outcome.Bare:
 		r.Object = c.entry.Present(obj)
-		if stored := o.write.Size(); stored > 0 && len(r.Warnings) == 0 {
+		if stored := o.write.Size(); stored == 0 { // If nothing has changed, the answer is an object whose size and hash are known.
+			r.ObjectBytes = o.write.SizeOf(r.Object)
+			r.Stored = r.ObjectBytes > 0
+		} else if len(r.Warnings) == 0 {
 			r.Stored = c.entry.ShowsAsStored() && !o.request.DryRun
 			size = answerOverheadBytes + stored
 			r.ObjectBytes = o.write.SizeOf(r.Object)

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -221,13 +222,14 @@ func (w *Write) Size() int {
 	return w.stored.SizeBytes()
 }
 
-// SizeOf returns api.SizeOf of the object that the write has stored, with its resource version. It is 0 for any other object, and if it is not
-// known.
+// SizeOf returns api.SizeOf of the object that the write has stored or has left unchanged, with its resource version. It is 0 for any
+// other object, and if it is not known.
 func (w *Write) SizeOf(obj api.Object) int {
-	if w.stored == nil || w.stored.object != obj {
+	known := cmp.Or(w.stored, w.Earlier)
+	if known == nil || known.object != obj {
 		return 0
 	}
-	return w.stored.sizeWithVersion(obj)
+	return known.sizeWithVersion(obj)
 }
 
 func (w *Write) putDone(r *mvcc.TxnResponse, err error) {

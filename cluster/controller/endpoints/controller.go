@@ -1,6 +1,7 @@
 package endpoints
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"time"
@@ -37,6 +38,7 @@ type Controller struct {
 	client   *client.Client
 	recorder *client.Recorder
 	queue    *client.WorkQueue[string]
+	selected *endpointutil.Selections
 	triggers *endpointutil.TriggerTimes
 	cost     host.Op
 	// stale are the versions of objects that were replaced: a cache that still has one is too old.
@@ -64,6 +66,7 @@ func (c *Controller) Start(env *controller.Env) {
 	c.services = env.Informers.For(api.Services, client.Options{})
 	c.pods = env.Informers.For(api.Pods, client.Options{})
 	c.endpoints = env.Informers.For(api.Endpoints, client.Options{})
+	c.selected = endpointutil.NewSelections(c.pods)
 	endpointutil.IndexServices(c.services)
 	c.watch()
 	synced := env.Synced(c.pods, c.services, c.endpoints)
@@ -91,6 +94,7 @@ func (c *Controller) watch() {
 }
 
 func (c *Controller) podChanged(old, cur *corev1.Pod) {
+	c.selected.Changed(cmp.Or(cur, old))
 	for _, key := range endpointutil.AffectedServices(c.services, old, cur) {
 		c.queue.Delay(key, batchWait, c.batchPeriod)
 	}
@@ -114,9 +118,9 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	if service.Spec.Type == corev1.ServiceTypeExternalName || service.Spec.Selector == nil {
 		return nil
 	}
-	pods := api.Items[*corev1.Pod](c.pods.List(service.Namespace, api.SelectorOf(service.Spec.Selector)))
-	trigger := c.triggers.Compute(service, pods)
-	known := c.membersOf(key, service, pods)
+	selected := c.selected.Next(service)
+	trigger := c.triggers.Compute(service, selected.Changes)
+	known := c.membersOf(key, service, selected)
 	subsets := known.subsets()
 	var current *corev1.Endpoints
 	if o, ok := c.endpoints.Get(service.Namespace, service.Name); ok {
@@ -126,7 +130,7 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 				current.ResourceVersion, key)
 		}
 	}
-	c.env.Process.Compute(t, c.cost, int64(len(pods)))
+	c.env.Process.Compute(t, c.cost, int64(len(selected.Pods)))
 	if current != nil && isCurrent(current, service, subsets) {
 		return nil
 	}
@@ -140,19 +144,20 @@ func (c *Controller) serviceGone(t *sim.Task, key string) error {
 	if err != nil && !apierrors.IsNotFound(err) {
 		return err
 	}
+	c.selected.Forget(key)
 	c.triggers.Forget(key)
 	delete(c.stale, key)
 	delete(c.members, key)
 	return nil
 }
 
-func (c *Controller) membersOf(key string, service *corev1.Service, pods []*corev1.Pod) *members {
+func (c *Controller) membersOf(key string, service *corev1.Service, selected *endpointutil.Selection) *members {
 	m := c.members[key]
 	if m == nil {
 		m = &members{}
 		c.members[key] = m
 	}
-	m.update(service, pods)
+	m.update(service, selected)
 	return m
 }
 

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 	"github.com/fauxkube/fauxkube/cluster/internal/addresses"
 )
@@ -17,7 +16,6 @@ import (
 // look closely at pods that have changed. A test holds the subsets equal to those made anew.
 type members struct {
 	service *corev1.Service
-	pods    []*corev1.Pod
 	list    []*member // in order of their keys
 	// ready and notReady are the addresses of the members, which stored objects share. Each has at most mostListed, and is nil
 	// after a change among those.
@@ -46,15 +44,16 @@ type portSet struct {
 	sorted  []corev1.EndpointPort  // by their hashes
 }
 
-// update takes over the present pods, which must be in order of name.
-func (m *members) update(service *corev1.Service, pods []*corev1.Pod) {
+// update takes over the present pods. It must be called in each sync.
+func (m *members) update(service *corev1.Service, selected *endpointutil.Selection) {
 	if m.service != service {
 		*m = members{service: service, portCounts: map[*portSet]int{}}
+		selected = selected.Whole()
 	}
-	controller.EachChange(m.pods, pods, func(old, cur *corev1.Pod) {
-		was, is := m.memberOf(old), m.memberOf(cur)
+	for _, c := range selected.Changes {
+		was, is := m.memberOf(c.Old), m.memberOf(c.Cur)
 		if was != nil && is != nil && was.equals(is) {
-			return
+			continue
 		}
 		if was != nil {
 			m.remove(was.key)
@@ -62,8 +61,7 @@ func (m *members) update(service *corev1.Service, pods []*corev1.Pod) {
 		if is != nil {
 			m.add(is)
 		}
-	})
-	m.pods = pods
+	}
 }
 
 // memberOf returns nil if there is no pod, or it has no address in the Endpoints.

@@ -14,13 +14,14 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
 // Whatever changes between two syncs, the subsets are those that are made from all pods anew, without the short cut for pods that all
 // offer the same ports.
 func TestMembersEqualTheirDumbTwin(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		kept := &members{}
+		kept, selected := &members{}, &endpointutil.Selection{}
 		var pods []*corev1.Pod
 		services := []*corev1.Service{service(named("http", "80"), named("metrics", "metrics")), service(named("http", "80")), service()}
 		svc := services[0]
@@ -32,9 +33,10 @@ func TestMembersEqualTheirDumbTwin(t *testing.T) {
 			for range rapid.IntRange(0, 4).Draw(rt, "changes") {
 				pods = change(rt, pods)
 			}
-			kept.update(svc, pods)
+			selected.Replace(pods)
+			kept.update(svc, selected)
 			anew := &members{}
-			anew.update(svc, pods)
+			anew.update(svc, &endpointutil.Selection{Pods: pods})
 			got, want := kept.subsets(), subsetsOf(anew.list)
 			if !reflect.DeepEqual(got, want) || !sameSubsets(got, want) {
 				rt.Fatalf("got %s, want %s", describe(got), describe(want))
@@ -52,12 +54,13 @@ func TestLargeServicesAreTruncatedLikeTheirDumbTwin(t *testing.T) {
 		return p
 	}
 	for _, c := range []struct{ ready, notReady int }{{999, 0}, {1001, 5}, {1300, 20}, {5, 1300}, {998, 1002}} {
-		kept, pods := &members{}, make([]*corev1.Pod, c.ready+c.notReady)
+		kept, selected, pods := &members{}, &endpointutil.Selection{}, make([]*corev1.Pod, c.ready+c.notReady)
 		for i := range pods {
 			pods[i] = numbered(i, i < c.ready)
 		}
 		for range 40 {
-			kept.update(svc, pods)
+			selected.Replace(pods)
+			kept.update(svc, selected)
 			got, want := build(svc, nil, kept.subsets(), time.Time{}), build(svc, nil, subsetsOf(kept.list), time.Time{})
 			if !api.Equal(got, want) {
 				t.Fatalf("%+v: the objects differ", c)

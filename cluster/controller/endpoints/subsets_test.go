@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
 func pod(i int, ready bool, ports ...corev1.ContainerPort) *corev1.Pod {
@@ -67,7 +68,7 @@ func describe(subsets []corev1.EndpointSubset) string {
 // subsetsFor computes subsets without anything known before.
 func subsetsFor(service *corev1.Service, pods []*corev1.Pod) []corev1.EndpointSubset {
 	m := &members{}
-	m.update(service, pods)
+	m.update(service, &endpointutil.Selection{Pods: pods})
 	return m.subsets()
 }
 

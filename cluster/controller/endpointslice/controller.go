@@ -1,6 +1,7 @@
 package endpointslice
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -52,6 +53,7 @@ type Controller struct {
 	recorder *client.Recorder
 	queue    *client.WorkQueue[string]
 	tracker  *tracker
+	selected *endpointutil.Selections
 	triggers *endpointutil.TriggerTimes
 	cost     host.Op
 	// states are kept by Service.
@@ -87,6 +89,7 @@ func (c *Controller) Start(env *controller.Env) {
 		}
 		return []string{serviceKey(s)}
 	})
+	c.selected = endpointutil.NewSelections(c.pods)
 	endpointutil.IndexServices(c.services)
 	c.watch()
 	loop := controller.Workers[string]{
@@ -129,6 +132,7 @@ func (c *Controller) watch() {
 }
 
 func (c *Controller) podChanged(old, cur *corev1.Pod) {
+	c.selected.Changed(cmp.Or(cur, old))
 	if c.missesUnready && old != nil && cur != nil && api.IsPodReady(old) && !api.IsPodReady(cur) {
 		return
 	}
@@ -168,6 +172,7 @@ func (c *Controller) enqueueLater(s *discoveryv1.EndpointSlice) {
 func (c *Controller) sync(t *sim.Task, key string) error {
 	found, ok := c.services.Get(api.SplitKey(key))
 	if !ok {
+		c.selected.Forget(key)
 		c.triggers.Forget(key)
 		c.tracker.forget(key)
 		delete(c.states, key)
@@ -177,7 +182,6 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	if service.Spec.Type == corev1.ServiceTypeExternalName || service.Spec.Selector == nil {
 		return nil
 	}
-	pods := api.Items[*corev1.Pod](c.pods.List(service.Namespace, api.SelectorOf(service.Spec.Selector)))
 	existing := c.existing(key)
 	if c.tracker.isStale(key, existing) && !c.believesCache {
 		behind.Reach(c.env.Process)
@@ -189,9 +193,10 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 		}
 		return errors.New("EndpointSlice informer cache is out of date")
 	}
-	trigger := c.triggers.Compute(service, pods)
-	plans := c.stateOf(key, service).reconcile(pods, existing, c.node, c.tracker.isNews, c.settings.MaxEndpointsPerSlice)
-	c.env.Process.Compute(t, c.cost, int64(len(pods)))
+	selected := c.selected.Next(service)
+	trigger := c.triggers.Compute(service, selected.Changes)
+	plans := c.stateOf(key, service).reconcile(selected, existing, c.node, c.tracker.isNews, c.settings.MaxEndpointsPerSlice)
+	c.env.Process.Compute(t, c.cost, int64(len(selected.Pods)))
 	if err := c.apply(t, service, plans, trigger); err != nil {
 		delete(c.states, key) // The slices may not be as planned.
 		c.recorder.Eventf(service, corev1.EventTypeWarning, "FailedToUpdateEndpointSlices",

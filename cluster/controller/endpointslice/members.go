@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 
-	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
@@ -17,6 +16,8 @@ import (
 type serviceState struct {
 	service  *corev1.Service // of the version for which the rest holds
 	families []*members
+	// begun is set once the families have the pods of a sync.
+	begun bool
 }
 
 func newServiceState(service *corev1.Service) *serviceState {
@@ -31,7 +32,6 @@ func newServiceState(service *corev1.Service) *serviceState {
 type members struct {
 	service *corev1.Service
 	family  discoveryv1.AddressType
-	pods    []*corev1.Pod
 	list    []*member // in order of the pods' names
 	places  map[string]*place
 	checked []*place // in the present sync
@@ -54,18 +54,17 @@ type place struct {
 	valid bool
 }
 
-// update takes over the present pods, which must be in order of name.
-func (m *members) update(pods []*corev1.Pod, node func(name string) *corev1.Node) {
-	controller.EachChange(m.pods, pods, func(old, cur *corev1.Pod) {
-		if old != nil {
-			m.remove(old)
+// update takes over the changes since the last sync.
+func (m *members) update(changes []endpointutil.Change, node func(name string) *corev1.Node) {
+	for _, c := range changes {
+		if c.Old != nil {
+			m.remove(c.Old)
 		}
-		if cur != nil && endpointutil.Includes(cur, true) {
-			at, _ := m.find(cur.Name)
-			m.list = slices.Insert(m.list, at, m.newMember(cur, node))
+		if c.Cur != nil && endpointutil.Includes(c.Cur, true) {
+			at, _ := m.find(c.Cur.Name)
+			m.list = slices.Insert(m.list, at, m.newMember(c.Cur, node))
 		}
-	})
-	m.pods = pods
+	}
 }
 
 func (m *members) newMember(pod *corev1.Pod, node func(name string) *corev1.Node) *member {

@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
 // Whatever happens between two syncs, what is kept from the last one does not change the plan: not even if others write to slices, so that an endpoint
@@ -23,7 +24,7 @@ func TestServiceStateDoesNotChangePlans(t *testing.T) {
 		st, foreign := &store{slices: map[string]*discoveryv1.EndpointSlice{}}, map[string]bool{}
 		isNews := func(s *discoveryv1.EndpointSlice) bool { return foreign[s.Name] }
 		svc := service(corev1.ServicePort{Name: "http", Port: 80, Protocol: corev1.ProtocolTCP, TargetPort: intstr.FromString("http")})
-		kept := newServiceState(svc)
+		kept, selected := newServiceState(svc), &endpointutil.Selection{}
 		var pods []*corev1.Pod
 		for range rapid.IntRange(1, 15).Draw(rt, "syncs") {
 			for range rapid.IntRange(0, 4).Draw(rt, "changes") {
@@ -40,8 +41,9 @@ func TestServiceStateDoesNotChangePlans(t *testing.T) {
 				meddle(rt, st, foreign)
 			}
 			const maxEndpoints = 3
-			got := kept.reconcile(pods, st.list(), zoneNode, isNews, maxEndpoints)
-			want := newServiceState(svc).reconcile(pods, st.list(), zoneNode, isNews, maxEndpoints)
+			selected.Replace(pods)
+			got := kept.reconcile(selected, st.list(), zoneNode, isNews, maxEndpoints)
+			want := newServiceState(svc).reconcile(&endpointutil.Selection{Pods: pods}, st.list(), zoneNode, isNews, maxEndpoints)
 			if !reflect.DeepEqual(got, want) {
 				rt.Fatalf("got %+v, want %+v", got, want)
 			}

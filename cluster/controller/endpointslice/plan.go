@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
 // managedBy labels the slices of this controller.
@@ -22,11 +23,17 @@ type plan struct {
 }
 
 // reconcile plans the slices of a Service. Slices are given as cached and must not be changed. isNews reports whether others have written a slice.
-func (st *serviceState) reconcile(pods []*corev1.Pod, existing []*discoveryv1.EndpointSlice, node func(name string) *corev1.Node, isNews func(*discoveryv1.EndpointSlice) bool, maxEndpoints int) []plan {
+func (st *serviceState) reconcile(
+	selected *endpointutil.Selection, existing []*discoveryv1.EndpointSlice, node func(name string) *corev1.Node,
+	isNews func(*discoveryv1.EndpointSlice) bool, maxEndpoints int,
+) []plan {
+	if !st.begun {
+		selected, st.begun = selected.Whole(), true
+	}
 	var plans []plan
 	for _, m := range st.families {
 		ours := filterSlices(existing, m.family)
-		m.update(pods, node)
+		m.update(selected.Changes, node)
 		m.recheck(ours, isNews)
 		plans = append(plans, m.reconcile(ours, maxEndpoints))
 	}

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller/endpointutil"
 )
 
 // maxEndpoints is how many endpoints a slice holds in these tests.
@@ -53,7 +54,8 @@ func zoneNode(name string) *corev1.Node {
 
 // reconcile plans without anything known from an earlier sync.
 func reconcile(service *corev1.Service, pods []*corev1.Pod, existing []*discoveryv1.EndpointSlice, node func(string) *corev1.Node, maxEndpoints int) []plan {
-	return newServiceState(service).reconcile(pods, existing, node, func(*discoveryv1.EndpointSlice) bool { return false }, maxEndpoints)
+	isNews := func(*discoveryv1.EndpointSlice) bool { return false }
+	return newServiceState(service).reconcile(&endpointutil.Selection{Pods: pods}, existing, node, isNews, maxEndpoints)
 }
 
 // store applies plans, as the API server would.

@@ -17,7 +17,7 @@ func readyAt(name string, second int64) *corev1.Pod {
 
 func TestTriggerTimesAreTheEarliestOfWhatIsNew(t *testing.T) {
 	svc := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "web", CreationTimestamp: metav1.Unix(10, 0)}}
-	tt := NewTriggerTimes()
+	tt, selected := NewTriggerTimes(), &Selection{}
 	for _, c := range []struct {
 		name string
 		pods []*corev1.Pod
@@ -29,7 +29,8 @@ func TestTriggerTimesAreTheEarliestOfWhatIsNew(t *testing.T) {
 		{"a new pod", []*corev1.Pod{readyAt("a", 31), readyAt("b", 30), readyAt("c", 33)}, 33},
 		{"a pod is gone", []*corev1.Pod{readyAt("a", 31)}, 0},
 	} {
-		got := tt.Compute(svc, c.pods)
+		selected.Replace(c.pods)
+		got := tt.Compute(svc, selected.Changes)
 		if want := time.Unix(c.want, 0); c.want == 0 && !got.IsZero() || c.want != 0 && !got.Equal(want) {
 			t.Errorf("%s: got %v, want second %d", c.name, got, c.want)
 		}

@@ -6,30 +6,25 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/controller"
 )
 
 // TriggerTimes remembers, per Service, the times of the changes that led to its endpoints, so that whoever programs them can
 // tell how long a change took.
 type TriggerTimes struct {
-	services map[string]*triggers
-}
-
-type triggers struct {
-	service time.Time
-	pods    []*corev1.Pod
+	// created has the time of each Service's creation.
+	created map[string]time.Time
 }
 
 // NewTriggerTimes returns an empty tracker.
-func NewTriggerTimes() *TriggerTimes { return &TriggerTimes{services: make(map[string]*triggers)} }
+func NewTriggerTimes() *TriggerTimes { return &TriggerTimes{created: make(map[string]time.Time)} }
 
 // Compute returns the earliest change that is new since the last call for the Service: a pod's last change of readiness, or
-// the Service's creation; zero if nothing is. The pods must be in order of name.
-func (t *TriggerTimes) Compute(service *corev1.Service, pods []*corev1.Pod) time.Time {
+// the Service's creation; zero if nothing is.
+func (t *TriggerTimes) Compute(service *corev1.Service, changes []Change) time.Time {
 	key := api.KeyOf(service)
-	known := t.services[key]
-	t.services[key] = &triggers{service: service.CreationTimestamp.Time, pods: pods}
-	if known == nil {
+	created, known := t.created[key]
+	t.created[key] = service.CreationTimestamp.Time
+	if !known {
 		return service.CreationTimestamp.Time
 	}
 	var earliest time.Time
@@ -38,12 +33,12 @@ func (t *TriggerTimes) Compute(service *corev1.Service, pods []*corev1.Pod) time
 			earliest = at
 		}
 	}
-	controller.EachChange(known.pods, pods, func(old, cur *corev1.Pod) {
-		if cur != nil {
-			consider(readinessChanged(cur), readinessChanged(old))
+	for _, c := range changes {
+		if c.Cur != nil {
+			consider(readinessChanged(c.Cur), readinessChanged(c.Old))
 		}
-	})
-	consider(service.CreationTimestamp.Time, known.service)
+	}
+	consider(service.CreationTimestamp.Time, created)
 	return earliest
 }
 
@@ -58,7 +53,7 @@ func readinessChanged(pod *corev1.Pod) time.Time {
 }
 
 // Forget drops a Service that is gone.
-func (t *TriggerTimes) Forget(key string) { delete(t.services, key) }
+func (t *TriggerTimes) Forget(key string) { delete(t.created, key) }
 
 // Format writes a trigger time as the annotation endpoints.kubernetes.io/last-change-trigger-time has it.
 func Format(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
