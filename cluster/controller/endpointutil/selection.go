@@ -57,7 +57,7 @@ func (s *Selection) set(name string, cur *corev1.Pod) {
 	s.Changes = append(s.Changes, Change{Old: old, Cur: cur})
 }
 
-// PodCache is an informer of pods.
+// PodCache is an informer of pods. Each of its changes must be an event, so nobody may call its method Put.
 type PodCache interface {
 	Get(namespace, name string) (api.Object, bool)
 	List(namespace string, selector labels.Selector) []api.Object
