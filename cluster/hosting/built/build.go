@@ -3,7 +3,7 @@
 // The overlay has the edits of package strict, the guest's packages, and one more file for the main package, which imports them. So the
 // program's module needs nothing of Fauxkube, and may use any version of client-go.
 //
-// Files: toolchain.go (the go command), flags.go (its flags), overlay.go, marker.go (how a built program is recognised),
+// Files: toolchain.go (the go command), flags.go (its flags), mainpackage.go, overlay.go, marker.go (how a built program is recognised),
 // failpoints.go and rewriter.go (sites of pingcap/failpoint), meter.go (the compiler that counts instructions), cgo.go and version.go.
 package built
 
@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -72,14 +73,19 @@ func (r Request) build(ctx context.Context, temporary string) error {
 	if err != nil {
 		return err
 	}
-	main, err := g.mainFolder(ctx, flags, r.Package)
+	main, err := g.findMain(ctx, flags, r.Package)
 	if err != nil {
 		return g.blameCgo(ctx, err, flags, r.Package)
 	}
-	files, err := overlayFiles(g.GOROOT, main, r.Meter)
+	moduleFiles, err := g.leaveModuleCache(ctx, flags, main, temporary)
 	if err != nil {
 		return err
 	}
+	files, err := overlayFiles(g.GOROOT, main.Dir, r.Meter)
+	if err != nil {
+		return err
+	}
+	maps.Copy(files, moduleFiles)
 	if err := g.addFailpoints(ctx, files, flags, r.Package); err != nil {
 		return err
 	}
@@ -99,7 +105,7 @@ func (r Request) build(ctx context.Context, temporary string) error {
 		args = append(args, compiler)
 	}
 	args = slices.Concat(args, flags, []string{r.Package})
-	if folder, name := filepath.Split(r.Package); strings.HasSuffix(name, ".go") && filepath.Base(main) != name {
+	if folder, name := filepath.Split(r.Package); strings.HasSuffix(name, ".go") && filepath.Base(main.Dir) != name {
 		args = append(args, folder+addedFile) // The go command compiles only the named files.
 	}
 	if _, err = g.run(ctx, r.Log, args...); err != nil {

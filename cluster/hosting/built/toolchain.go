@@ -107,23 +107,6 @@ func (g *toolchain) inModuleCache(path string) bool {
 	return g.GOMODCACHE != "" && strings.HasPrefix(path, filepath.Clean(g.GOMODCACHE)+string(filepath.Separator))
 }
 
-// mainFolder returns the folder of the one main package that a pattern names.
-func (g *toolchain) mainFolder(ctx context.Context, flags []string, pattern string) (string, error) {
-	out, err := g.run(ctx, nil, slices.Concat([]string{"list", "-find", "-f", "{{.Name}} {{.Dir}}"}, flags, []string{pattern})...)
-	name, folder, _ := strings.Cut(strings.TrimSuffix(string(out), "\n"), " ")
-	switch found := strings.Count(string(out), "\n"); {
-	case err != nil:
-		return "", err
-	case found != 1:
-		return "", fmt.Errorf("%s names %d packages: name one main package, such as ./cmd", pattern, found)
-	case name != "main":
-		return "", fmt.Errorf("%s is package %s: name a main package, such as ./cmd", pattern, name)
-	case g.inModuleCache(folder):
-		return "", fmt.Errorf("%s is in the module cache: build it in a checkout of its module", pattern)
-	}
-	return folder, nil
-}
-
 // interruptGrace is how long the go command gets to end after an interrupt.
 const interruptGrace = 5 * time.Second
 

@@ -176,6 +176,8 @@ func (f Frame) Origin() Origin {
 		return Library
 	case strings.HasPrefix(f.Function, "main.") || mainModule() != "" && strings.HasPrefix(f.File, mainModule()+"/"):
 		return Own
+	case mainModule() != "" && strings.HasPrefix(f.File, mainModule()+"@"): // The program was built from the module cache.
+		return Own
 	case strings.Contains(f.File, "@v"):
 		return Library
 	case slices.Contains(standardRoots, first):
