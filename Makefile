@@ -73,7 +73,7 @@ WORKFLOW_TOOLS ?= $(CURDIR)/bin/tools/workflows/bin
 workflows:
 	test -x $(WORKFLOW_TOOLS)/actionlint || micromamba create -y -p $(dir $(WORKFLOW_TOOLS)) -c conda-forge actionlint shellcheck
 	$(WORKFLOW_TOOLS)/actionlint -shellcheck $(WORKFLOW_TOOLS)/shellcheck
-	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh .ci/each .ci/more-tests .ci/run .ci/timed
+	$(WORKFLOW_TOOLS)/shellcheck .github/actions/*/*.sh .ci/each .ci/more-tests .ci/run .ci/timed scenarios/controllers/build
 
 .PHONY: test-more test-changed test-times test-packages lint-packages
 
@@ -134,7 +134,7 @@ CONCURRENT = $(GO) list -f '{{range .GoFiles}}"{{$$.Dir}}/{{.}}" {{end}}' ./... 
   xargs grep -lE '^[[:space:]]+go [[:alpha:]]|^[^/]*(errgroup\.|sync\.WaitGroup)' | sed -e "s|^$$PWD|.|" -e 's|/[^/]*$$||' | sort -u
 
 # The race detector, on the packages that start goroutines. In cli and runtests it runs the tests of parallel runs and interrupts. It needs
-# cgo, and so a C compiler. `make race-controllers` covers cmd/fauxkube-controllers.
+# cgo, and so a C compiler.
 race: tools
 ifeq ($(shell $(GO) env CGO_ENABLED),1)
 	$(TEST) -race $$($(CONCURRENT) | grep -vx ./cmd/fauxkube/cli) ./scenarios/servetest ./cluster/hosting/turns
@@ -177,9 +177,8 @@ width:
 REACHED_OTHERWISE = -e 'example_test\.go:.* func: Example'
 # - `fauxkube build` compiles these packages into other programs.
 REACHED_OTHERWISE += -e '^cluster/hosting/(guest|traceback|turns)/'
-# - The modules scenarios/operatortest, cluster/oracle and cmd/fauxkube-controllers call these, in that order.
-REACHED_OTHERWISE += -e '^cluster/foreign/.* func: Container\.(Rank|AwaitTurn)$$' -e '^cluster/internal/testcluster/volumes\.go:' \
-  -e '^scenarios/planning/.* func: RegisterKarpenter$$'
+# - The module cluster/oracle calls these.
+REACHED_OTHERWISE += -e '^cluster/internal/testcluster/volumes\.go:'
 deadcode:
 	$(BUILD) -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ golang.org/x/tools/cmd/deadcode
 	GOOS=linux bin/tools/deadcode -test -tags long,$(TAGS) ./... >bin/tools/deadcode.txt
@@ -267,21 +266,27 @@ conformance-kubernetes: build
 conformance-controller-runtime:
 	$(GO) test -C $(CONFORMANCE)/controllerruntime -count 1 -v -tags long,$(TAGS) -timeout 1h . -keep $(CURDIR)/bin/conformance/controller-runtime
 
-# bin/fauxkube-controllers: Fauxkube with other projects' controllers. The first build takes about ten minutes of processor time.
-# cluster/hosting/guest/mutexes.go says what the tag and the flag are for.
-.PHONY: controllers check-controllers race-controllers lint-controllers
-controllers:
-	$(BUILD) -C cmd/fauxkube-controllers -tags fauxkube_mutexes,$(TAGS) -ldflags='-s -checklinkname=0' -o $(CURDIR)/bin/ .
+# Kueue, JobSet, Karpenter, the descheduler and kube-scheduler with scheduler-plugins in bin/controllers, and the manifests that their
+# examples install. The first build takes about 15 minutes of processor time. PROJECTS chooses among them, as in PROJECTS=kueue.
+CONTROLLERS_BIN = $(CURDIR)/bin/controllers
+PROJECTS ?= kueue jobset karpenter descheduler scheduler-plugins
+.PHONY: controllers lint-controllers
+controllers: build
+	scenarios/controllers/build $(CURDIR)/bin/fauxkube $(CONTROLLERS_BIN) $(PROJECTS)
 
-CONTROLLERS_TEST = $(GO) test -C cmd/fauxkube-controllers -count 1 -vet=off -tags long,fauxkube_mutexes,$(TAGS) -ldflags=-checklinkname=0 -timeout 1h
-check-controllers:
-	$(CONTROLLERS_TEST) -v ./...
+# Their examples and known bugs, and the speed of Kueue. See scenarios/controllers/README.md.
+PROJECTS_TEST = $(VERBOSE_TEST) ./scenarios/internal/selftest/controllertests/projects -programs $(CONTROLLERS_BIN)
+long-controllers: controllers
+	$(PROJECTS_TEST) -skip '$(KARPENTER_MODEL)' -bench . -benchtime 1x
 
-race-controllers:
-	$(CONTROLLERS_TEST) -race . -run '^TestTheProjectsOwnManifestsStartThem$$'
+# The model of Karpenter beside the real one, on random scenarios.
+KARPENTER_MODEL = ^TestTheModelIsCloseToTheRealKarpenter$$
+long-karpenter: PROJECTS = karpenter
+long-karpenter: controllers
+	$(PROJECTS_TEST) -run '$(KARPENTER_MODEL)'
 
 lint-controllers:
-	$(GO) vet -C cmd/fauxkube-controllers -tags long,fauxkube_mutexes,$(TAGS) ./...
+	$(GO) vet -C scenarios/controllers ./...
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
 # bin/kube-controller-manager and bin/kube-scheduler, for --control-plane. The first build takes about ten minutes of processor time.
@@ -389,7 +394,7 @@ fuzz:
 LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-figures long-heartbeats \
   long-silence long-hunts long-operators long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers \
   mutants known-bugs fuzz accuracy check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime \
-  long-meter lint-conformance check-controllers race-controllers lint-controllers lint-kubernetes long-services lint-services deadcode
+  long-meter lint-conformance long-controllers long-karpenter lint-controllers lint-kubernetes long-services lint-services deadcode
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
 check-long:

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
@@ -80,6 +81,10 @@ func (v variant) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	changed := *s
 	if err := changed.UseAutoscaler(v.name, v.changed...); err != nil {
 		return nil, fmt.Errorf("--autoscaler %s: %w", v.text, err)
+	}
+	if v.name != cluster.RealKarpenter { // Its program is only for that candidate.
+		isKarpenter := func(image string) bool { return image == planning.KarpenterImage }
+		changed.Spec.Controllers = slices.DeleteFunc(slices.Clone(s.Spec.Controllers), isKarpenter)
 	}
 	return &changed, planning.Check(&changed)
 }

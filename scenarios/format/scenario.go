@@ -151,7 +151,7 @@ type ClusterSpec struct {
 	DNS                  DNS                `json:"dns,omitempty" jsonschema_description:"Settings of the cluster's DNS."`
 	ClusterConfiguration string             `json:"clusterConfiguration,omitempty" jsonschema_description:"A configuration file of kubeadm or kind. The other fields of the scenario take precedence over it."`
 
-	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=real-karpenter,enum=external,enum=none" jsonschema_description:"The node autoscaler for pools that have autoscaling. With none, the pools keep their size and their cost is still reported. real-karpenter needs the program fauxkube-controllers. With external, a real controller adds the nodes. Default: karpenter if a step applies a NodePool."`
+	Autoscaler        string             `json:"autoscaler,omitempty" jsonschema:"enum=cluster-autoscaler,enum=karpenter,enum=real-karpenter,enum=external,enum=none" jsonschema_description:"The node autoscaler for pools that have autoscaling. With none, the pools keep their size and their cost is still reported. real-karpenter needs --program fauxkube/karpenter=FILE. With external, a real controller adds the nodes. Default: karpenter if a step applies a NodePool."`
 	ClusterAutoscaler ComponentArguments `json:"clusterAutoscaler,omitempty" jsonschema_description:"Settings of the cluster autoscaler."`
 	Karpenter         Configuration      `json:"karpenter,omitempty" jsonschema_description:"Settings of Karpenter: its arguments, and fields of a NodePool's spec such as disruption and limits."`
 	InstanceTypes     *InstanceTypes     `json:"instanceTypes,omitempty" jsonschema_description:"The types of machines that Karpenter's NodePools can launch."`

@@ -76,6 +76,10 @@ func (p *Plan) compileReadyRule(i int) error {
 // RequireControllers returns an error unless the program has registered the controllers that the scenario names. Their containers would
 // otherwise run and do nothing, like those of any unknown image.
 func (p *Plan) RequireControllers(c *cluster.Cluster) error {
+	if p.Scenario.Spec.Cluster.Autoscaler == cluster.RealKarpenter && c.ControllerOf(KarpenterImage) == "" {
+		return p.Problem(0, "spec.cluster.autoscaler", errors.New("real-karpenter has no program: run `make controllers` in Fauxkube's "+
+			"repository, and add --program "+KarpenterImage+"=bin/controllers/karpenter"))
+	}
 	for i, image := range p.Scenario.Spec.Controllers {
 		if c.ControllerOf(image) != "" {
 			continue

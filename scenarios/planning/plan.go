@@ -79,9 +79,7 @@ func CompileFor(s *format.Scenario, programs foreign.ControlPlane, v variation.V
 	if len(problems) == 0 {
 		problems = append(problems, p.requireDNS())
 	}
-	if err := p.expectRealKarpenter(); err != nil {
-		return nil, err
-	}
+	p.expectRealKarpenter()
 	if err := p.PrepareSteps(); err != nil {
 		problems = append(problems, err)
 	}

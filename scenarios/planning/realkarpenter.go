@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/addons"
@@ -18,51 +17,24 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// RealKarpenter installs Karpenter in the scenarios whose autoscaler is real-karpenter. Its image must be registered as a controller.
-type RealKarpenter struct {
-	// Definitions are those of NodePools and NodeClaims.
-	Definitions []*apiextensionsv1.CustomResourceDefinition
-	// Objects returns its Deployment and what that needs, in the order in which they are created.
-	Objects func(KarpenterSetup) []api.Object
-}
+// KarpenterImage is the image of the autoscaler real-karpenter. Its program is scenarios/controllers/karpenter. The name is not that of a
+// real provider, so that manifests which have one keep getting the model.
+const KarpenterImage = "fauxkube/karpenter"
 
-// KarpenterSetup is what a scenario asks of the real Karpenter.
-type KarpenterSetup struct {
-	Arguments []string
-	// NodePool is the spec, as JSON, of the NodePool that offers the pools with autoscaling. It is empty if there are none.
-	NodePool string
-	// NodeClasses are the kinds of node classes that the cluster serves. The last is KWOKNodeClass.
-	NodeClasses []string
-}
+// Autoscalers returns the names of the node autoscalers that can be compared.
+func Autoscalers() []string { return append(cluster.Autoscalers(), cluster.RealKarpenter) }
 
-var realKarpenter *RealKarpenter
-
-// RegisterKarpenter makes the autoscaler real-karpenter available. Call it before any scenario is read.
-func RegisterKarpenter(k RealKarpenter) { realKarpenter = &k }
-
-// Autoscalers returns the names of the node autoscalers that this program can compare.
-func Autoscalers() []string {
-	if realKarpenter == nil {
-		return cluster.Autoscalers()
+// expectRealKarpenter defines Karpenter's kinds, before the steps are read. The program adds their schemas when it starts.
+func (p *Plan) expectRealKarpenter() {
+	if p.Scenario.Spec.Cluster.Autoscaler != cluster.RealKarpenter {
+		return
 	}
-	return append(cluster.Autoscalers(), cluster.RealKarpenter)
-}
-
-// expectRealKarpenter defines Karpenter's kinds, before the steps are read.
-func (p *Plan) expectRealKarpenter() error {
-	switch {
-	case p.Scenario.Spec.Cluster.Autoscaler != cluster.RealKarpenter:
-		return nil
-	case realKarpenter == nil:
-		return p.Problem(0, "spec.cluster.autoscaler",
-			errors.New("this program has only a model of Karpenter; real-karpenter needs the program fauxkube-controllers, "+
-				"which is built from cmd/fauxkube-controllers in Fauxkube's repository: see `fauxkube docs autoscaling`"))
-	}
-	for _, d := range realKarpenter.Definitions {
+	claims := &addons.Kind{Group: "karpenter.sh", Kind: "NodeClaim", Plural: "nodeclaims", Versions: []string{"v1"}, ClusterScoped: true}
+	for _, kind := range []*addons.Kind{addons.Find("karpenter.sh", "NodePool"), claims} {
+		d := kind.Definition()
 		p.Resources.Expect(d)
 		p.Cluster.Definitions = append(p.Cluster.Definitions, d)
 	}
-	return nil
 }
 
 // installExternalAutoscaler fills the cloud's catalogue, and installs the real Karpenter if the scenario names it.
@@ -92,17 +64,18 @@ func (p *Plan) installExternalAutoscaler() (err error) {
 			typeNames = append(typeNames, name)
 		}
 	}
-	if a.Name != cluster.RealKarpenter || realKarpenter == nil {
+	if a.Name != cluster.RealKarpenter {
 		return nil
 	}
 	if err := p.checkRealKarpenter(len(typeNames) > 0); err != nil {
 		return err
 	}
-	setup := KarpenterSetup{Arguments: a.Karpenter.Arguments(), NodeClasses: p.defineNodeClasses()}
+	pool := ""
 	if len(typeNames) > 0 {
-		setup.NodePool = a.Karpenter.NodePoolSpec()
+		pool = a.Karpenter.NodePoolSpec()
 	}
-	a.Objects = realKarpenter.Objects(setup)
+	arguments := []string{"--node-classes=" + strings.Join(p.defineNodeClasses(), ","), "--node-pool=" + pool}
+	a.Objects = karpenterObjects(append(arguments, a.Karpenter.Arguments()...))
 	return nil
 }
 
@@ -144,7 +117,7 @@ func (p *Plan) defineNodeClasses() (kinds []string) {
 	return kinds
 }
 
-// deploysKarpenter reports whether the manifests start a registered controller with karpenter as an element of its image's name.
+// deploysKarpenter reports whether the manifests start a built program with karpenter as an element of its image's name.
 func (p *Plan) deploysKarpenter() bool {
 	registered := foreign.Images()
 	isKarpenter := func(c corev1.Container) bool {

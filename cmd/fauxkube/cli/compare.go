@@ -158,7 +158,7 @@ Each --control-plane scheduler=FILE adds a real program as one more candidate, n
 controller-manager runs with all candidates. See fauxkube help control-plane.
 
 With --autoscaler, node autoscalers and their settings are compared instead, by cost, churn, unavailability and lost
-requests. They are cluster-autoscaler, karpenter, none, and in fauxkube-controllers real-karpenter. The scenarios
+requests. They are cluster-autoscaler, karpenter, none, and real-karpenter, which needs --program. The scenarios
 need node pools with autoscaling.
 
 With --policy, files with manifests are compared instead, such as Kueue's queues with and without borrowing, by the

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 
@@ -24,8 +25,11 @@ type builtProgram struct{ image, file string }
 
 func (p builtProgram) words() []string { return []string{"--program", p.image + "=" + p.file} }
 
-// isNamedBy reports whether a scenario has the image in spec.controllers.
+// isNamedBy reports whether a scenario has the image in spec.controllers, or needs it as its autoscaler.
 func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
+	if p.image == planning.KarpenterImage && s.Spec.Cluster.Autoscaler == cluster.RealKarpenter {
+		return true
+	}
 	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return cluster.MatchImage(image, []string{p.image}) != "" })
 }
 

@@ -24,7 +24,7 @@ const drawn = 4000
 var notDrawn = []string{"Spec.bugs", "Spec.controllers", "Spec.hunt", "Hunt.ignore", "Hunt.acceptUnready", "Hunt.without", "Hunt.faults", "Hunt.acceptDifferences", "Metadata.labels", "Metadata.annotations", "ChaosMetadata.labels", "ChaosMetadata.annotations"}
 
 // needControllers are choices that only work in a program with a registered controller, such as one that creates nodes. The tests in
-// scenarios/internal/selftest/controllertests and cmd/fauxkube-controllers use them.
+// scenarios/internal/selftest/controllertests uses them.
 var needControllers = []string{"Jobs.kueue", "ClusterSpec.autoscaler external", "ClusterSpec.autoscaler real-karpenter"}
 
 // needHelm are the fields that need the program helm. They become kubectl and wait steps before a run.

@@ -1,2 +1,0 @@
-// Package speed has benchmarks of runs with real controllers. cmd/internal/speed/README.md has their results.
-package speed

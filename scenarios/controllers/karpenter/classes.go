@@ -1,0 +1,84 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/awslabs/operatorpkg/status"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
+)
+
+// The kinds of node classes. A scheme needs a Go type for each.
+type (
+	ec2  struct{}
+	aks  struct{}
+	kwok struct{}
+)
+
+var kwokClass = schema.GroupVersionKind{Group: "karpenter.kwok.sh", Version: "v1alpha1", Kind: "KWOKNodeClass"}
+
+// nodeClasses registers some kinds of node classes, and returns a function that makes an empty object of each.
+func nodeClasses(kinds []string) func() []status.Object {
+	var wanted []func() status.Object
+	for _, c := range []struct {
+		kind     schema.GroupVersionKind
+		register func(schema.GroupVersionKind) func() status.Object
+	}{
+		{schema.GroupVersionKind{Group: "karpenter.k8s.aws", Version: "v1", Kind: "EC2NodeClass"}, registerClass[ec2]},
+		{schema.GroupVersionKind{Group: "karpenter.azure.com", Version: "v1beta1", Kind: "AKSNodeClass"}, registerClass[aks]},
+		{kwokClass, registerClass[kwok]},
+	} {
+		if slices.Contains(kinds, c.kind.Kind) {
+			wanted = append(wanted, c.register(c.kind))
+		}
+	}
+	return func() (all []status.Object) {
+		for _, empty := range wanted {
+			all = append(all, empty())
+		}
+		return all
+	}
+}
+
+func registerClass[K ec2 | aks | kwok](kind schema.GroupVersionKind) func() status.Object {
+	scheme.Scheme.AddKnownTypeWithName(kind, &nodeClass[K]{})
+	scheme.Scheme.AddKnownTypeWithName(kind.GroupVersion().WithKind(kind.Kind+"List"), &nodeClassList[K]{})
+	metav1.AddToGroupVersion(scheme.Scheme, kind.GroupVersion())
+	return func() status.Object { return &nodeClass[K]{} }
+}
+
+// nodeClass is a node class without its spec. It is ready, because the simulated cloud has no subnets or images to look for.
+type nodeClass[K ec2 | aks | kwok] struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitzero"`
+}
+
+func (c *nodeClass[K]) DeepCopyObject() runtime.Object {
+	return &nodeClass[K]{c.TypeMeta, *c.DeepCopy()}
+}
+
+func (*nodeClass[K]) GetConditions() []status.Condition {
+	return []status.Condition{{Type: status.ConditionReady, Status: metav1.ConditionTrue, Reason: status.ConditionReady}}
+}
+
+func (*nodeClass[K]) SetConditions([]status.Condition) {}
+
+func (c *nodeClass[K]) StatusConditions(options ...status.ForOption) status.ConditionSet {
+	return status.NewReadyConditions().For(c, options...)
+}
+
+type nodeClassList[K ec2 | aks | kwok] struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitzero"`
+	Items           []nodeClass[K] `json:"items"`
+}
+
+func (l *nodeClassList[K]) DeepCopyObject() runtime.Object {
+	copied := &nodeClassList[K]{TypeMeta: l.TypeMeta, ListMeta: *l.DeepCopy()}
+	for i := range l.Items {
+		copied.Items = append(copied.Items, *l.Items[i].DeepCopyObject().(*nodeClass[K]))
+	}
+	return copied
+}

@@ -1,0 +1,91 @@
+//go:build long
+
+package projects
+
+import (
+	"flag"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/planning"
+)
+
+const examples = "../../../../controllers/examples/"
+
+var folder = flag.String("programs", "", "the `FOLDER` of make controllers")
+
+// programs has the name of each image's file.
+var programs = map[string]string{
+	"kueue/kueue": "kueue", "jobset/jobset": "jobset", planning.KarpenterImage: "karpenter", "descheduler/descheduler": "descheduler",
+	"scheduler-plugins/kube-scheduler": "scheduler-plugins",
+}
+
+// need registers the programs of some images.
+func need(tb testing.TB, images ...string) {
+	tb.Helper()
+	if *folder == "" {
+		tb.Skip("make long-controllers or make long-karpenter runs this")
+	}
+	for _, image := range images {
+		if foreign.ProgramFile(image) == "" {
+			must(tb, foreign.RegisterProgram(image, filepath.Join(*folder, programs[image])))
+		}
+	}
+}
+
+func must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
+
+// load reads an example, and registers the programs that it needs.
+func load(tb testing.TB, file string) *scenarios.Scenario {
+	tb.Helper()
+	need(tb, planning.KarpenterImage)
+	all, err := scenarios.Load(file)
+	must(tb, err)
+	need(tb, all[0].Spec.Controllers...)
+	return all[0]
+}
+
+func run(t *testing.T, s *scenarios.Scenario, o scenarios.Options) *reports.Report {
+	t.Helper()
+	report, err := scenarios.Run(t.Context(), s, o)
+	must(t, err)
+	return report
+}
+
+// forEach runs a subtest for each file that a pattern matches.
+func forEach(t *testing.T, pattern string, test func(t *testing.T, file string)) {
+	t.Helper()
+	files, err := filepath.Glob(examples + pattern)
+	if len(files) == 0 {
+		t.Fatalf("nothing matches %s: %v", pattern, err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) { test(t, file) })
+	}
+}
+
+func TestExamplesHoldAndRepeat(t *testing.T) {
+	for _, pattern := range []string{"*.yaml", "karpenter/*.yaml"} {
+		forEach(t, pattern, func(t *testing.T, file string) {
+			first := run(t, load(t, file), scenarios.Options{Seed: 1})
+			if !first.Held() {
+				t.Error(first.Findings())
+			}
+			if !slices.ContainsFunc(first.Controllers, func(c reports.Controller) bool { return c.Writes > 0 }) {
+				t.Errorf("no program has written anything: %+v", first.Controllers)
+			}
+			if second := run(t, load(t, file), scenarios.Options{Seed: 1}); second.Digest != first.Digest {
+				t.Errorf("two runs have the digests %s and %s", first.Digest, second.Digest)
+			}
+		})
+	}
+}
