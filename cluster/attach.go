@@ -7,12 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
 	"k8s.io/client-go/rest"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/cluster/hosting/gate"
 	"github.com/fauxkube/fauxkube/cluster/hosting/guest"
@@ -43,7 +41,7 @@ func (c *Cluster) Attach() *Attachment {
 		if a.bubble == nil {
 			a.bubble = guest.New(c.simulation.Seed(), p.Wall().Time())
 			a.gate = gate.Start(p, gate.Config{
-				Guest: a.bubble, Front: c.front(p), User: Administrator(), Observer: &c.controllers.activity.ofTests,
+				Guest: a.bubble, Front: c.front(p), User: Administrator(), Observer: c.containers.TestObserver(),
 				Exited: func(*turns.Exit) {}, Failed: c.simulation.Stop,
 			})
 		}
@@ -79,23 +77,3 @@ func (a *Attachment) Deliver(f func()) {
 
 // Close makes all open and later requests fail.
 func (a *Attachment) Close() { a.bubble.Close() }
-
-// testWatches are the custom objects that attached bubbles have watched, as a manager does. They count as handled. It is a gate.Observer.
-type testWatches []scope
-
-func (*testWatches) Sent()                     {}
-func (*testWatches) BrokeDown(turns.Breakdown) {}
-func (*testWatches) Uninspected(string)        {}
-
-func (*testWatches) Explained(*api.Request, int, []byte) {}
-
-func (w *testWatches) Answered(r *api.Request, status int) (ended func()) {
-	if r.Verb == api.VerbWatch && r.Resource.Custom && status < http.StatusBadRequest && !w.cover(r.Resource, r.Namespace) {
-		*w = append(*w, scope{resource: r.Resource.Stored(), namespace: r.Namespace})
-	}
-	return nil
-}
-
-func (w *testWatches) cover(r *api.Resource, namespace string) bool {
-	return slices.ContainsFunc(*w, func(s scope) bool { return s.resource == r.Stored() && (s.namespace == "" || s.namespace == namespace) })
-}

@@ -36,7 +36,7 @@ func checkResumable(c *Cluster, nodes []*corev1.Node, pods []*corev1.Pod) error 
 // hiddenState names a part of the cluster whose state is not in its objects, or returns "".
 func hiddenState(c *Cluster) string {
 	switch t := &c.topology; {
-	case len(c.controllers.images)+len(c.controllers.programs) > 0 || t.Replay != nil:
+	case c.containers.HasControllers() || len(c.containers.Programs()) > 0 || t.Replay != nil:
 		return "built programs"
 	case t.Autoscaler != nil || c.providers.fleet != nil:
 		return "a node autoscaler"

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/cluster/etcd"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
@@ -43,7 +44,6 @@ type Cluster struct {
 	disks           []*volume.Disks // by CSI driver
 	detector        *storage.Detector
 	violated        func(error)
-	nameDraws       *sim.Stream // order the addresses of a name if the cluster runs no CoreDNS
 
 	hosts       []*controlPlaneHost
 	beside      []*host.Machine
@@ -73,7 +73,7 @@ type Cluster struct {
 	providers  providers
 	orders     *orders // nil unless the autoscaler is external
 
-	controllers controllers
+	containers *containers.Runner
 }
 
 // apiAddress is the load balancer's, where every client connects.
@@ -98,12 +98,10 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 		simulation: s, topology: t, network: network.New(s, t.Network), store: newStore(s), metrics: metrics.NewRegistry(),
 		nodes: map[string]*Node{}, podHosts: map[string]*podnetwork.Host{}, loads: load.New(s), existingIPs: t.Existing.existingIPs(),
 	}
-	c.controllers.programs = programs
-	c.nameDraws = s.Stream("names")
 	c.pods, c.webhooks.cluster = podnetwork.New(c.network), c
 	c.startCloud()
 	c.catalogue = runtime.NewCatalogue(c.withOwnImages(t.Images))
-	c.useControllers()
+	c.containers = containers.New(c.forContainers(), programs)
 	if t.DetectMutations {
 		c.detector = &storage.Detector{}
 	}
@@ -126,7 +124,7 @@ func New(s *sim.Simulation, t Topology) (*Cluster, error) {
 	c.startDNS()
 	c.startTraffic()
 	c.installDefinitions()
-	publishAuthentication(c)
+	c.containers.PublishAuthentication(c.Operator(), c.Kubectl())
 	c.installProviders()
 	c.startKEDA()
 	startRollouts(c)

@@ -98,8 +98,8 @@ func (h *controlPlaneHost) etcdEndpoints() []network.Address {
 
 func (h *controlPlaneHost) startScheduler() {
 	c, name := h.cluster, h.machine.Name()
-	if program := ProgramOf(c, "kube-scheduler"); program != nil {
-		h.scheduler = h.spawnProgram(program)
+	if program := c.containers.Program("kube-scheduler"); program != nil {
+		h.scheduler = c.containers.SpawnProgram(program, h.machine, h.ip())
 		return
 	}
 	h.scheduler = h.machine.Spawn("kube-scheduler", func(p *host.Process) {
@@ -117,8 +117,8 @@ func (h *controlPlaneHost) startScheduler() {
 
 func (h *controlPlaneHost) startControllerManager() {
 	c := h.cluster
-	if program := ProgramOf(c, "kube-controller-manager"); program != nil {
-		h.controllerManager = h.spawnProgram(program)
+	if program := c.containers.Program("kube-controller-manager"); program != nil {
+		h.controllerManager = c.containers.SpawnProgram(program, h.machine, h.ip())
 		return
 	}
 	h.controllerManager = h.machine.Spawn("kube-controller-manager", func(p *host.Process) {

@@ -13,7 +13,8 @@
 //
 // Whoever acts on the cluster does so as an operator would: through Kubectl, a client on a workstation outside of the
 // cluster, or by pulling the plug of a Node or a control-plane machine. Whoever looks at it does so through Store,
-// which shows what is committed, whatever any cache believes.
+// which shows what is committed, whatever any cache believes. Real programs, in pods or in the control plane, are run by
+// package hosting/containers: Cluster.Containers leads to their faults and to what they have done.
 //
 // # What the digest of a run covers
 //

@@ -15,7 +15,7 @@ func ArmFailpoint(c *Cluster, name, terms string) (*failpoints.Arming, error) {
 	if site == nil {
 		return nil, fmt.Errorf("there is no failpoint %q", name)
 	}
-	if p := ProgramOf(c, site.Program); p != nil {
+	if p := c.containers.Program(site.Program); p != nil {
 		return nil, OnlyModel("the failpoint "+name, p.Component)
 	}
 	parsed, err := site.Parse(terms)

@@ -23,7 +23,7 @@ func (c *Cluster) Inactive(o api.Object) string {
 	t := &c.topology
 	switch o := o.(type) {
 	case *networkingv1.NetworkPolicy:
-		if t.Traffic.Enabled || c.webhooks.policies[api.KeyOf(o)] || c.hasPolicies && c.controllers.sockets.Used {
+		if t.Traffic.Enabled || c.webhooks.policies[api.KeyOf(o)] || c.hasPolicies && c.containers.UsedSockets() {
 			return textOf(networkpolicy.Validate(o))
 		}
 	case *corev1.Pod:
@@ -61,7 +61,7 @@ func (c *Cluster) Inactive(o api.Object) string {
 	if t.Traffic.Ingress != nil && ingress.Handles(api.ResourceOf(o)) {
 		return textOf(t.Traffic.Ingress.Unsupported(o))
 	}
-	if c.isInCare(o) {
+	if c.containers.IsInCare(o) {
 		return ""
 	}
 	return kinds.Inactive(o)

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/hosting/built"
-	"github.com/fauxkube/fauxkube/cluster/hosting/gate"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/launch"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
@@ -28,53 +28,6 @@ type Programs struct {
 	Arguments map[foreign.Component][]string
 }
 
-// Program is a real program that runs on each host of the control plane.
-type Program struct {
-	Component foreign.Component
-	// File is empty in a replay.
-	File string
-	// Version is the release of Kubernetes that it was built from, or that its requests name. It is empty if neither says so.
-	Version string
-	// Emulates says that it is newer than the cluster, and was told to behave like the cluster's version.
-	Emulates bool
-	// Activity sums up its starts.
-	Activity ControllerActivity
-	// Starts have the static pod of their host as their Pod.
-	Starts []*ControllerStart
-
-	command launch.Command
-	// gates has an entry for each start.
-	gates []*gate.Program
-	// release is the version that is known before it starts.
-	release string
-}
-
-// MissedStep reports whether the clock of a host has jumped. That of a program cannot.
-func (p *Program) MissedStep() bool {
-	return slices.ContainsFunc(p.gates, func(g *gate.Program) bool { return g.State().MissedStep })
-}
-
-// Outside lists addresses other than the API's that the program has tried to reach.
-func (p *Program) Outside() (all []string) {
-	for _, g := range p.gates {
-		all = append(all, g.State().Outside...)
-	}
-	return slices.Compact(slices.Sorted(slices.Values(all)))
-}
-
-// ProgramsOf returns the real programs of a cluster's control plane. Do not change them.
-func ProgramsOf(c *Cluster) []*Program { return c.controllers.programs }
-
-// ProgramOf returns the real program with the name of a process, such as kube-scheduler, or nil.
-func ProgramOf(c *Cluster, name string) *Program {
-	for _, p := range c.controllers.programs {
-		if p.Component.Program() == name {
-			return p
-		}
-	}
-	return nil
-}
-
 // ErrOnlyModel is in each error about something that a real program of the control plane lacks.
 var ErrOnlyModel = errors.New("needs the model")
 
@@ -85,35 +38,35 @@ func OnlyModel(what string, c foreign.Component) error {
 }
 
 // programs returns the real programs of the control plane. The topology has its defaults, but not yet the gates of its version.
-func (t *Topology) programs() ([]*Program, error) {
+func (t *Topology) programs() ([]*containers.Program, error) {
 	if t.ControlPlane.StoreOnly || t.ControlPlane.WithoutControllers {
 		return nil, nil
 	}
 	all, err := t.findPrograms()
 	for _, p := range all {
-		emulation := launch.Emulation(p.release, cmp.Or(t.Minor, api.DefaultMinor))
-		p.Version, p.Emulates, p.Activity.Controller = p.release, emulation != nil, p.Component.Program()
+		emulation := launch.Emulation(p.Release, cmp.Or(t.Minor, api.DefaultMinor))
+		p.Version, p.Emulates, p.Activity.Controller = p.Release, emulation != nil, p.Component.Program()
 		given := slices.Concat(emulation, launch.WithoutNewKinds(t.Minor), t.Programs.Arguments[p.Component])
 		if p.Component == foreign.ControllerManager {
-			p.command = t.managerCommand(given)
-		} else if p.command, err = t.schedulerCommand(given); err != nil {
+			p.Command = t.managerCommand(given)
+		} else if p.Command, err = t.schedulerCommand(given); err != nil {
 			break
 		}
 	}
 	return all, err
 }
 
-func (t *Topology) findPrograms() (all []*Program, _ error) {
+func (t *Topology) findPrograms() (all []*containers.Program, _ error) {
 	if t.Replay != nil {
 		for _, p := range t.Replay.ControlPlane {
-			all = append(all, &Program{Component: foreign.Component(p.Component), release: p.Version})
+			all = append(all, &containers.Program{Component: foreign.Component(p.Component), Release: p.Version})
 		}
 		return all, nil
 	}
 	files, err := api.Deref(t.Programs.Files, foreign.RegisteredControlPlane()).Checked()
 	for _, c := range foreign.Components() {
 		if file := files.File(c); file != "" {
-			all = append(all, &Program{Component: c, File: file, release: built.KubernetesVersion(file)})
+			all = append(all, &containers.Program{Component: c, File: file, Release: built.KubernetesVersion(file)})
 		}
 	}
 	return all, err
@@ -125,13 +78,6 @@ func RecordedControlPlane(r *recording.Reader) (files foreign.ControlPlane) {
 		files = files.With(foreign.Component(p.Component), p.Component)
 	}
 	return files
-}
-
-func recordedPrograms(all []*Program) (recorded []recording.Program) {
-	for _, p := range all {
-		recorded = append(recorded, recording.Program{Component: string(p.Component), Version: p.release})
-	}
-	return recorded
 }
 
 func (t *Topology) managerCommand(given []string) launch.Command {
@@ -159,8 +105,8 @@ func isForCloud(argument string) bool {
 }
 
 // isSwitchedOff reports whether the last value of a boolean argument is false.
-func (p *Program) isSwitchedOff(flag string) (off bool) {
-	for _, argument := range p.command.Args {
+func isSwitchedOff(p *containers.Program, flag string) (off bool) {
+	for _, argument := range p.Command.Args {
 		if value, is := strings.CutPrefix(argument, flag+"="); is {
 			off = slices.Contains([]string{"false", "f", "0"}, strings.ToLower(value))
 		}
@@ -170,8 +116,8 @@ func (p *Program) isSwitchedOff(flag string) (off bool) {
 
 // judgedManagerSettings returns the settings on which the checks rely. An argument of a real program may switch off a controller.
 func judgedManagerSettings(c *Cluster) *manager.Settings {
-	p := ProgramOf(c, foreign.ControllerManager.Program())
-	if p == nil || !p.isSwitchedOff("--enable-garbage-collector") {
+	p := c.containers.Program(foreign.ControllerManager.Program())
+	if p == nil || !isSwitchedOff(p, "--enable-garbage-collector") {
 		return c.topology.ControllerManager
 	}
 	s := *c.topology.ControllerManager
@@ -208,12 +154,12 @@ func ManagerLease(c *Cluster) string {
 
 // leaseOf returns the Lease of a component, given that of its model. The arguments of a real program may change it.
 func leaseOf(c *Cluster, component foreign.Component, key string) string {
-	p := ProgramOf(c, component.Program())
+	p := c.containers.Program(component.Program())
 	if p == nil || key == "" {
 		return key
 	}
 	namespace, name, _ := strings.Cut(key, "/")
-	for _, argument := range p.command.Args {
+	for _, argument := range p.Command.Args {
 		switch flag, value, _ := strings.Cut(argument, "="); flag {
 		case "--leader-elect-resource-name":
 			name = value
@@ -221,7 +167,7 @@ func leaseOf(c *Cluster, component foreign.Component, key string) string {
 			namespace = value
 		}
 	}
-	if p.isSwitchedOff("--leader-elect") {
+	if isSwitchedOff(p, "--leader-elect") {
 		return ""
 	}
 	return api.Key(namespace, name)
@@ -230,7 +176,7 @@ func leaseOf(c *Cluster, component foreign.Component, key string) string {
 // startBesideManager runs the models of the controllers that a real controller manager cannot run here. Faults do not reach them.
 func startBesideManager(c *Cluster) {
 	const program = "cloud-controller-manager"
-	if ProgramOf(c, foreign.ControllerManager.Program()) == nil {
+	if c.containers.Program(foreign.ControllerManager.Program()) == nil {
 		return
 	}
 	c.besideControlPlane(program, c.topology.ControlPlane.Cores).Spawn(program, func(p *host.Process) {

@@ -70,7 +70,7 @@ func (c *Cluster) nodeCameOrWent(change *Change, by *api.Author) {
 
 // isRegisteredController reports whether the author of a new Node is one. No simulated controller creates Nodes.
 func (c *Cluster) isRegisteredController(by *api.Author) bool {
-	return by != nil && by.User != nil && strings.HasPrefix(by.User.Name, "system:serviceaccount:") && len(c.controllers.starts) > 0
+	return by != nil && by.User != nil && strings.HasPrefix(by.User.Name, "system:serviceaccount:") && c.containers.HasStarted()
 }
 
 // noteProviderChange counts the evictions of providers, and notes what may make them act.

@@ -17,7 +17,8 @@ func RolloutController(c *Cluster) *rollouts.Controller { return c.rollouts }
 
 // startRollouts runs that controller on a machine beside the control plane, unless the real one is registered.
 func startRollouts(c *Cluster) {
-	if !c.topology.Rollouts || slices.ContainsFunc(c.RegisteredControllers(), func(image string) bool { return strings.Contains(image, rollouts.Program) }) {
+	isRollouts := func(image string) bool { return strings.Contains(image, rollouts.Program) }
+	if !c.topology.Rollouts || slices.ContainsFunc(c.containers.RegisteredControllers(), isRollouts) {
 		return
 	}
 	limits := addOnSettings(c.topology.AddOns, rollouts.Program)

@@ -66,7 +66,7 @@ type Topology struct {
 	AvailabilityOnly bool
 	// FromKind says that a configuration of kind describes the machines, so no provider replaces them.
 	FromKind bool
-	// SecondRun starts each real controller twice, to check that it repeats: see Cluster.SecondRun.
+	// SecondRun starts each real controller twice, to check that it repeats: see containers.Runner.SecondRun.
 	SecondRun bool
 	// Replay, if not nil, stands in for the real controllers. The registered ones do not run then.
 	Replay *recording.Reader

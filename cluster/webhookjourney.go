@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -87,7 +88,7 @@ func (j *webhookJourney) start() {
 		j.via.pools[key] = &podnetwork.Pool{Lifetime: math.MaxInt64}
 	}
 	payload := &podnetwork.HTTP{Host: s.Name + "." + s.Namespace + ".svc", Path: api.Deref(s.Path, "/")}
-	if len(j.cluster.controllers.images) > 0 {
+	if j.cluster.containers.HasControllers() {
 		payload.Review = &podnetwork.Review{URL: j.call.URL(), Body: j.call.Body}
 	}
 	j.via.host.Send(new(podnetwork.Call), &podnetwork.Request{
@@ -187,6 +188,28 @@ func (j *webhookJourney) endpoint(s *corev1.Service, port int32) (string, int32,
 	if n := j.cluster.nodes[api.Deref(t.NodeName, "")]; n != nil && n.kwok != nil && n.Up() {
 		return "", 0, errNoNetwork
 	}
+	return t.Addresses[0], t.port, nil
+}
+
+// serviceLocation follows ResourceLocation in pkg/registry/core/service/storage. The port is a name or a number.
+func (via *webhookClient) serviceLocation(store *Store, s *corev1.Service, port string) (string, int32, error) {
+	if number, err := strconv.ParseInt(port, 10, 32); err == nil {
+		named, err := servicePort(s, int32(number))
+		if err != nil {
+			return "", 0, err
+		}
+		port = named.Name
+	}
+	var ready []target
+	for _, slice := range api.Items[*discoveryv1.EndpointSlice](store.List(api.EndpointSlices, s.Namespace, nil)) {
+		if slice.Labels[discoveryv1.LabelServiceName] == s.Name {
+			ready = append(ready, readyTargets(slice, port)...)
+		}
+	}
+	if len(ready) == 0 {
+		return "", 0, apierrors.NewServiceUnavailable(fmt.Sprintf("no endpoints available for service %q", s.Name))
+	}
+	t := ready[via.draws.Int63n(0, int64(len(ready)))]
 	return t.Addresses[0], t.port, nil
 }
 

@@ -129,7 +129,7 @@ func performSetup(r *run, t *sim.Task, s *step) error {
 		return nil
 	}
 	exit := ""
-	for _, start := range r.cluster.ControllerStarts() {
+	for _, start := range r.cluster.Containers().ControllerStarts() {
 		if start.Exit != nil {
 			exit = fmt.Sprintf("; %s exited with code %d: %s", start.Controller, start.Exit.Code, start.Exit.Message)
 		}

@@ -7,8 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
@@ -18,7 +18,7 @@ import (
 )
 
 // controllerBrokeDown ends the run unless the container can simply restart. Each further hang would take seconds on the host.
-func (r *run) controllerBrokeDown(b cluster.ControllerBreakdown) {
+func (r *run) controllerBrokeDown(b containers.ControllerBreakdown) {
 	name := r.controllers.Name(b.Controller)
 	switch {
 	case b.Failure == turns.Killed:
@@ -33,7 +33,7 @@ func (r *run) controllerBrokeDown(b cluster.ControllerBreakdown) {
 // breakdowns returns the findings about the code of real controllers, with advice if a panic names a missing file.
 func (r *run) breakdowns() []reports.Finding {
 	all := r.controllers.Breakdowns()
-	for _, s := range r.cluster.ControllerStarts() {
+	for _, s := range r.cluster.Containers().ControllerStarts() {
 		o, exists := r.cluster.Store().Get(api.Pods, s.Pod)
 		if !exists || s.Exit == nil {
 			continue

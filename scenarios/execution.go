@@ -275,7 +275,7 @@ func (e *Execution) Finish(ctx context.Context) (*reports.Report, error) {
 		return nil, err
 	}
 	if ctx.Err() == nil && !e.halted && !e.killed {
-		e.cluster.InspectControllers()
+		e.cluster.Containers().InspectControllers()
 	}
 	report := e.Report()
 	if err := e.finishRecording(report); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -78,21 +79,21 @@ func (r *repeating) close() {
 func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 	r.digest, r.outcome = report.Digest, report.Outcome
 	var names []string
-	for _, s := range of.Cluster.ControllerStarts() {
+	for _, s := range of.Cluster.Containers().ControllerStarts() {
 		if !slices.Contains(names, s.Controller) {
 			names = append(names, s.Controller)
 		}
 	}
 	onlyControlPlane := len(names) == 0
-	for _, program := range cluster.ProgramsOf(of.Cluster) {
+	for _, program := range of.Cluster.Containers().Programs() {
 		names = append(names, program.Component.Program())
 	}
 	if len(names) == 0 {
 		return
 	}
 	slices.Sort(names)
-	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: of.Cluster.StrictControllers()}
-	switch second := of.Cluster.SecondRun(); {
+	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: of.Cluster.Containers().StrictControllers()}
+	switch second := of.Cluster.Containers().SecondRun(); {
 	case r.replay != nil:
 		p.State = reports.Replayed
 	case second == nil:
@@ -114,8 +115,8 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 		return
 	}
 	note := p.Note(names)
-	isPlain := func(a *cluster.ControllerActivity) bool { return !a.IsController() }
-	if p.State == reports.Replayed && slices.ContainsFunc(of.Cluster.ControllerActivities(), isPlain) {
+	isPlain := func(a *containers.ControllerActivity) bool { return !a.IsController() }
+	if p.State == reports.Replayed && slices.ContainsFunc(of.Cluster.Containers().ControllerActivities(), isPlain) {
 		note.Message += "; leave out --replay to run the current programs and see what they print"
 	}
 	if report.AddNote(note); p.State == reports.Replayed && !o.anyInputs {
@@ -173,7 +174,7 @@ func (e *Execution) WriteRecording(w io.Writer) error {
 		return errors.New("a run is recorded up to its report, and this one has none yet")
 	}
 	s := e.plan.Scenario
-	return e.cluster.WriteRecording(w, recording.Header{
+	return e.cluster.Containers().WriteRecording(w, recording.Header{
 		Scenario: s.Metadata.Name, Inputs: e.repeating.inputs, Seed: e.options.Seed, Mode: e.options.Mode.String(),
 		Command: e.Redactor()(e.options.repeat(s)), Build: batch.Build(), Digest: e.repeating.digest, Outcome: e.repeating.outcome,
 	})

@@ -274,7 +274,7 @@ func (r *run) observe() error {
 			return err
 		}
 	}
-	r.cluster.OnControllerBreakdown(r.controllerBrokeDown)
+	r.cluster.Containers().OnControllerBreakdown(r.controllerBrokeDown)
 	r.cluster.Store().OnCommit(r.commit)
 	r.writes.Subscribe()
 	r.serving.Subscribe()

@@ -1,5 +1,6 @@
 // Package hosting groups the packages that run real controllers on the virtual clock.
 //
+//	containers runs the programs of a cluster, and connects them to it with the packages below
 //	turns      the protocol between the simulation and a controller's process
 //	guest      the controller's side of it
 //	gate       the simulation's side of it

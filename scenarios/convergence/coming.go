@@ -96,7 +96,7 @@ func (t *Tracker) harmOf(pod *corev1.Pod, d runtime.Due) reports.Reason {
 	isBuilt := false // How a built program will answer its probes is not known.
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 		if c.Name == d.Container {
-			image, isBuilt = *t.cluster.Container(pod, &c), t.cluster.ControllerOf(c.Image) != ""
+			image, isBuilt = *t.cluster.Container(pod, &c), t.cluster.Containers().ControllerOf(c.Image) != ""
 		}
 	}
 	isReady := func(c corev1.ContainerStatus) bool { return c.Name == d.Container && c.Ready }

@@ -18,7 +18,7 @@ func (t *Tracker) SetReadiness(rules judges.Readiness) { t.readiness = rules }
 // customReason says why an object that a real controller handles is not ready. It finds nothing for other objects.
 func (t *Tracker) customReason(o api.Object) judges.Cause {
 	custom, ok := o.(*api.Custom)
-	if !ok || !t.cluster.IsHandled(o) {
+	if !ok || !t.cluster.Containers().IsHandled(o) {
 		return judges.Cause{}
 	}
 	if t.baseline != nil {
@@ -46,7 +46,7 @@ func (t *Tracker) refreshKind(r *api.Resource) {
 
 // lastExit says why a container has ended last, if it runs a real controller.
 func lastExit(c *cluster.Cluster, pod *corev1.Pod, container string) string {
-	for _, s := range slices.Backward(c.ControllerStarts()) {
+	for _, s := range slices.Backward(c.Containers().ControllerStarts()) {
 		if s.Pod != api.KeyOf(pod) || s.Container != container || s.Exit == nil {
 			continue
 		}

@@ -68,10 +68,12 @@ func (d *diagnosis) pendingReason(pod *corev1.Pod, scheduled *corev1.PodConditio
 	switch {
 	case unbound.Found() && !claimWaitsForPod:
 		return judges.NewCausef("UnboundClaim", "waits for claim %s to be bound; %s", api.KeyOf(claim), unbound.Text)
-	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) > 0 && scheduled == nil:
+	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) &&
+		len(d.tracker.cluster.Containers().ControllerActivities()) > 0 && scheduled == nil:
 		return judges.NewCausef("UnknownScheduler",
 			"is not scheduled: no scheduler called %s, which its spec.schedulerName names, has answered", pod.Spec.SchedulerName)
-	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) && len(d.tracker.cluster.ControllerActivities()) == 0:
+	case !slices.Contains(d.tracker.cluster.SchedulerNames(), pod.Spec.SchedulerName) &&
+		len(d.tracker.cluster.Containers().ControllerActivities()) == 0:
 		return judges.NewCausef("UnknownScheduler",
 			"is not scheduled: no scheduler called %s runs here, which its spec.schedulerName names", pod.Spec.SchedulerName)
 	case scheduled != nil && scheduled.Message != "":

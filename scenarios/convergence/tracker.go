@@ -103,7 +103,7 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 	t.health.OnChange(t.followReplicas)
 	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
-	c.OnHandled(t.refreshKind)
+	c.Containers().OnHandled(t.refreshKind)
 	return t
 }
 
@@ -236,7 +236,7 @@ func (t *Tracker) up(node string) bool { return cluster.PowerOf(t.cluster, node)
 
 // Desired reports whether an object is as it should be; those of other kinds are.
 func (t *Tracker) Desired(o api.Object) bool {
-	if t.cluster.IsHandled(o) && !t.isSimulatedRollout(api.ResourceOf(o)) {
+	if t.cluster.Containers().IsHandled(o) && !t.isSimulatedRollout(api.ResourceOf(o)) {
 		return !t.customReason(o).Found()
 	}
 	return t.desired(o) || t.baseline != nil && t.noWorse(o)

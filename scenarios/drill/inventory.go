@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
@@ -122,7 +123,7 @@ func (inv *inventory) find(ref reports.Ref) *Workload {
 
 // isHandled reports whether a real controller handles a kind.
 func isHandled(c *cluster.Cluster, kind string) bool {
-	return slices.ContainsFunc(c.ControllerActivities(), func(a *cluster.ControllerActivity) bool {
+	return slices.ContainsFunc(c.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
 		return slices.ContainsFunc(a.Handles(), func(r *api.Resource) bool { return r.Kind == kind })
 	})
 }

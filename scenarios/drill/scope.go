@@ -66,7 +66,7 @@ func (d planner) skipNeedlessTrials() {
 
 // hasUnknownCalls reports whether programs or described applications run, which can make any workload depend on another.
 func (d planner) hasUnknownCalls() bool {
-	return len(d.first.ControllerActivities())+len(d.scenario.Spec.Cluster.Applications) > 0
+	return len(d.first.Containers().ControllerActivities())+len(d.scenario.Spec.Cluster.Applications) > 0
 }
 
 func (inv *inventory) state(objects []api.Object) reach.State {

@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/hosting/proxy"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -105,8 +104,8 @@ func (c *ControllerChaos) inject(i *injection) error {
 	if c.Action == delayLocks {
 		return c.delayLocks(i)
 	}
-	image, images := c.Image, i.Cluster.RegisteredControllers()
-	for _, p := range cluster.ProgramsOf(i.Cluster) {
+	image, images := c.Image, i.Cluster.Containers().RegisteredControllers()
+	for _, p := range i.Cluster.Containers().Programs() {
 		if c.Image == string(p.Component) && !slices.Contains(images, c.Image) { // As in WatchChaos.
 			image = p.Component.Program()
 		}
@@ -132,7 +131,7 @@ func (c *ControllerChaos) inject(i *injection) error {
 		f.Next = distances(i.draws, c.Percent)
 		f.AfterWrites = f.Next()
 	}
-	lift := i.Cluster.DisturbControllers(f)
+	lift := i.Cluster.Containers().DisturbControllers(f)
 	if c.Duration == 0 && !c.is(proxy.DelayWatch) {
 		lift = nil // It happens once, and nothing remains.
 	}

@@ -12,8 +12,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
@@ -24,7 +24,8 @@ func (c *IOChaos) applications(i *injection, pod *corev1.Pod) (all []*corev1.Con
 	for at := range pod.Spec.Containers {
 		n := &pod.Spec.Containers[at]
 		selected := slices.Contains(c.ContainerNames, n.Name) || len(c.ContainerNames) == 0 && at == 0
-		if selected && h != nil && (h.Runtime.HasApplication(pod.UID, n.Name) || cluster.FilesOfProgram(i.Cluster, pod, n.Name) != nil) {
+		if selected && h != nil &&
+			(h.Runtime.HasApplication(pod.UID, n.Name) || i.Cluster.Containers().FilesOfProgram(pod, n.Name) != nil) {
 			all = append(all, n)
 		}
 	}
@@ -37,7 +38,7 @@ func (c *IOChaos) checkMounts(i *injection, pod *corev1.Pod) error {
 		if !slices.ContainsFunc(n.VolumeMounts, func(m corev1.VolumeMount) bool { return path.Clean(m.MountPath) == path.Clean(c.VolumePath) }) {
 			return fmt.Errorf("container %s of pod %s mounts no volume at %s", n.Name, api.KeyOf(pod), c.VolumePath)
 		}
-		if err := c.checkProgram(cluster.FilesOfProgram(i.Cluster, pod, n.Name), pod); err != nil {
+		if err := c.checkProgram(i.Cluster.Containers().FilesOfProgram(pod, n.Name), pod); err != nil {
 			return err
 		}
 	}
@@ -45,7 +46,7 @@ func (c *IOChaos) checkMounts(i *injection, pod *corev1.Pod) error {
 }
 
 // checkProgram refuses what is not simulated for a built program. files is nil for an application.
-func (c *IOChaos) checkProgram(files *cluster.ProgramFiles, pod *corev1.Pod) error {
+func (c *IOChaos) checkProgram(files *containers.ProgramFiles, pod *corev1.Pod) error {
 	switch {
 	case files == nil:
 		return nil
@@ -58,7 +59,7 @@ func (c *IOChaos) checkProgram(files *cluster.ProgramFiles, pod *corev1.Pod) err
 }
 
 // actOnProgram returns the function that ends the fault.
-func (c *IOChaos) actOnProgram(files *cluster.ProgramFiles, f *runtime.IOFault) (lift func()) {
+func (c *IOChaos) actOnProgram(files *containers.ProgramFiles, f *runtime.IOFault) (lift func()) {
 	if c.Action == "fault" {
 		f.Err = syscall.Errno(c.Errno)
 	}
@@ -69,7 +70,7 @@ func (c *IOChaos) actOnApplication(i *injection, pod *corev1.Pod) {
 	for _, n := range c.applications(i, pod) {
 		f := &runtime.IOFault{Matches: c.matcher(), PPM: uint32(cmp.Or(c.Percent, 100)) * 10_000, Delay: c.Delay.Duration()}
 		what := fmt.Sprintf("%s in the files of container %s of pod %s", c.Action, n.Name, api.KeyOf(pod))
-		if files := cluster.FilesOfProgram(i.Cluster, pod, n.Name); files != nil {
+		if files := i.Cluster.Containers().FilesOfProgram(pod, n.Name); files != nil {
 			i.hit(what, i.onRise(func() int64 { return f.Hits }, "the program made no such operation meanwhile"), c.actOnProgram(files, f))
 			continue
 		}

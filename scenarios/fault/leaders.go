@@ -56,7 +56,7 @@ func (i *injection) leaderAmong(component string, all []*host.Process) int {
 	holder := i.leaseHolder(component)
 	return slices.IndexFunc(all, func(p *host.Process) bool {
 		// The identity of a model ends with its incarnation. After a restart, the Lease is still that of the one before.
-		isCurrent := cluster.ProgramOf(i.Cluster, p.Program()) != nil || strings.HasSuffix(holder, fmt.Sprintf("-%04x", p.Incarnation()))
+		isCurrent := i.Cluster.Containers().Program(p.Program()) != nil || strings.HasSuffix(holder, fmt.Sprintf("-%04x", p.Incarnation()))
 		return p.IsUp() && isOnHostOf(holder, p) && isCurrent
 	})
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/fauxkube/fauxkube/cluster"
 )
 
 // delayLocks is the action of ControllerChaos that acts within a program, and not on its use of the API.
@@ -29,8 +27,8 @@ func (c *ControllerChaos) checkLockDelay(d *document) error {
 }
 
 func (c *ControllerChaos) delayLocks(i *injection) error {
-	images := slices.DeleteFunc(i.Cluster.RegisteredControllers(), func(image string) bool {
-		return !cluster.IsBuilt(i.Cluster, image)
+	images := slices.DeleteFunc(i.Cluster.Containers().RegisteredControllers(), func(image string) bool {
+		return !i.Cluster.Containers().IsBuilt(image)
 	})
 	switch {
 	case len(images) == 0:
@@ -39,7 +37,7 @@ func (c *ControllerChaos) delayLocks(i *injection) error {
 		return fmt.Errorf("no built program has the image %q: want one of %s", c.Image, strings.Join(images, ", "))
 	}
 	who, percent := cmp.Or(c.Image, strings.Join(images, ", ")), cmp.Or(c.Percent, usualLockPercent)
-	fault := cluster.DelayLocks(i.Cluster, c.Image, percent, c.Delay.Duration())
+	fault := i.Cluster.Containers().DelayLocks(c.Image, percent, c.Delay.Duration())
 	what := fmt.Sprintf("%d %% of the uses of mutexes and channels in %s are up to %v late", percent, who, c.Delay)
 	i.hit(what, waitsFor(fault.HasHit, "no use of a mutex or a channel in %s was hit meanwhile", who), fault.Lift)
 	return nil

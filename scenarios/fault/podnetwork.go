@@ -193,7 +193,7 @@ func (i *injection) impair(n *NetworkChaos, from, to *side, direction network.Di
 		}
 		i.done.impairments = append(i.done.impairments, x)
 		shown := onPackets(x, what)
-		if to == nil && n.dropsAll() && slices.ContainsFunc(from.pods, i.Cluster.RunsController) {
+		if to == nil && n.dropsAll() && slices.ContainsFunc(from.pods, i.Cluster.Containers().RunsController) {
 			shown = atOnce // Its connection to the API is cut.
 		}
 		i.hit(what, shown, func() {
@@ -236,8 +236,8 @@ func (i *injection) holdWatches(n *NetworkChaos, s *side) (lifts []func()) {
 		return nil
 	}
 	for _, pod := range s.pods {
-		if i.Cluster.RunsController(pod) {
-			lifts = append(lifts, i.Cluster.CutOffControllers(pod.UID))
+		if i.Cluster.Containers().RunsController(pod) {
+			lifts = append(lifts, i.Cluster.Containers().CutOffControllers(pod.UID))
 			continue
 		}
 		for _, p := range i.Cluster.PodHost(pod.Spec.NodeName).Runtime.ProgramsOf(pod.UID) {
@@ -254,7 +254,8 @@ func (n *NetworkChaos) dropsAll() bool {
 
 // noteControllers says if a fault would affect the connection of a real controller to the API, but cannot.
 func (i *injection) noteControllers(n *NetworkChaos, from, to *side) {
-	if (to == nil && !n.dropsAll() || to != nil && len(to.external) > 0) && slices.ContainsFunc(from.pods, i.Cluster.RunsController) {
+	if (to == nil && !n.dropsAll() || to != nil && len(to.external) > 0) &&
+		slices.ContainsFunc(from.pods, i.Cluster.Containers().RunsController) {
 		i.done.notes.add(codeWeakened, "controller", "a real controller's connection to the API is affected only by a fault that drops all packets of its pod, or by one of its node")
 	}
 }

@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
@@ -83,7 +83,7 @@ func (c *ProgramChaos) checkFailpoint(d *document) error {
 	case c.Failpoint == "" || c.Terms == "":
 		return d.fail("spec.action", "failpoint requires spec.failpoint and spec.terms")
 	}
-	if err := cluster.CheckProgramTerms(c.Terms); err != nil {
+	if err := containers.CheckProgramTerms(c.Terms); err != nil {
 		return d.fail("spec.terms", "%v", err)
 	}
 	return nil
@@ -104,9 +104,9 @@ func (c *ProgramChaos) inject(i *injection) error {
 	return nil
 }
 
-func (c *ProgramChaos) choose(i *injection) (cluster.ProgramSelection, error) {
+func (c *ProgramChaos) choose(i *injection) (containers.ProgramSelection, error) {
 	isMeant := func(n corev1.Container) bool {
-		return cluster.IsBuilt(i.Cluster, n.Image) && (len(c.ContainerNames) == 0 || slices.Contains(c.ContainerNames, n.Name))
+		return i.Cluster.Containers().IsBuilt(n.Image) && (len(c.ContainerNames) == 0 || slices.Contains(c.ContainerNames, n.Name))
 	}
 	var keys []string
 	for _, pod := range c.Selector.pods(i.World, i.namespace) {
@@ -122,15 +122,15 @@ func (c *ProgramChaos) choose(i *injection) (cluster.ProgramSelection, error) {
 	for _, key := range chosen {
 		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, key))
 	}
-	return cluster.ProgramSelection{Pods: chosen, Containers: c.ContainerNames}, err
+	return containers.ProgramSelection{Pods: chosen, Containers: c.ContainerNames}, err
 }
 
-func (c *ProgramChaos) strike(i *injection, programs cluster.ProgramSelection) {
+func (c *ProgramChaos) strike(i *injection, programs containers.ProgramSelection) {
 	if c.Action == ProgramPowerLoss {
 		i.cutPower(programs.Pods)
 		return
 	}
-	running := cluster.RunningPrograms(i.Cluster, programs)
+	running := i.Cluster.Containers().RunningPrograms(programs)
 	if len(running) == 0 {
 		i.hit("no selected program runs", idle("no selected program was running"), nil)
 	}
@@ -170,8 +170,8 @@ func (i *injection) cutPower(pods []string) {
 	}
 }
 
-func (c *ProgramChaos) armFailpoint(i *injection, programs cluster.ProgramSelection) error {
-	f := &cluster.FailpointFault{Programs: programs, Name: c.Failpoint, Terms: c.Terms, Seed: i.draws.key}
+func (c *ProgramChaos) armFailpoint(i *injection, programs containers.ProgramSelection) error {
+	f := &containers.FailpointFault{Programs: programs, Name: c.Failpoint, Terms: c.Terms, Seed: i.draws.key}
 	f.OnFire = func(pod string, crashes bool) {
 		if f.Fired == 1 || crashes {
 			i.acts()(&i.done)
@@ -180,7 +180,7 @@ func (c *ProgramChaos) armFailpoint(i *injection, programs cluster.ProgramSelect
 			i.run().Note(fmt.Sprintf("failpoint %s fired in pod %s", c.Failpoint, pod))
 		}
 	}
-	if err := f.Arm(i.Cluster); err != nil {
+	if err := f.Arm(i.Cluster.Containers()); err != nil {
 		return invalidError{err}
 	}
 	i.actsLater = true

@@ -86,13 +86,13 @@ func (c *TimeChaos) inject(i *injection) error {
 func (c *TimeChaos) process(i *injection, pod *corev1.Pod) (*host.Process, error) {
 	p := i.staticProcess(pod)
 	switch {
-	case i.Cluster.RunsController(pod):
+	case i.Cluster.Containers().RunsController(pod):
 		return nil, fmt.Errorf("pod %s runs a real program, whose clock cannot jump: select pods of the control plane, or other nodes",
 			api.KeyOf(pod))
 	case p == nil:
 		return nil, fmt.Errorf("the programs of pod %s read no clock in the simulation: select pods of the control plane, or nodes", api.KeyOf(pod))
-	case cluster.ProgramOf(i.Cluster, p.Program()) != nil:
-		return nil, cluster.OnlyModel("a jump of the clock", cluster.ProgramOf(i.Cluster, p.Program()).Component)
+	case i.Cluster.Containers().Program(p.Program()) != nil:
+		return nil, cluster.OnlyModel("a jump of the clock", i.Cluster.Containers().Program(p.Program()).Component)
 	case p.Program() == "etcd":
 		return nil, fmt.Errorf("etcd in pod %s does not depend on the time of day: use EtcdChaos with clock-skew", api.KeyOf(pod))
 	case !p.IsUp():

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -56,7 +56,7 @@ func (t *Trigger) String() string {
 type waitingFault struct {
 	*injection
 	spec     *ProgramChaos
-	programs cluster.ProgramSelection
+	programs containers.ProgramSelection
 	cause    sim.Cause
 	// seen counts the matching operations.
 	seen int
@@ -65,14 +65,14 @@ type waitingFault struct {
 	release func()
 }
 
-func (c *ProgramChaos) await(i *injection, programs cluster.ProgramSelection) {
+func (c *ProgramChaos) await(i *injection, programs containers.ProgramSelection) {
 	w := &waitingFault{injection: i, spec: c, programs: programs, cause: i.Simulation.World().Cause(), release: i.run().Hold()}
 	glob := cmp.Or(c.At.Path, "**")
 	if !strings.HasPrefix(glob, "/") {
 		glob = "**/" + glob
 	}
 	pattern := compileGlob(glob)
-	disarm := cluster.AwaitSync(i.Cluster, &cluster.SyncTrigger{
+	disarm := i.Cluster.Containers().AwaitSync(&containers.SyncTrigger{
 		Programs: programs, Renames: c.At.Moment == AfterRename, During: c.At.Moment == DuringSync, Fire: w.fire,
 		Matches: func(path string) bool {
 			if !pattern.MatchString(path) {

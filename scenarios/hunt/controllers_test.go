@@ -208,7 +208,7 @@ func answersWith(t *testing.T, mistake, more string) (answers []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run.Cluster().OnControllerEvent(func(e *proxy.Event) {
+	run.Cluster().Containers().OnControllerEvent(func(e *proxy.Event) {
 		if e.What == proxy.Answered {
 			answers = append(answers, fmt.Sprintf("%v %s: %d", run.Now().Truncate(time.Second), fault.DescribeWrite(e), e.Status))
 		}

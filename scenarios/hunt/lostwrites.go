@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -15,11 +16,12 @@ import (
 )
 
 // tryKeepingWrites repeats the trial with disks that keep all writes, because a loss of power also kills, restarts and delays.
-func (q *inquiry) tryKeepingWrites(ctx context.Context, d *diagnosis, losses []cluster.PowerLoss) {
+func (q *inquiry) tryKeepingWrites(ctx context.Context, d *diagnosis, losses []containers.PowerLoss) {
 	var control *reports.Report
-	hasLost := len(d.finding.PowerLosses) > 0 && slices.ContainsFunc(losses, func(l cluster.PowerLoss) bool { return len(l.Lost) > 0 })
+	hasLost := len(d.finding.PowerLosses) > 0 && slices.ContainsFunc(losses, func(l containers.PowerLoss) bool { return len(l.Lost) > 0 })
 	if hasLost && q.Experiments && !q.floods && q.Trial.Origin.Replay == "" {
-		o := scenarios.Options{Seed: q.Trial.Seed, NoExperiments: true, Placed: cluster.KeepUnsyncedWrites}
+		keepWrites := func(c *cluster.Cluster) { c.Containers().KeepUnsyncedWrites() }
+		o := scenarios.Options{Seed: q.Trial.Seed, NoExperiments: true, Placed: keepWrites}
 		report, err := batch.Guard(trials.Label(q.Trial), func(func(*sim.Simulation)) (*reports.Report, error) {
 			return scenarios.Run(ctx, q.scenario, o)
 		})

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -28,7 +28,7 @@ func serviceField(t *testing.T) *plans.Ground {
 	pod := func(name string) *corev1.Pod {
 		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name, UID: types.UID(name)}}
 	}
-	var site cluster.ProgramFailpoint
+	var site containers.ProgramFailpoint
 	site.Name = "store/commit"
 	g.Steps = work.To
 	g.Controllers = &surveys.Controllers{Plain: true}
@@ -39,7 +39,7 @@ func serviceField(t *testing.T) *plans.Ground {
 	for i := range 3 {
 		g.Services.Servers = append(g.Services.Servers, surveys.Program{
 			Image: "db", Container: "db", Node: fmt.Sprint("node-", i), Pod: pod(fmt.Sprint("db-", i)),
-			Ran: timeline.Span{To: timeline.Never}, Mounts: []string{"/data"}, Failpoints: []cluster.ProgramFailpoint{site},
+			Ran: timeline.Span{To: timeline.Never}, Mounts: []string{"/data"}, Failpoints: []containers.ProgramFailpoint{site},
 			Syncs: []surveys.Sync{{SyncSite: surveys.SyncSite{Pattern: "/data/*.log"}, At: 20 * second}},
 		})
 	}

@@ -112,7 +112,7 @@ func (q *inquiry) follow(ctx context.Context) error {
 	d := newDiagnosis(cmp.Or(q.wholeReport(ctx), report), f, triggersIn(t, told.Timeline), q.Needed)
 	d.rare = trials.RareEvents(t)
 	d.added = t.Origin.Added
-	q.tryKeepingWrites(ctx, d, cluster.PowerLosses(run.Cluster()))
+	q.tryKeepingWrites(ctx, d, run.Cluster().Containers().PowerLosses())
 	q.setCause(d)
 	events := &teller{log: &log, cluster: run.Cluster(), objects: objects, finding: f, end: told.At, deeds: deeds}
 	if f.Class != findings.Promise && len(*changed) == 0 { // Otherwise the run ended at once.

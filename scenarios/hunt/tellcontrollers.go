@@ -47,7 +47,7 @@ func followDeeds(run *scenarios.Execution) *deeds {
 	d := &deeds{run: run}
 	var withheld []string
 	sent := map[*api.Request]time.Duration{}
-	run.Cluster().OnControllerEvent(func(e *proxy.Event) {
+	run.Cluster().Containers().OnControllerEvent(func(e *proxy.Event) {
 		add := func(object, format string, args ...any) {
 			d.all = append(d.all, deed{
 				run.Now(), e.Image + " " + fmt.Sprintf(format, args...), object, sent[e.Request], object != "" &&
@@ -118,7 +118,7 @@ func changeOf(store *cluster.Store, r *api.Resource, o api.Object) string {
 func (d *deeds) tell(f *findings.Finding) (told []story.Event) {
 	all, origin := slices.Clone(d.all), d.run.Simulation().Now().Add(-d.run.Now())
 	started := map[string]bool{}
-	for _, s := range d.run.Cluster().ControllerStarts() {
+	for _, s := range d.run.Cluster().Containers().ControllerStarts() {
 		if started[s.Controller] {
 			all = append(all, deed{at: s.Began.Sub(origin), text: s.Controller + " starts again, in pod " + s.Pod})
 		}

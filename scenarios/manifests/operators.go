@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
@@ -38,7 +38,7 @@ func imagesOf(objects ...kubectl.Manifest) (images []string) {
 // programsOf returns those of Options.Programs that the objects run.
 func (in *Version) programsOf(objects ...kubectl.Manifest) (names []string) {
 	for _, image := range imagesOf(objects...) {
-		if name := cluster.MatchImage(image, in.programs); name != "" && !slices.Contains(names, name) {
+		if name := containers.MatchImage(image, in.programs); name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -174,7 +174,7 @@ func secretCreators(objects []kubectl.Manifest, programs []string, namespace str
 			continue
 		}
 		if slices.ContainsFunc(imagesOf(m), func(image string) bool {
-			return cluster.IsRegistered(image) || cluster.MatchImage(image, programs) != ""
+			return containers.IsRegistered(image) || containers.MatchImage(image, programs) != ""
 		}) {
 			continue // It really runs.
 		}

@@ -12,8 +12,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -177,7 +177,7 @@ func withRestart(s *format.Scenario, objects []kubectl.Manifest, rolloutTime tim
 			continue
 		}
 		restarts, waits = append(restarts, "rollout restart "+target), append(waits, "rollout status "+target)
-		if slices.ContainsFunc(imagesOf(m), cluster.IsRegistered) {
+		if slices.ContainsFunc(imagesOf(m), containers.IsRegistered) {
 			continue // A hunt kills it, and it exits when it loses its Lease.
 		}
 		if keepsReplica {

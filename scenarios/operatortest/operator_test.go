@@ -43,7 +43,7 @@ func TestAnUnchangedMainFunctionRunsInItsPod(t *testing.T) {
 	if name := strings.TrimPrefix(pod, "pod/"); !strings.Contains(leases, " "+name+"_") {
 		t.Errorf("pod %s is not the leader:\n%s", name, leases)
 	}
-	if starts := len(run.Cluster().ControllerStarts()); starts != 2 {
+	if starts := len(run.Cluster().Containers().ControllerStarts()); starts != 2 {
 		t.Errorf("the operator has started %d times, want 2", starts)
 	}
 	if report := run.Report(); !report.Held() {

@@ -77,11 +77,11 @@ func (p *Plan) compileReadyRule(i int) error {
 // otherwise run and do nothing, like those of any unknown image.
 func (p *Plan) RequireControllers(c *cluster.Cluster) error {
 	for i, image := range p.Scenario.Spec.Controllers {
-		if c.ControllerOf(image) != "" {
+		if c.Containers().ControllerOf(image) != "" {
 			continue
 		}
 		others := ""
-		if all := c.RegisteredControllers(); len(all) > 0 {
+		if all := c.Containers().RegisteredControllers(); len(all) > 0 {
 			others = "; there are programs for " + strings.Join(all, ", ")
 		}
 		return p.Problem(0, fmt.Sprintf("spec.controllers[%d]", i), fmt.Errorf(

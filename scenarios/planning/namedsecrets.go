@@ -100,7 +100,7 @@ func (w *SecretWriter) write(t *sim.Task, s *namedSecret) (err error) {
 	data := map[string][]byte{}
 	var values map[string][]byte
 	if s.IsCertificate {
-		values = cluster.CertificateData(w.Cluster, s.Key(), s.Hosts)
+		values = w.Cluster.Containers().CertificateData(s.Key(), s.Hosts)
 	}
 	for _, key := range s.Keys {
 		data[key] = append([]byte{}, values[key]...)

@@ -53,7 +53,7 @@ func Replay(ctx context.Context, r *session.Recording, repeat string) (*Replayed
 		if !r.IsOfThisBuild() {
 			result.Refused, err = s.RepeatByTime(ctx, r)
 		} else if err = s.Repeat(ctx, r); err != nil && ctx.Err() == nil && !errors.As(err, new(*sim.LivelockError)) {
-			if len(s.Run().Cluster().ControllerStarts()) > 0 {
+			if len(s.Run().Cluster().Containers().ControllerStarts()) > 0 {
 				return nil, fmt.Errorf("the session has real controllers, which run anew in a replay and may not repeat: %w", err)
 			}
 			err = &batch.Bug{Label: from.label(), Code: CodeDiverged, What: err.Error()}

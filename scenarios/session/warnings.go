@@ -42,7 +42,8 @@ func (s *Session) notSimulated(o api.Object) (warnings []string) {
 		}
 	}
 	c := s.run.Cluster()
-	if ends != nil && len(c.Nodes()) > 0 && slices.ContainsFunc(ends.Containers, func(k corev1.Container) bool { return c.ControllerOf(k.Image) == "" }) {
+	if ends != nil && len(c.Nodes()) > 0 &&
+		slices.ContainsFunc(ends.Containers, func(k corev1.Container) bool { return c.Containers().ControllerOf(k.Image) == "" }) {
 		return []string{warnExits}
 	}
 	return warnings
@@ -52,7 +53,7 @@ func (s *Session) notSimulated(o api.Object) (warnings []string) {
 func (s *Session) notCalled(name string, client *admissionregistrationv1.WebhookClientConfig) []string {
 	switch o := s.outside; {
 	case slices.Contains(o.plan.Handlers, name), slices.Contains(o.plan.Described, name):
-	case client.URL == nil && len(s.run.Cluster().RegisteredControllers()) > 0:
+	case client.URL == nil && len(s.run.Cluster().Containers().RegisteredControllers()) > 0:
 		return []string{fmt.Sprintf(warnRegistered, name)}
 	case client.URL == nil:
 		return []string{fmt.Sprintf(warnWebhook, name)}

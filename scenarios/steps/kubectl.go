@@ -166,7 +166,7 @@ func (all Commands) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 			if err != nil {
 				if !s.Retry && r.Work().plan.Scenario.FromCluster && apierrors.IsInternalError(err) &&
 					failedWebhookCalls(r.Cluster()) > failed {
-					s.Notes = append(s.Notes, webhookAdvice(len(r.Cluster().RegisteredControllers()) > 0))
+					s.Notes = append(s.Notes, webhookAdvice(len(r.Cluster().Containers().RegisteredControllers()) > 0))
 				}
 				reason, objects := s.Progress.Problem(err)
 				if reason == reports.ReasonUnknown && t.Err() != nil {

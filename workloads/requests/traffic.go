@@ -82,8 +82,8 @@ func (t *Traffic) Start(c *runtime.Server) (runtime.Application, time.Duration) 
 	pod := o.(*corev1.Pod)
 	name, image := c.Container()
 	i := slices.IndexFunc(t.applications, func(a *Application) bool { return a.selects(pod, name, image) })
-	built := cluster.IsBuilt(t.cluster, image)
-	if i < 0 || !built && t.cluster.ControllerOf(image) != "" {
+	built := t.cluster.Containers().IsBuilt(image)
+	if i < 0 || !built && t.cluster.Containers().ControllerOf(image) != "" {
 		return nil, 0
 	}
 	from := sender{t, t.cluster.PodHost(c.Process().Machine().Name()), pod, t.simulation.Stream("application/" + c.Pod() + "/" + name)}

@@ -48,7 +48,7 @@ func (cpuMeter) stop() { runsEnded.Add(1) }
 
 // report sets the figures of a run that has been closed.
 func (m cpuMeter) report(run *scenarios.Execution, host *reports.Host) {
-	host.ControllerCPUSeconds = run.Cluster().ControllerCPU().Seconds()
+	host.ControllerCPUSeconds = run.Cluster().Containers().ControllerCPU().Seconds()
 	if host.ControllerCPUSeconds > 0 && m.number == runsBegun.Load() {
 		host.CPUSeconds = (processCPU() - m.began).Seconds()
 	}

@@ -132,7 +132,7 @@ func recordLog(ctx context.Context, a *app, j job, until scenarios.Moment, withO
 	j.options.Configure = r.Configure
 	j.carryOut = func(ctx context.Context, run *scenarios.Execution) (*reports.Report, error) {
 		if withOutput {
-			run.Cluster().LogControllerOutput()
+			run.Cluster().Containers().LogControllerOutput()
 		}
 		err := r.Follow(ctx, run, until)
 		breakdowns = run.Breakdowns()

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -26,7 +26,7 @@ func (p builtProgram) words() []string { return []string{"--program", p.image + 
 
 // isNamedBy reports whether a scenario has the image in spec.controllers.
 func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
-	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return cluster.MatchImage(image, []string{p.image}) != "" })
+	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return containers.MatchImage(image, []string{p.image}) != "" })
 }
 
 // builtPrograms are the programs of a command. In a replay without --program, they have no files.

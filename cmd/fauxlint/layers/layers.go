@@ -91,6 +91,11 @@ var components = []component{
 	}},
 	{"cluster/hosting/proxy", nil},
 	{"cluster/hosting/gate", []string{"cluster/hosting/proxy", "cluster/hosting/turns"}},
+	{"cluster/hosting/containers", []string{ // It connects programs to the nodes, the network and the checks.
+		"cluster/apiserver/authorization", "cluster/apiserver/registry", "cluster/apiserver/webhook", "cluster/coredns", "cluster/dns",
+		"cluster/foreign", "cluster/hosting", "cluster/invariants", "cluster/kubelet", "cluster/networkpolicy", "cluster/podnetwork",
+		"cluster/runtime",
+	}},
 	{"cluster/hosting/built", []string{"cluster/hosting"}}, // It compiles the sources of the guest.
 	{"cluster/hosting", nil},
 	{"cluster/foreign", []string{

@@ -16,7 +16,7 @@ var ExtraFaultKinds = []FaultKind{
 	{"pod failure", OneNode, onApplication, 10 * second, minute, podChaos("pod-failure"), nil},
 	{"crash loop", OneNode, onApplication, 10 * second, minute, workloadContainers("crash-loop"), nil},
 	{"failing liveness probes", OneNode, onApplication, 30 * second, minute, workloadContainers("liveness-failure"), nil},
-	{"slow image pulls", OneNode, onApplication, 10 * second, 3 * minute, containers("image-pull-slow"), nil},
+	{"slow image pulls", OneNode, onApplication, 10 * second, 3 * minute, runtimeChaos("image-pull-slow"), nil},
 	{"slow attachments", Nothing, onApplication, 30 * second, 5 * minute, volumes("attach-slow"), nil},
 	{"failing detachments", Nothing, onApplication, 10 * second, 3 * minute, volumes("detach-fail"), nil},
 	{"failing volume", OneNode, onApplication, 10 * second, 2 * minute, files("fault"), nil},

@@ -122,10 +122,10 @@ var FaultKinds = []FaultKind{
 	{"expired watch", Nothing, onControlPlane, 0, 0, watch("expire"), nil},
 	{"broken watch", Nothing, onControlPlane, 0, 0, watch("drop-connection"), nil},
 
-	{"image pull error", OneNode, onApplication, 10 * second, 3 * minute, containers("image-pull-error"), nil},
-	{"container start error", OneNode, onApplication, 10 * second, 2 * minute, containers("start-error"), nil},
-	{"out of memory", OneNode, onApplication, 0, 0, containers("oom-kill"), nil},
-	{"hanging container runtime", OneNode, onApplication, 5 * second, 3 * minute, containers("hang"), nil},
+	{"image pull error", OneNode, onApplication, 10 * second, 3 * minute, runtimeChaos("image-pull-error"), nil},
+	{"container start error", OneNode, onApplication, 10 * second, 2 * minute, runtimeChaos("start-error"), nil},
+	{"out of memory", OneNode, onApplication, 0, 0, runtimeChaos("oom-kill"), nil},
+	{"hanging container runtime", OneNode, onApplication, 5 * second, 3 * minute, runtimeChaos("hang"), nil},
 	{"full disk", OneNode, onApplication, 30 * second, 3 * minute, nodeChaos("disk-full"), nil},
 	{"failing attachments", Nothing, onApplication, 10 * second, 3 * minute, volumes("attach-fail"), nil},
 	{"slow detachments", Nothing, onApplication, 30 * second, 5 * minute, volumes("detach-slow"), nil},
@@ -326,7 +326,7 @@ func watch(action string) func(*DrawnFault) fault.Spec {
 	}
 }
 
-func containers(action string) func(*DrawnFault) fault.Spec {
+func runtimeChaos(action string) func(*DrawnFault) fault.Spec {
 	return func(f *DrawnFault) fault.Spec {
 		return &fault.RuntimeChaos{Action: action, Selector: f.victim(), Duration: f.Lasts}
 	}

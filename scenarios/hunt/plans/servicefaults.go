@@ -8,7 +8,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
@@ -204,10 +204,10 @@ func programFailpoint(f *DrawnFault) fault.Spec {
 	if f.program == nil {
 		return nil
 	}
-	sites := slices.DeleteFunc(slices.Clone(f.program.Failpoints), func(s cluster.ProgramFailpoint) bool {
+	sites := slices.DeleteFunc(slices.Clone(f.program.Failpoints), func(s containers.ProgramFailpoint) bool {
 		return s.Name == "" || s.Ends && f.program.IsClient
 	})
-	reached := slices.DeleteFunc(slices.Clone(sites), func(s cluster.ProgramFailpoint) bool { return s.Evaluations == 0 })
+	reached := slices.DeleteFunc(slices.Clone(sites), func(s containers.ProgramFailpoint) bool { return s.Evaluations == 0 })
 	if len(reached) > 0 && f.Chance("reached", 80) { // Other faults may lead to the other sites.
 		sites = reached
 	}
@@ -222,7 +222,7 @@ func programFailpoint(f *DrawnFault) fault.Spec {
 }
 
 // drawTerms returns a value only if the site's source shows which type it expects.
-func drawTerms(f *DrawnFault, site *cluster.ProgramFailpoint) string {
+func drawTerms(f *DrawnFault, site *containers.ProgramFailpoint) string {
 	terms := []string{fmt.Sprintf("3*sleep(%d)", f.doubling("sleep", 10*time.Millisecond, 2*second).Milliseconds())}
 	if !f.program.IsClient {
 		terms = append(terms, "1*panic")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/podsockets"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -59,8 +60,8 @@ func (p *Services) LeastDown() int {
 const longestStart = 30 * time.Second
 
 func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
-	var servers, clients []cluster.ProgramStart
-	for _, s := range cluster.ProgramStarts(run.Cluster()) {
+	var servers, clients []containers.ProgramStart
+	for _, s := range run.Cluster().Containers().ProgramStarts() {
 		if s.IsClient && !s.IsController {
 			clients = append(clients, s)
 		} else if !s.IsController {
@@ -71,13 +72,13 @@ func servicesOf(run *scenarios.Execution, report *reports.Report) (p Services) {
 	p.readAssertions(report)
 	p.Unfinished = surveys.HasUnfinishedClient(report)
 	if lead := report.Lead(); lead != nil {
-		p.LostSyncedData = slices.ContainsFunc(servers, func(s cluster.ProgramStart) bool {
+		p.LostSyncedData = slices.ContainsFunc(servers, func(s containers.ProgramStart) bool {
 			endedBefore := surveys.LifeOf(&s, run).To.Seconds() < api.Deref(lead.At, run.Now().Seconds())
 			return endedBefore && currentPod(run.Cluster(), &s) == nil && keepsDataInEmptyDir(&s)
 		})
 	}
-	wasEnded := func(s cluster.ProgramStart) bool { return !s.Running && (s.Exit == nil || s.Terminated) }
-	isLost := func(s cluster.ProgramStart) bool { // The end of the run ends all programs, but leaves their pods as they are.
+	wasEnded := func(s containers.ProgramStart) bool { return !s.Running && (s.Exit == nil || s.Terminated) }
+	isLost := func(s containers.ProgramStart) bool { // The end of the run ends all programs, but leaves their pods as they are.
 		pod := currentPod(run.Cluster(), &s)
 		return wasEnded(s) && (pod == nil || pod.Status.Phase == corev1.PodFailed)
 	}
@@ -112,15 +113,15 @@ func (p *Services) readAssertions(report *reports.Report) {
 }
 
 // nodesDownAt returns the value of ClientFailure.Down.
-func nodesDownAt(run *scenarios.Execution, servers []cluster.ProgramStart, at time.Duration) (nodes []string) {
-	var down []*cluster.ProgramStart
+func nodesDownAt(run *scenarios.Execution, servers []containers.ProgramStart, at time.Duration) (nodes []string) {
+	var down []*containers.ProgramStart
 	for i := range servers {
 		s := &servers[i]
 		life := surveys.LifeOf(s, run)
 		if life.From > at {
 			break
 		}
-		before := slices.IndexFunc(down, func(other *cluster.ProgramStart) bool { return replaces(s, other) })
+		before := slices.IndexFunc(down, func(other *containers.ProgramStart) bool { return replaces(s, other) })
 		if before >= 0 {
 			down = slices.Delete(down, before, before+1)
 		}
@@ -135,12 +136,12 @@ func nodesDownAt(run *scenarios.Execution, servers []cluster.ProgramStart, at ti
 }
 
 // replaces reports whether a start is in the pod of an earlier one, or in a pod that was created after that had begun.
-func replaces(s, earlier *cluster.ProgramStart) bool {
+func replaces(s, earlier *containers.ProgramStart) bool {
 	isSuccessor := earlier.Terminated && s.Object.CreationTimestamp.After(earlier.Object.CreationTimestamp.Time)
 	return s.Container == earlier.Container && (s.Pod == earlier.Pod || isSuccessor)
 }
 
-func hasSentWithin(s *cluster.ProgramStart, age time.Duration) bool {
+func hasSentWithin(s *containers.ProgramStart, age time.Duration) bool {
 	return slices.ContainsFunc(s.Sent, func(t podsockets.Traffic) bool {
 		first := slices.IndexFunc(t.BySecond, func(messages int32) bool { return messages > 0 })
 		return time.Duration(first)*time.Second <= age
@@ -152,7 +153,7 @@ var temporaryFolders = []string{"/tmp", "/var/tmp", "/run", "/var/run", "/var/ca
 
 // keepsDataInEmptyDir reports whether a start has synced files in an emptyDir, and cannot write to a claim.
 // Beside a claim, or as a temporary folder, an emptyDir is for temporary files, whose loss a server must survive.
-func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
+func keepsDataInEmptyDir(s *containers.ProgramStart) (hasSynced bool) {
 	spec := &s.Object.Spec
 	volumes := map[string]corev1.Volume{}
 	for _, v := range spec.Volumes {
@@ -160,7 +161,7 @@ func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
 	}
 	for _, container := range slices.Concat(spec.InitContainers, spec.Containers) {
 		for _, m := range container.VolumeMounts {
-			isInside := func(sync cluster.ProgramSync) bool {
+			isInside := func(sync containers.ProgramSync) bool {
 				return !sync.Rename && strings.HasPrefix(sync.Path, strings.TrimSuffix(m.MountPath, "/")+"/")
 			}
 			switch v := volumes[m.Name]; {
@@ -177,9 +178,9 @@ func keepsDataInEmptyDir(s *cluster.ProgramStart) (hasSynced bool) {
 }
 
 // lastWait returns the value of Services.Waiting.
-func lastWait(run *scenarios.Execution, servers, clients []cluster.ProgramStart) timeline.Span {
+func lastWait(run *scenarios.Execution, servers, clients []containers.ProgramStart) timeline.Span {
 	end := run.Now() - time.Second // The end of the run ends all programs.
-	i := slices.IndexFunc(clients, func(s cluster.ProgramStart) bool { return surveys.LifeOf(&s, run).To > end })
+	i := slices.IndexFunc(clients, func(s containers.ProgramStart) bool { return surveys.LifeOf(&s, run).To > end })
 	if i < 0 || len(servers) == 0 || len(nodesDownAt(run, servers, end)) > 0 {
 		return timeline.Span{}
 	}
@@ -189,7 +190,7 @@ func lastWait(run *scenarios.Execution, servers, clients []cluster.ProgramStart)
 }
 
 // currentPod returns nil if the pod of a start has been deleted.
-func currentPod(c *cluster.Cluster, s *cluster.ProgramStart) *corev1.Pod {
+func currentPod(c *cluster.Cluster, s *containers.ProgramStart) *corev1.Pod {
 	if pod, exists := c.Store().Get(api.Pods, s.Pod); exists && pod.GetUID() == s.Object.UID {
 		return pod.(*corev1.Pod)
 	}
@@ -197,7 +198,7 @@ func currentPod(c *cluster.Cluster, s *cluster.ProgramStart) *corev1.Pod {
 }
 
 // latestStarts leaves out the clients that their pod or their Job has started again.
-func latestStarts(clients []cluster.ProgramStart) (latest []cluster.ProgramStart) {
+func latestStarts(clients []containers.ProgramStart) (latest []containers.ProgramStart) {
 	seen := map[[3]string]bool{}
 	for _, s := range slices.Backward(clients) {
 		key := [3]string{s.Object.Namespace, cmp.Or(s.Object.GenerateName, s.Object.Name), s.Container}
@@ -213,7 +214,7 @@ func latestStarts(clients []cluster.ProgramStart) (latest []cluster.ProgramStart
 const crashLoop = 7
 
 // crashingServer returns the value of Services.Crashing.
-func crashingServer(c *cluster.Cluster, servers []cluster.ProgramStart) string {
+func crashingServer(c *cluster.Cluster, servers []containers.ProgramStart) string {
 	exits := map[[2]string]int{}
 	for _, s := range servers {
 		key := [2]string{s.Pod, s.Container}

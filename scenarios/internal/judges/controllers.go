@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -45,8 +45,8 @@ func (j *ControllersJudge) Pending(a *Agenda) {
 
 // Figures returns what each controller has done.
 func (j *ControllersJudge) Figures() (all []reports.Controller) {
-	starts := j.Cluster.ControllerStarts()
-	for _, a := range j.Cluster.ControllerActivities() {
+	starts := j.Cluster.Containers().ControllerStarts()
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		all = append(all, figuresOf(a, starts))
 	}
 	return all
@@ -72,7 +72,7 @@ var breakdownCodes = map[turns.Failure]reports.Code{
 func (j *ControllersJudge) findAbsentControllers(found *Found) {
 	failed := j.Failed()
 	for _, image := range j.Scenario.Spec.Controllers {
-		name := j.Cluster.ControllerOf(image)
+		name := j.Cluster.Containers().ControllerOf(image)
 		if !slices.ContainsFunc(j.Figures(), func(c reports.Controller) bool { return c.Image == name }) {
 			found.Add(reports.Finding{
 				Code: reports.CodeControllerAbsent, Reason: "NeverStarted", Subject: name,
@@ -89,7 +89,7 @@ func (j *ControllersJudge) ReadyAt() (until sim.Time) {
 	if j.firstClosing == 0 {
 		j.firstClosing = j.ClosingSince()
 	}
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		until = max(until, a.Starting.Add(j.Quiet()))
 	}
 	for _, x := range j.relapses() {
@@ -104,12 +104,12 @@ const controllerPause = 2 * time.Second
 
 // AtRest reports whether no real controller is starting or working.
 func (j *ControllersJudge) AtRest() bool {
-	return !slices.ContainsFunc(j.Cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool {
+	return !slices.ContainsFunc(j.Cluster.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
 		return j.isLeaderless(a) || j.Simulation.Now().Sub(max(a.Starting, a.Wrote)) < controllerPause
 	})
 }
 
-func (j *ControllersJudge) isLeaderless(a *cluster.ControllerActivity) bool {
+func (j *ControllersJudge) isLeaderless(a *containers.ControllerActivity) bool {
 	return a.Leaderless > 0 && j.Simulation.Now().Sub(a.Starting) < j.Quiet()
 }
 
@@ -143,12 +143,12 @@ func (j *ControllersJudge) Breakdowns() (all []reports.Finding) {
 
 // CheckActivity reports refused requests, exits and missing leaders, also in a run that was stopped.
 func (j *ControllersJudge) CheckActivity(found *Found) {
-	starts := j.Cluster.ControllerStarts()
-	for _, a := range j.Cluster.ControllerActivities() {
+	starts := j.Cluster.Containers().ControllerStarts()
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		c := figuresOf(a, starts)
 		c.Exits = figuresOf(a, j.withoutFailedClients(starts)).Exits
 		noteController(found, &c, a)
-		if !c.Plain && slices.ContainsFunc(starts, func(s cluster.ControllerStart) bool {
+		if !c.Plain && slices.ContainsFunc(starts, func(s containers.ControllerStart) bool {
 			return s.Controller == c.Image && s.Terminated && !s.Running && s.Exit == nil
 		}) {
 			found.AddNote(controllerNote(reports.Skipped, codeControllerUninspected, &c,
@@ -175,7 +175,7 @@ func controllerNote(kind reports.NoteKind, code reports.Code, c *reports.Control
 	return reports.Note{Kind: kind, Code: code, Subject: c.Image, Message: c.Name() + " " + text}
 }
 
-func noteController(found *Found, c *reports.Controller, a *cluster.ControllerActivity) {
+func noteController(found *Found, c *reports.Controller, a *containers.ControllerActivity) {
 	if len(c.Lacks) > 0 {
 		found.AddNote(controllerNote(reports.Remark, reports.CodeControllerForbidden, c, lacking(c.Lacks)))
 	}
@@ -197,7 +197,7 @@ func noteController(found *Found, c *reports.Controller, a *cluster.ControllerAc
 	}
 }
 
-func describeRejection(x cluster.Rejection) string {
+func describeRejection(x containers.Rejection) string {
 	text := fmt.Sprintf("%s %s (%d %s, %s): %s", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), layout.Count(int(x.Count), "time"), x.Message)
 	return strings.TrimSuffix(text, ": ")
 }
@@ -213,7 +213,7 @@ func lacking(all []reports.Permission) string {
 
 // Refusal describes the permissions that the first such controller has lacked, or returns "".
 func (j *ControllersJudge) Refusal() string {
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		if len(a.Denials) > 0 {
 			return j.Name(a.Controller) + " " + lacking(figuresOf(a, nil).Lacks)
 		}
@@ -221,7 +221,7 @@ func (j *ControllersJudge) Refusal() string {
 	return ""
 }
 
-func figuresOf(a *cluster.ControllerActivity, starts []cluster.ControllerStart) reports.Controller {
+func figuresOf(a *containers.ControllerActivity, starts []containers.ControllerStart) reports.Controller {
 	c := reports.Controller{Image: a.Controller, Requests: a.Requests, Writes: a.Writes, Refused: a.Refused, RefusedWith: slices.Sorted(slices.Values(a.RefusedWith))}
 	c.Plain, c.Work = !a.IsController(), reports.Work(a.Work)
 	c.Assertions = assertionsOf(a)
@@ -255,13 +255,13 @@ func figuresOf(a *cluster.ControllerActivity, starts []cluster.ControllerStart) 
 }
 
 // diedOfSIGTERM reports whether a start has ended as a Go program does that has no handler for the signal.
-func diedOfSIGTERM(s cluster.ControllerStart) bool {
+func diedOfSIGTERM(s containers.ControllerStart) bool {
 	return s.Terminated && *s.Exit == turns.Exit{Code: 2}
 }
 
 // NoteContainers says what real controllers have missed of a real container.
 func (j *ControllersJudge) NoteContainers(found *Found) {
-	for _, l := range j.Cluster.ControllerLimits() {
+	for _, l := range j.Cluster.Containers().ControllerLimits() {
 		note := func(applies bool, code reports.Code, text string) {
 			if applies {
 				message := j.Name(l.Controller) + " " + text

@@ -8,8 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -19,8 +19,8 @@ import (
 // that has failed. The Jobs of operators, which work on the API, may rely on their retries.
 
 // failedStarts returns the starts of clients that fail the run.
-func (j *ControllersJudge) failedStarts() []cluster.ClientStart {
-	return slices.DeleteFunc(cluster.ClientStarts(j.Cluster), func(s cluster.ClientStart) bool {
+func (j *ControllersJudge) failedStarts() []containers.ClientStart {
+	return slices.DeleteFunc(j.Cluster.Containers().ClientStarts(), func(s containers.ClientStart) bool {
 		mayRetry := isRetried(s.Object) && !j.isPlain(s.Controller)
 		return !hasQuit(s.ControllerStart) || s.Exit.Code == 0 || mayRetry || j.isTolerated(s.Object)
 	})
@@ -31,7 +31,7 @@ type FailedClients map[reports.Ref]string
 
 // FailedClients returns those so far.
 func (j *ControllersJudge) FailedClients() FailedClients {
-	crashed := slices.DeleteFunc(cluster.ClientStarts(j.Cluster), func(s cluster.ClientStart) bool {
+	crashed := slices.DeleteFunc(j.Cluster.Containers().ClientStarts(), func(s containers.ClientStart) bool {
 		return s.Exit == nil || breakdownCodes[s.Exit.Failure] == "" || !j.isPlain(s.Controller)
 	})
 	all := FailedClients{}
@@ -60,18 +60,18 @@ func (j *ControllersJudge) isTolerated(pod *corev1.Pod) bool {
 }
 
 // withoutFailedClients leaves out the starts that have a finding of their own.
-func (j *ControllersJudge) withoutFailedClients(starts []cluster.ControllerStart) []cluster.ControllerStart {
+func (j *ControllersJudge) withoutFailedClients(starts []containers.ControllerStart) []containers.ControllerStart {
 	failed := map[*turns.Exit]bool{}
 	for _, s := range j.failedStarts() {
 		failed[s.Exit] = true
 	}
-	return slices.DeleteFunc(slices.Clone(starts), func(s cluster.ControllerStart) bool { return failed[s.Exit] })
+	return slices.DeleteFunc(slices.Clone(starts), func(s containers.ControllerStart) bool { return failed[s.Exit] })
 }
 
 // finishedClients returns the exits of the clients that have succeeded. A later pod may have the same name.
 func (j *ControllersJudge) finishedClients() map[*turns.Exit]bool {
 	finished := map[*turns.Exit]bool{}
-	for _, s := range cluster.ClientStarts(j.Cluster) {
+	for _, s := range j.Cluster.Containers().ClientStarts() {
 		finished[s.Exit] = s.Exit != nil && s.Exit.Code == 0
 	}
 	return finished
@@ -103,7 +103,7 @@ func (j *ControllersJudge) failedClients() (all []reports.Finding) {
 func (j *ControllersJudge) noteUnfinishedClients(found *Found) {
 	type client struct{ pods, container string }
 	replaced, noted := map[client]bool{}, map[string]bool{}
-	for _, s := range slices.Backward(cluster.ClientStarts(j.Cluster)) {
+	for _, s := range slices.Backward(j.Cluster.Containers().ClientStarts()) {
 		c := client{pods: api.Key(s.Object.Namespace, cmp.Or(s.Object.GenerateName, s.Object.Name)), container: s.Container}
 		wasStopped := s.Exit == nil || s.Terminated && s.Exit.Code != 0
 		if (s.Running || wasStopped && !replaced[c]) && !noted[s.Controller] && j.isPlain(s.Controller) {
@@ -120,11 +120,12 @@ func (j *ControllersJudge) noteUnfinishedClients(found *Found) {
 
 // noteMissingClients warns of the images that have run to completion without a program, beside a built server or client.
 func (j *ControllersJudge) noteMissingClients(found *Found) {
-	if !slices.ContainsFunc(j.Cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool { return !a.IsController() }) {
+	isPlain := func(a *containers.ControllerActivity) bool { return !a.IsController() }
+	if !slices.ContainsFunc(j.Cluster.Containers().ControllerActivities(), isPlain) {
 		return
 	}
 	for _, image := range WithTags(j.Cluster.AssumedExits()) {
-		if j.Cluster.ControllerOf(image) == "" && !j.onlyInitializes(image) {
+		if j.Cluster.Containers().ControllerOf(image) == "" && !j.onlyInitializes(image) {
 			found.AddNote(reports.Note{
 				Kind: reports.Assumed, Code: reports.CodeProgramMissing, Subject: image,
 				Message: fmt.Sprintf("the image %s has no program, so its exit code is assumed; --program %[1]s=FILE gives it one", image),

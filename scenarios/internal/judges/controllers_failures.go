@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -29,7 +29,7 @@ const (
 // relapse is a container that runs again after it has exited, with whatever code, although no fault was active.
 type relapse struct {
 	// last is the latest of exits starts that failed.
-	last  cluster.ControllerStart
+	last  containers.ControllerStart
 	exits int
 	// overcome is when the current start will have run for a quiet period longer than any of them.
 	overcome sim.Time
@@ -37,10 +37,12 @@ type relapse struct {
 
 // relapses returns the containers whose current start has not yet outlived those that failed.
 func (j *ControllersJudge) relapses() (all []relapse) {
-	starts := j.withoutFailedClients(j.Cluster.ControllerStarts())
+	starts := j.withoutFailedClients(j.Cluster.Containers().ControllerStarts())
 	finished := j.finishedClients()
 	for i, current := range starts {
-		isSame := func(s cluster.ControllerStart) bool { return s.Pod == current.Pod && s.Container == current.Container }
+		isSame := func(s containers.ControllerStart) bool {
+			return s.Pod == current.Pod && s.Container == current.Container
+		}
 		hasJustFailed := hasQuit(current) && current.Exit.Code != 0 && j.Simulation.Now().Sub(current.Ended) <= statusLag
 		if !current.Running && (!hasJustFailed || slices.ContainsFunc(starts[i+1:], isSame)) {
 			continue
@@ -59,7 +61,7 @@ func (j *ControllersJudge) relapses() (all []relapse) {
 }
 
 // hasQuit reports whether a start has ended of its own accord, without a breakdown.
-func hasQuit(s cluster.ControllerStart) bool {
+func hasQuit(s containers.ControllerStart) bool {
 	return s.Exit != nil && s.Exit.Failure == "" && !s.Terminated
 }
 
@@ -78,19 +80,19 @@ func (j *ControllersJudge) findFailingControllers(found *Found) {
 			})
 		}
 	}
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		j.findDenials(found, a)
 		j.findInvalidWrites(found, a)
 	}
 }
 
 // findDenials leaves out Events, whose loss changes nothing.
-func (j *ControllersJudge) findDenials(found *Found, a *cluster.ControllerActivity) {
+func (j *ControllersJudge) findDenials(found *Found, a *containers.ControllerActivity) {
 	var lacks []reports.Permission
 	var resources, accepted []string
 	for i, p := range figuresOf(a, nil).Lacks {
 		switch {
-		case p.Requests < leastDenials || p.Resource == api.Events.Name || !j.Cluster.Lacks(&a.Denials[i]):
+		case p.Requests < leastDenials || p.Resource == api.Events.Name || !j.Cluster.Containers().Lacks(&a.Denials[i]):
 		case slices.Contains(j.Scenario.Spec.AcceptDenied, p.Resource):
 			accepted = append(accepted, p.Resource)
 		default:
@@ -116,7 +118,7 @@ func (j *ControllersJudge) findDenials(found *Found, a *cluster.ControllerActivi
 }
 
 // findInvalidWrites finds the writes that the API keeps refusing as invalid.
-func (j *ControllersJudge) findInvalidWrites(found *Found, a *cluster.ControllerActivity) {
+func (j *ControllersJudge) findInvalidWrites(found *Found, a *containers.ControllerActivity) {
 	for _, x := range a.Rejections {
 		if staysInvalid(x, max(j.LastStep(), j.LastFault()), j.Simulation.Now()) && !slices.Contains(j.Scenario.Spec.AcceptDenied, x.Resource.Name) {
 			found.Add(reports.Finding{
@@ -130,7 +132,7 @@ func (j *ControllersJudge) findInvalidWrites(found *Found, a *cluster.Controller
 
 // staysInvalid reports whether a controller has repeated an invalid write after the last step or fault, or may still do so: a back-off
 // doubles its pauses.
-func staysInvalid(x cluster.Rejection, disturbed, now sim.Time) bool {
+func staysInvalid(x containers.Rejection, disturbed, now sim.Time) bool {
 	lasted := x.Last.Sub(x.First)
 	goesOn := x.Last > disturbed.Add(shortestInvalid) || now.Sub(x.Last) <= 2*x.LongestPause+shortestInvalid
 	return x.Status == http.StatusUnprocessableEntity && x.InARow >= leastInvalid && lasted >= shortestInvalid && goesOn

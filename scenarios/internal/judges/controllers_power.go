@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 )
 
@@ -14,7 +13,7 @@ import (
 func (j *ControllersJudge) powerLossesBefore(f *reports.Finding) []string {
 	const mostLosses, mostPaths = 10, 3
 	var harmful, others []string
-	for _, l := range slices.Backward(cluster.PowerLosses(j.Cluster)) {
+	for _, l := range slices.Backward(j.Cluster.Containers().PowerLosses()) {
 		at := *j.Seconds(l.At)
 		opening := fmt.Sprintf("node %s lost power at %.3fs: in pod %s, ", l.Node, at, l.Pod)
 		switch {

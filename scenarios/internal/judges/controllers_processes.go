@@ -3,8 +3,8 @@ package judges
 import (
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -33,12 +33,12 @@ func (j *ControllersJudge) isPlain(image string) bool {
 			return !a.IsController()
 		}
 	}
-	return cluster.IsBuilt(j.Cluster, image)
+	return j.Cluster.Containers().IsBuilt(image)
 }
 
 // CheckProcesses says what was not judged about the processes of built programs.
 func (j *ControllersJudge) CheckProcesses(found *Found) {
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		c := figuresOf(a, nil)
 		switch {
 		case c.Work.IsMetered() && c.Plain:
@@ -74,7 +74,7 @@ func (j *ControllersJudge) CheckProcesses(found *Found) {
 	j.noteMissingClients(found)
 }
 
-func assertionsOf(a *cluster.ControllerActivity) (all []reports.Assertion) {
+func assertionsOf(a *containers.ControllerActivity) (all []reports.Assertion) {
 	for _, x := range a.Assertions {
 		place := reports.Place{File: x.File, Line: x.Line}
 		all = append(all, reports.Assertion{Kind: x.Kind, Message: x.Message, Place: place, Satisfied: x.Satisfied, Violated: x.Violated})
@@ -83,7 +83,7 @@ func assertionsOf(a *cluster.ControllerActivity) (all []reports.Assertion) {
 }
 
 func (j *ControllersJudge) violatedAssertions() (all []reports.Finding) {
-	for _, a := range j.Cluster.ControllerActivities() {
+	for _, a := range j.Cluster.Containers().ControllerActivities() {
 		for _, x := range a.Assertions {
 			if !x.Violated {
 				continue
@@ -112,7 +112,7 @@ func (j *ControllersJudge) Printed(lead *reports.Finding) (all []reports.Printed
 		return nil
 	}
 	isLead := func(at sim.Time) bool { return lead.At != nil && *lead.At == *j.Seconds(at) }
-	for _, l := range cluster.LastPrinted(j.Cluster, isLead) {
+	for _, l := range j.Cluster.Containers().LastPrinted(isLead) {
 		all = append(all, reports.PrintedLine{At: *j.Seconds(l.At), Pod: l.Pod, Container: l.Container, Text: l.Text})
 	}
 	return all

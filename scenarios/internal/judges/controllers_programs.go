@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -15,7 +15,7 @@ import (
 
 // Programs returns the figures of the control plane's real programs. version is that of the cluster.
 func (j *ControllersJudge) Programs(version string) (all []reports.Program) {
-	for _, p := range cluster.ProgramsOf(j.Cluster) {
+	for _, p := range j.Cluster.Containers().Programs() {
 		row := reports.Program{Component: p.Component.Program(), Version: p.Version, Starts: len(p.Starts), Requests: p.Activity.Requests}
 		row.Work = reports.Work(p.Activity.Work)
 		if p.File != "" {
@@ -42,7 +42,7 @@ func minorOf(version string) (minor int) {
 
 // CheckPrograms reports the exits of the control plane's real programs, and what they have lacked.
 func (j *ControllersJudge) CheckPrograms(found *Found) {
-	for _, p := range cluster.ProgramsOf(j.Cluster) {
+	for _, p := range j.Cluster.Containers().Programs() {
 		name := p.Component.Program()
 		note := func(code reports.Code, text string) {
 			found.AddNote(reports.Note{Kind: reports.Skipped, Code: code, Subject: name, Message: name + " " + text})
@@ -58,8 +58,8 @@ func (j *ControllersJudge) CheckPrograms(found *Found) {
 }
 
 // findExits finds a program that exits again and again without a fault. One that has lost its Lease in a fault is meant to exit.
-func (j *ControllersJudge) findExits(found *Found, p *cluster.Program) {
-	exits := slices.DeleteFunc(slices.Clone(p.Starts), func(s *cluster.ControllerStart) bool { return !hasQuit(*s) })
+func (j *ControllersJudge) findExits(found *Found, p *containers.Program) {
+	exits := slices.DeleteFunc(slices.Clone(p.Starts), func(s *containers.ControllerStart) bool { return !hasQuit(*s) })
 	if len(exits) == 0 {
 		return
 	}
@@ -71,7 +71,7 @@ func (j *ControllersJudge) findExits(found *Found, p *cluster.Program) {
 		Kind: reports.Remark, Code: codeControllerExited, Subject: last.Controller,
 		Message: last.Controller + " exited " + describe(len(exits)),
 	})
-	exits = slices.DeleteFunc(exits, func(s *cluster.ControllerStart) bool { return s.Began < j.LastFault() || s.Pod != last.Pod })
+	exits = slices.DeleteFunc(exits, func(s *containers.ControllerStart) bool { return s.Began < j.LastFault() || s.Pod != last.Pod })
 	if len(exits) >= leastExits && !j.Broken() && !j.AwaitsLift() && j.Simulation.Now().Sub(last.Ended) <= j.Quiet() {
 		found.Add(reports.Finding{
 			Code: reports.CodeControllerExits, Subject: last.Controller, Object: last.Controller,
@@ -81,9 +81,9 @@ func (j *ControllersJudge) findExits(found *Found, p *cluster.Program) {
 }
 
 // activities returns those of the real controllers, and then those of the control plane's programs.
-func (j *ControllersJudge) activities() []*cluster.ControllerActivity {
-	all := slices.Clip(j.Cluster.ControllerActivities())
-	for _, p := range cluster.ProgramsOf(j.Cluster) {
+func (j *ControllersJudge) activities() []*containers.ControllerActivity {
+	all := slices.Clip(j.Cluster.Containers().ControllerActivities())
+	for _, p := range j.Cluster.Containers().Programs() {
 		all = append(all, &p.Activity)
 	}
 	return all

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/sim"
@@ -36,7 +36,7 @@ func TestEndStateIsAwaitedLastAndThenFound(t *testing.T) {
 
 func TestALongBackOffHidesNoInvalidWrite(t *testing.T) {
 	const minute = sim.Time(time.Minute)
-	x := cluster.Rejection{Status: http.StatusUnprocessableEntity, InARow: 18, First: minute, Last: 5 * minute}
+	x := containers.Rejection{Status: http.StatusUnprocessableEntity, InARow: 18, First: minute, Last: 5 * minute}
 	if !staysInvalid(x, 2*minute, 11*minute) {
 		t.Error("a write after the last step does not count")
 	}

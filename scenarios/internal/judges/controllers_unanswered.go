@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -18,12 +18,12 @@ import (
 var plainImage = regexp.MustCompile(`^\w[\w./:@-]*$`)
 
 // noteUnanswered warns of a controller's calls that have failed only because its pods are simulated.
-func (j *ControllersJudge) noteUnanswered(found *Found, controller string, calls []cluster.UnansweredCall) {
+func (j *ControllersJudge) noteUnanswered(found *Found, controller string, calls []containers.UnansweredCall) {
 	note := func(code reports.Code, text string) {
 		found.AddNote(reports.Note{Kind: reports.Skipped, Code: code, Subject: controller, Message: j.Name(controller) + " " + text})
 	}
 	var addresses []string
-	byImage := map[string][]cluster.UnansweredCall{}
+	byImage := map[string][]containers.UnansweredCall{}
 	for _, c := range calls {
 		if c.Address != "" {
 			addresses = append(addresses, c.Address)
@@ -49,7 +49,7 @@ func (j *ControllersJudge) noteUnanswered(found *Found, controller string, calls
 }
 
 // answersTo returns fields of an image in YAML's flow style, which stays valid in outputs that join lines.
-func answersTo(calls []cluster.UnansweredCall) string {
+func answersTo(calls []containers.UnansweredCall) string {
 	entries := map[string][]string{}
 	for _, c := range calls {
 		if c.Method == "" {

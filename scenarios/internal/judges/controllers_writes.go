@@ -46,10 +46,10 @@ func (j *WritesJudge) Subscribe() {
 	if stated := j.Scenario.Spec.EndState; len(stated) > 0 {
 		j.writes, j.endState = controllercheck.NewWrites(j.Cluster.Store()), controllercheck.Judges{controllercheck.Stated(stated)}
 	}
-	if len(cluster.ProgramsOf(j.Cluster)) > 0 && len(j.Cluster.RegisteredControllers()) == 0 {
+	if len(j.Cluster.Containers().Programs()) > 0 && len(j.Cluster.Containers().RegisteredControllers()) == 0 {
 		j.Cluster.Store().OnCommit(j.followPrograms)
 	}
-	j.Cluster.OnControllerEvent(func(e *proxy.Event) {
+	j.Cluster.Containers().OnControllerEvent(func(e *proxy.Event) {
 		if j.rest == nil {
 			j.rest, j.images = controllercheck.NewRest(j.Scenario.Spec.AcceptWrites), map[string]string{}
 			j.Cluster.Store().OnCommit(j.checkControllers)

@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -99,8 +99,9 @@ func (j *PermissionsJudge) noteUncheckedPermissions(found *Found) {
 // noteUnusedControllers says that no registered controller has started, although the scenario has given permissions to a program. That
 // program is probably one of them, under another image.
 func (j *PermissionsJudge) noteUnusedControllers(found *Found) {
-	images := j.Cluster.RegisteredControllers()
-	if len(images) == 0 || j.Broken() || len(j.Cluster.ControllerActivities())+len(j.Scenario.Spec.Controllers) > 0 || len(j.untriedBindings()) == 0 {
+	images := j.Cluster.Containers().RegisteredControllers()
+	if len(images) == 0 || j.Broken() || len(j.Cluster.Containers().ControllerActivities())+len(j.Scenario.Spec.Controllers) > 0 ||
+		len(j.untriedBindings()) == 0 {
 		return
 	}
 	found.AddNote(reports.Note{
@@ -112,7 +113,7 @@ func (j *PermissionsJudge) noteUnusedControllers(found *Found) {
 // runsController reports whether a subject of a binding in a namespace is the account of a pod in which a real controller has started.
 // It may have ended before its first request.
 func (j *PermissionsJudge) runsController(s rbacv1.Subject, namespace string) bool {
-	return slices.ContainsFunc(j.Cluster.ControllerStarts(), func(start cluster.ControllerStart) bool {
+	return slices.ContainsFunc(j.Cluster.Containers().ControllerStarts(), func(start containers.ControllerStart) bool {
 		o, _ := j.Cluster.Store().Get(api.Pods, start.Pod)
 		pod, exists := o.(*corev1.Pod)
 		return exists && pod.Spec.ServiceAccountName == s.Name && pod.Namespace == cmp.Or(s.Namespace, namespace)
@@ -122,7 +123,9 @@ func (j *PermissionsJudge) runsController(s rbacv1.Subject, namespace string) bo
 // isOfController reports whether a real controller has acted as a subject of a binding in a namespace.
 func (j *PermissionsJudge) isOfController(s rbacv1.Subject, namespace string) bool {
 	user := "system:serviceaccount:" + cmp.Or(s.Namespace, namespace) + ":" + s.Name
-	return slices.ContainsFunc(j.Cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool { return slices.Contains(a.Users, user) })
+	return slices.ContainsFunc(j.Cluster.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
+		return slices.Contains(a.Users, user)
+	})
 }
 
 // untriedBindings returns the scenario's role bindings for service accounts whose programs have not run.

@@ -36,7 +36,7 @@ func (i *Inactive) excuseFor(o api.Object) excuse {
 	switch kind := addons.Find(r.Group, r.Kind); {
 	case r == api.Pods && i.lacksOnlyNFS(o.(*corev1.Pod)):
 		return excuse{reports.Assumed, "nfs-assumed", "volumes of type nfs are assumed to mount"}
-	case kind.StartsPods() && len(i.cluster.RegisteredControllers()) > 0: // Its operator may be the one under test.
+	case kind.StartsPods() && len(i.cluster.Containers().RegisteredControllers()) > 0: // Its operator may be the one under test.
 		return excuse{}
 	case !i.assumesAddOns:
 		return excuse{}

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -95,7 +94,7 @@ func (s *selectors) podDoubts(o api.Object) (doubts []reports.Note) {
 	}
 	for i := range spec.Containers {
 		c := &spec.Containers[i]
-		if _, built := cluster.ProgramPorts(s.running, c.Image); built { // It answers its probes itself.
+		if _, built := s.running.Containers().ProgramPorts(c.Image); built { // It answers its probes itself.
 			continue
 		}
 		for _, probe := range []struct {

@@ -9,8 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -18,7 +18,9 @@ import (
 
 // isHandledKind reports whether a real controller has read or written objects of a custom resource.
 func (i *Inactive) isHandledKind(r *api.Resource) bool {
-	return slices.ContainsFunc(i.cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool { return slices.Contains(a.Handles(), r) })
+	return slices.ContainsFunc(i.cluster.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
+		return slices.Contains(a.Handles(), r)
+	})
 }
 
 // codeOnlyExpectations is the code of the note about objects whose state the run cannot judge.
@@ -53,7 +55,7 @@ func (i *Inactive) unjudged() (notes []reports.Note) {
 
 func (i *Inactive) isUnjudged(o api.Object) bool {
 	_, judged := i.readiness.State(o.(*api.Custom))
-	return !judged && i.cluster.IsHandled(o)
+	return !judged && i.cluster.Containers().IsHandled(o)
 }
 
 // notJudged shows how to state the readiness of a kind, with a field that one of its objects has.
@@ -95,14 +97,14 @@ func degraded(r *api.Resource, objects []api.Object) []reports.Note {
 
 // overlooked says why no real controller acts on a custom object. It returns "" if the program has none, or another reason applies.
 func (i *Inactive) overlooked(o api.Object, reason string) string {
-	registered := i.cluster.RegisteredControllers()
+	registered := i.cluster.Containers().RegisteredControllers()
 	if len(registered) == 0 || !api.ResourceOf(o).Custom || reason != kinds.Inactive(o) {
 		return ""
 	}
 	switch {
-	case len(i.cluster.ControllerActivities()) == 0:
+	case len(i.cluster.Containers().ControllerActivities()) == 0:
 		return "no controller handles it: no container has started with the image of a real controller (" + strings.Join(registered, ", ") + ")"
-	case i.cluster.IsHandled(o):
+	case i.cluster.Containers().IsHandled(o):
 		return "no controller handles it: the one for its kind has not listed or watched it since it was created"
 	case i.isHandledKind(api.ResourceOf(o).Stored()):
 		return "no controller handles it: the one for its kind looks only at other namespaces, labels or fields"

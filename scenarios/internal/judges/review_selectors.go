@@ -212,7 +212,7 @@ func (s *selectors) serviceDoubts(service *corev1.Service) (doubts []reports.Not
 		var ports []runtime.Port
 		for _, c := range selected {
 			for _, container := range refs.LastingContainers(c.spec) {
-				open, _ := cluster.ProgramPorts(s.running, container.Image)
+				open, _ := s.running.Containers().ProgramPorts(container.Image)
 				ports = append(append(ports, runtime.PortsOf(&container)...), open...)
 			}
 		}

@@ -7,7 +7,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
@@ -44,12 +43,12 @@ func (s *selectors) listensElsewhere(port *corev1.ServicePort, selected []candid
 	var open []runtime.Port
 	for _, c := range selected {
 		for _, container := range refs.LastingContainers(c.spec) {
-			ports, built := cluster.ProgramPorts(s.running, container.Image)
+			ports, built := s.running.Containers().ProgramPorts(container.Image)
 			if !built {
 				return ""
 			}
 			open = append(open, ports...)
-			onLoopback = onLoopback || cluster.ListensOnLoopback(s.running, container.Image, number)
+			onLoopback = onLoopback || s.running.Containers().ListensOnLoopback(container.Image, number)
 		}
 	}
 	switch {

@@ -68,7 +68,7 @@ func (j *TrafficJudge) neededSeconds() (seconds float64, known bool) {
 	}
 	takesTime := func(h format.ExternalHost) bool { return h.Latency > 0 }
 	hosts := j.Scenario.Spec.Cluster.Network.ExternalHosts
-	return seconds, len(j.Cluster.ControllerActivities()) == 0 && !slices.ContainsFunc(hosts, takesTime)
+	return seconds, len(j.Cluster.Containers().ControllerActivities()) == 0 && !slices.ContainsFunc(hosts, takesTime)
 }
 
 // podOf returns the pod at which a request was lost, or "".

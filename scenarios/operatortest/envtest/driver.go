@@ -100,7 +100,7 @@ func (d *driver) attach(s *scenarios.Scenario, seed uint64) (err error) {
 	if d.run.HasFailed() {
 		return fmt.Errorf("scenario %s has failed before the test began: %w", s.Metadata.Name, d.judge())
 	}
-	if starts := d.run.Cluster().ControllerStarts(); len(starts) > 0 {
+	if starts := d.run.Cluster().Containers().ControllerStarts(); len(starts) > 0 {
 		return fmt.Errorf("scenario %s starts the real controller %s, whose process cannot run beside a test on virtual time",
 			s.Metadata.Name, starts[0].Controller)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -62,7 +63,7 @@ func (t *Table) Start(c *cluster.Cluster) {
 // hasRealOperator reports whether a real controller handles the kind of a pod's owner.
 func (o *operator) hasRealOperator(pod *corev1.Pod) bool {
 	ref := health.ManagerOf(pod)
-	return ref != nil && slices.ContainsFunc(o.cluster.ControllerActivities(), func(a *cluster.ControllerActivity) bool {
+	return ref != nil && slices.ContainsFunc(o.cluster.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
 		return slices.ContainsFunc(a.Handles(), func(r *api.Resource) bool { return r.GroupKind() == kindOf(ref) })
 	})
 }

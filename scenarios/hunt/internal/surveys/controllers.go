@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/proxy"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -76,7 +77,7 @@ const (
 func followControllers(run *scenarios.Execution) *Controllers {
 	c := &Controllers{}
 	numbers, sent := map[ControllerResource]int{}, map[*api.Request]time.Duration{}
-	run.Cluster().OnControllerEvent(func(e *proxy.Event) {
+	run.Cluster().Containers().OnControllerEvent(func(e *proxy.Event) {
 		r := e.Request
 		if len(c.Images) == 0 {
 			run.Cluster().Store().OnCommit(func(commit cluster.Commit) { c.addChanges(&commit, run.Now()) })
@@ -135,22 +136,22 @@ func (c *Controllers) addChanges(commit *cluster.Commit, at time.Duration) {
 
 // findControllers keeps what a run has shown of its registered controllers, if it had any.
 func (g *Facts) findControllers(c *Controllers, run *scenarios.Execution, report *reports.Report) {
-	if len(run.Cluster().ControllerStarts()) == 0 {
+	if len(run.Cluster().Containers().ControllerStarts()) == 0 {
 		return
 	}
 	c.Watched = slices.DeleteFunc(c.Watched, func(w *Watched) bool { return len(w.Bursts) == 0 })
 	c.LacksServer = c.ListsAnyVersion && g.ApiServers <= 1
 	c.ListsAnyVersion = c.ListsAnyVersion && g.ApiServers > 1
-	c.Plain = !slices.ContainsFunc(run.Cluster().ControllerActivities(), (*cluster.ControllerActivity).IsController)
+	c.Plain = !slices.ContainsFunc(run.Cluster().Containers().ControllerActivities(), (*containers.ControllerActivity).IsController)
 	g.Controllers = c
 	for i := range g.Workloads {
 		w := &g.Workloads[i]
 		o, _ := run.Cluster().Store().Get(w.Resource, api.Key(w.Namespace, w.Name))
 		for _, container := range api.PodSpecOf(o).Containers {
-			w.IsController = w.IsController || run.Cluster().ControllerOf(container.Image) != ""
+			w.IsController = w.IsController || run.Cluster().Containers().ControllerOf(container.Image) != ""
 		}
 		for _, container := range slices.Concat(api.PodSpecOf(o).InitContainers, api.PodSpecOf(o).Containers) {
-			w.HasRealData = w.HasRealData || cluster.IsBuilt(run.Cluster(), container.Image)
+			w.HasRealData = w.HasRealData || run.Cluster().Containers().IsBuilt(container.Image)
 		}
 	}
 	g.findBuiltServices(run, report)

@@ -128,7 +128,7 @@ func Observe(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenari
 	if err := g.readTwin(len(run.Cluster().Topology().ControlPlane.Hosts) == 0); err != nil {
 		return nil, nil, err
 	}
-	for _, p := range cluster.ProgramsOf(run.Cluster()) {
+	for _, p := range run.Cluster().Containers().Programs() {
 		g.Replaced = append(g.Replaced, p.Component)
 	}
 	g.Members = len(run.Cluster().EtcdProcesses())

@@ -17,7 +17,7 @@ type ManagerWrites map[string][]time.Duration
 // followManagerWrites records nothing for a model.
 func followManagerWrites(run *scenarios.Execution) ManagerWrites {
 	writes := ManagerWrites{api.Pods.Name: nil, api.Nodes.Name: nil}
-	if cluster.ProgramOf(run.Cluster(), foreign.ControllerManager.Program()) == nil {
+	if run.Cluster().Containers().Program(foreign.ControllerManager.Program()) == nil {
 		return writes
 	}
 	run.Cluster().Store().OnCommit(func(c cluster.Commit) {

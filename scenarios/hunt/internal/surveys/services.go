@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
@@ -40,7 +40,7 @@ type Program struct {
 	Ran                    timeline.Span
 	Mounts                 []string
 	Syncs                  []Sync
-	Failpoints             []cluster.ProgramFailpoint
+	Failpoints             []containers.ProgramFailpoint
 	toPeers                int64
 }
 
@@ -65,7 +65,7 @@ const shortestWork = 30 * time.Second
 // findBuiltServices sets Services if the run has built servers or clients. A controller counts as a server only if it has failpoints.
 func (g *Facts) findBuiltServices(run *scenarios.Execution, report *reports.Report) {
 	s := &Services{Seed: report.Seed, Unfinished: HasUnfinishedClient(report), Work: timesOfRequests(report)}
-	starts := cluster.ProgramStarts(run.Cluster())
+	starts := run.Cluster().Containers().ProgramStarts()
 	for i := range starts {
 		switch start := &starts[i]; {
 		case start.IsController && len(start.Failpoints) == 0:
@@ -89,7 +89,7 @@ func (g *Facts) findBuiltServices(run *scenarios.Execution, report *reports.Repo
 	g.Services = s
 }
 
-func programOf(start *cluster.ProgramStart, all []cluster.ProgramStart, run *scenarios.Execution) Program {
+func programOf(start *containers.ProgramStart, all []containers.ProgramStart, run *scenarios.Execution) Program {
 	p := Program{
 		Image: start.Controller, Container: start.Container, Node: start.Node, Pod: start.Object, Ran: LifeOf(start, run),
 		IsClient: start.IsClient, Mounts: start.Mounts, Failpoints: start.Failpoints,
@@ -99,7 +99,7 @@ func programOf(start *cluster.ProgramStart, all []cluster.ProgramStart, run *sce
 		p.Syncs = append(p.Syncs, Sync{SyncSite: site, At: sinceFirstStep(run, s.At)})
 	}
 	for _, sent := range start.Sent {
-		isPeer := func(other cluster.ProgramStart) bool {
+		isPeer := func(other containers.ProgramStart) bool {
 			return other.Pod == sent.To && other.Controller == start.Controller
 		}
 		if slices.ContainsFunc(all, isPeer) {
@@ -110,7 +110,7 @@ func programOf(start *cluster.ProgramStart, all []cluster.ProgramStart, run *sce
 }
 
 // LifeOf returns when a start ran. It has no end if the program still runs.
-func LifeOf(start *cluster.ProgramStart, run *scenarios.Execution) timeline.Span {
+func LifeOf(start *containers.ProgramStart, run *scenarios.Execution) timeline.Span {
 	life := timeline.Span{From: sinceFirstStep(run, start.Began), To: timeline.Never}
 	if !start.Running {
 		life.To = sinceFirstStep(run, start.Ended)

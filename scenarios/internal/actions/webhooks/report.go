@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -58,8 +59,8 @@ func (a *Answers) Notes(c *cluster.Cluster) (all []reports.Note) {
 	list(reports.Assumed, CodeAssumed, "webhooks that spec.cluster.webhooks does not describe are assumed to allow every request unchanged: ", assumed)
 	list(reports.Assumed, CodeDirect, "webhooks without simulated pods are assumed to be reachable: ", direct)
 	unchecked := "the certificate and caBundle"
-	if slices.ContainsFunc(c.ControllerStarts(), func(s cluster.ControllerStart) bool {
-		_, built := cluster.ProgramPorts(c, s.Controller)
+	if slices.ContainsFunc(c.Containers().ControllerStarts(), func(s containers.ControllerStart) bool {
+		_, built := c.Containers().ProgramPorts(s.Controller)
 		return !built
 	}) {
 		unchecked = "real controllers answer without TLS, so the certificate, caBundle and port"

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -59,7 +60,7 @@ type ProgramPort struct {
 
 // ProgramPorts finds the ports of built programs in the surveyed cluster.
 func (m *Map) ProgramPorts(c *cluster.Cluster) (all []*ProgramPort) {
-	if len(c.ControllerActivities()) == 0 {
+	if len(c.Containers().ControllerActivities()) == 0 {
 		return nil
 	}
 	parts := slicesByService(c.Store())
@@ -88,7 +89,7 @@ func (t *target) programPorts(c *cluster.Cluster, port corev1.ServicePort, endpo
 			continue
 		}
 		p := &ProgramPort{Service: refs.Of(t.surveyed), Workload: owner, Port: port, pods: []*corev1.Pod{pod}, number: e.port}
-		p.OnLoopback = !listens && cluster.ListensOnLoopback(c, image, e.port)
+		p.OnLoopback = !listens && c.Containers().ListensOnLoopback(image, e.port)
 		p.protocol = probedProtocol(pod, e.port)
 		p.requests, p.Invalid = t.requestsTo(e.port)
 		p.Omission = t.omission(c, p, usesAPI(c, image), listens)
@@ -100,20 +101,20 @@ func (t *target) programPorts(c *cluster.Cluster, port corev1.ServicePort, endpo
 // programAt returns the image of the built program that listens at a port of a pod, or that should. It is empty if there is none.
 func programAt(c *cluster.Cluster, pod *corev1.Pod, port int32) (image string, listens bool) {
 	for _, container := range runningContainers(&pod.Spec) {
-		open, _ := cluster.ProgramPorts(c, container.Image)
+		open, _ := c.Containers().ProgramPorts(container.Image)
 		if slices.ContainsFunc(open, func(p runtime.Port) bool { return p.Number == port }) {
 			return container.Image, true
 		}
 	}
-	if image := containerAt(&pod.Spec, port).Image; cluster.IsBuilt(c, image) {
+	if image := containerAt(&pod.Spec, port).Image; c.Containers().IsBuilt(image) {
 		return image, false
 	}
 	return "", false
 }
 
 func usesAPI(c *cluster.Cluster, image string) bool {
-	return slices.ContainsFunc(c.ControllerActivities(), func(a *cluster.ControllerActivity) bool {
-		return a.Controller == c.ControllerOf(image) && a.Requests > 0
+	return slices.ContainsFunc(c.Containers().ControllerActivities(), func(a *containers.ControllerActivity) bool {
+		return a.Controller == c.Containers().ControllerOf(image) && a.Requests > 0
 	})
 }
 

@@ -8,9 +8,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
@@ -163,10 +163,10 @@ func (q *lossQuestions) interrupted(pod *corev1.Pod, stopped runtime.Stopped, at
 		d.Advice = "raise terminationGracePeriodSeconds above the time of the preStop hook and the longest request together"
 		return q.inputs.explain(d, func() *trails.Trail { return deleted })
 	}
-	hasExited := func(s cluster.ProgramStart) bool {
+	hasExited := func(s containers.ProgramStart) bool {
 		return s.Object.UID == pod.UID && s.Container == stopped.Container && s.Terminated && s.Exit != nil
 	}
-	if deleted == nil || !slices.ContainsFunc(cluster.ProgramStarts(q.Cluster), hasExited) {
+	if deleted == nil || !slices.ContainsFunc(q.Cluster.Containers().ProgramStarts(), hasExited) {
 		return nil
 	}
 	exit := trails.Link{At: at, About: name, Text: "has a program that exited after SIGTERM without answering its open requests"}

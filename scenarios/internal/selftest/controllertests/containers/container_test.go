@@ -132,7 +132,7 @@ func play(t *testing.T, s *scenarios.Scenario) *outcome {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		t.Fatal(err)
@@ -336,7 +336,7 @@ func TestAControllerIsKilledAfterItsGracePeriod(t *testing.T) {
 	if o.prints("1m00", "terminating for 0", "1m06", "terminating for 6"); strings.Contains(o.printed, "for 8") {
 		t.Error(o.printed)
 	}
-	if starts := o.run.Cluster().ControllerStarts(); len(starts) != 1 || starts[0].Running || starts[0].Exit != nil {
+	if starts := o.run.Cluster().Containers().ControllerStarts(); len(starts) != 1 || starts[0].Running || starts[0].Exit != nil {
 		t.Errorf("starts: %+v, want one that was killed", starts)
 	}
 }
@@ -347,7 +347,7 @@ func TestTheLogHasTheErrorThatAControllerReturns(t *testing.T) {
 
 func TestAControllerDiesWithItsNode(t *testing.T) {
 	o := story{container: "args: [stay]", steps: "- {at: 1m, chaos: {kind: NodeChaos, spec: {action: crash, mode: all, duration: 1m, selector: {nodes: [worker-0, worker-1]}}}}"}.tell(t)
-	starts := o.run.Cluster().ControllerStarts()
+	starts := o.run.Cluster().Containers().ControllerStarts()
 	if o.holds(); len(starts) != 2 || starts[1].Began.Sub(starts[0].Ended) < time.Minute || o.printed != "" {
 		t.Errorf("starts: %+v, want a second one after the crash, and no SIGTERM:\n%s", starts, o.printed)
 	}

@@ -110,7 +110,7 @@ func finish(t testing.TB, image string, seed uint64) *scenarios.Execution {
 
 func TestAControllerRunsOnTheSimulatedClock(t *testing.T) {
 	run := finish(t, "writer", 1)
-	starts := run.Cluster().ControllerStarts()
+	starts := run.Cluster().Containers().ControllerStarts()
 	if len(starts) != 1 || starts[0].Running || starts[0].Exit == nil || starts[0].Exit.Code != 0 {
 		t.Fatalf("starts: %+v, want one that has exited with 0", starts)
 	}
@@ -143,7 +143,7 @@ func TestTheSeedOrdersRequestsOfOneInstant(t *testing.T) {
 }
 
 func TestAControllerThatReturnsAnErrorIsRestarted(t *testing.T) {
-	starts := finish(t, "quitter", 1).Cluster().ControllerStarts()
+	starts := finish(t, "quitter", 1).Cluster().Containers().ControllerStarts()
 	if len(starts) < 4 || len(starts) > 10 {
 		t.Fatalf("%d starts in ten minutes, want the kubelet's back-off", len(starts))
 	}

@@ -124,7 +124,7 @@ func TestAControllerLosesItsLeaseInAPartition(t *testing.T) {
 		o := story{container: "args: [lead]", steps: "- {at: 1m, chaos: " + fault + "}\n- {at: 4m, kubectl: get pods}"}.tell(t)
 		o.prints("leads", "\n1m1", "has lost its lease\n3m", "leads") // The second container starts during the partition.
 		o.holds()
-		if starts := o.run.Cluster().ControllerStarts(); len(starts) != 2 || o.note("controller-clock") != "" {
+		if starts := o.run.Cluster().Containers().ControllerStarts(); len(starts) != 2 || o.note("controller-clock") != "" {
 			t.Errorf("starts: %+v", starts)
 		}
 	}

@@ -91,7 +91,7 @@ func (table callsTable) check(t *testing.T, images, step string) map[reports.Cod
 		t.Fatal(err)
 	}
 	defer run.Close()
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
@@ -83,7 +83,7 @@ func TestFaultsHitAProgram(t *testing.T) {
 	})
 }
 
-func startsIn(t *testing.T, scenario []byte) []cluster.ProgramStart {
+func startsIn(t *testing.T, scenario []byte) []containers.ProgramStart {
 	all, err := scenarios.Decode("starts.yaml", scenario)
 	if err != nil {
 		t.Fatal(err)
@@ -95,5 +95,5 @@ func startsIn(t *testing.T, scenario []byte) []cluster.ProgramStart {
 	if _, err := run.Finish(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return cluster.ProgramStarts(run.Cluster())
+	return run.Cluster().Containers().ProgramStarts()
 }

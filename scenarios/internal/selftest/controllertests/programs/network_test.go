@@ -162,7 +162,7 @@ func printedIn(t *testing.T, scenario string) string {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		t.Fatal(err)

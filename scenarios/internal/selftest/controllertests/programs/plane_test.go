@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
@@ -85,7 +86,7 @@ func (x trial) try(t *testing.T) (outcome, error) {
 		return outcome{}, err
 	}
 	defer func() { _ = run.Close() }() // Follow returns the error.
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		return outcome{}, err
@@ -191,11 +192,11 @@ func getSettings(t *testing.T) {
 		t.Errorf("without a garbage collector, the notes say %q", said)
 	}
 	_, err := trial{cluster: `scheduler: {extraArgs: {unknown: "yes"}}`}.try(t)
-	if !errors.Is(err, cluster.ErrProgramStart) || !strings.Contains(err.Error(), "unknown flag: --unknown") {
+	if !errors.Is(err, containers.ErrProgramStart) || !strings.Contains(err.Error(), "unknown flag: --unknown") {
 		t.Errorf("an unknown flag leads to %v", err)
 	}
 	_, err = trial{cluster: `scheduler: {extraArgs: {my-plugin-file: /missing}}`}.try(t)
-	if !errors.Is(err, cluster.ErrProgramStart) || !strings.Contains(err.Error(), "no such plugin") {
+	if !errors.Is(err, containers.ErrProgramStart) || !strings.Contains(err.Error(), "no such plugin") {
 		t.Errorf("an exit after a request leads to %v", err)
 	}
 }

@@ -164,7 +164,7 @@ func playPod(t *testing.T, scenario []byte, o scenarios.Options) string {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines, got strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		t.Fatal(err)

@@ -1,0 +1,119 @@
+package containers
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+)
+
+// ControllerLimits says where the containers of a real controller differed from real ones in a way that may matter.
+type ControllerLimits struct {
+	// Controller is the image as it is registered.
+	Controller string
+	// Outside lists addresses outside of the simulation that it has tried to reach.
+	Outside []string
+	// Stale lists ConfigMaps and Secrets that have changed while it had their files, as resource/namespace/name.
+	Stale []string
+	// Shared lists the mounts whose files another built program has had at the same time. Neither sees what the other writes.
+	Shared []string
+	// Unowned lists the mounts of claims that a real container may be unable to write, because it is not root and has no fsGroup.
+	Unowned []string
+	// Unset lists variables whose source is not simulated.
+	Unset []string
+	// Policies lists the NetworkPolicies for the egress of its pods, which do not apply to its connection to the API.
+	Policies []string
+	// MissedStep says that the clock of its node has jumped, and its own has not.
+	MissedStep bool
+	// Probes names the probes that a built program does not answer itself.
+	Probes []string
+	// OtherPorts lists the ports at which a built program has got requests, and speaks another protocol than HTTP.
+	OtherPorts []string
+	// Unanswered lists its first calls to pods for which the scenario has no answer.
+	Unanswered []UnansweredCall
+	// Unreached lists the addresses in the cluster at which all its calls have failed, each with the last error.
+	Unreached []string
+}
+
+// ControllerLimits returns the limits that each registered controller has met.
+func (run *Runner) ControllerLimits() (all []ControllerLimits) {
+	for _, image := range run.images {
+		l := ControllerLimits{Controller: image, Unanswered: run.unanswered[image], Unreached: run.outcomes[image].unreached()}
+		union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
+		for _, k := range run.starts {
+			state := k.last
+			if k.gate != nil {
+				state = k.gate.State()
+			}
+			if k.Controller == image {
+				l.Outside, l.Stale, l.Unset = union(l.Outside, state.Outside), union(l.Stale, k.stale), union(l.Unset, k.unset)
+				l.Policies, l.MissedStep = union(l.Policies, run.egressPolicies(k.pod)), l.MissedStep || state.MissedStep
+				l.Shared = union(l.Shared, k.disks.sharedPaths())
+				if k.isBuilt() {
+					l.Unowned = union(l.Unowned, unownedMounts(k.pod, k.container))
+					l.Probes = union(l.Probes, assumedProbes(k.container))
+					l.OtherPorts = union(l.OtherPorts, k.otherPorts)
+				}
+			}
+		}
+		all = append(all, l)
+	}
+	return all
+}
+
+func unownedMounts(pod *corev1.Pod, c *corev1.Container) (paths []string) {
+	shared, own := api.Deref(pod.Spec.SecurityContext, corev1.PodSecurityContext{}), api.Deref(c.SecurityContext, corev1.SecurityContext{})
+	isRoot := api.Deref(cmp.Or(own.RunAsUser, shared.RunAsUser), 0) == 0 && !api.Deref(cmp.Or(own.RunAsNonRoot, shared.RunAsNonRoot), false)
+	if isRoot || shared.FSGroup != nil {
+		return nil
+	}
+	for _, m := range c.VolumeMounts {
+		isClaim := func(v corev1.Volume) bool {
+			return v.Name == m.Name && (v.PersistentVolumeClaim != nil || v.Ephemeral != nil)
+		}
+		if !m.ReadOnly && slices.ContainsFunc(pod.Spec.Volumes, isClaim) {
+			paths = append(paths, m.MountPath)
+		}
+	}
+	return paths
+}
+
+func (run *Runner) egressPolicies(pod *corev1.Pod) (keys []string) {
+	for _, p := range api.Items[*networkingv1.NetworkPolicy](run.cluster.Store.List(api.NetworkPolicies, pod.Namespace, nil)) {
+		selector, err := metav1.LabelSelectorAsSelector(&p.Spec.PodSelector)
+		if err == nil && selector.Matches(labels.Set(pod.Labels)) && slices.Contains(p.Spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
+			keys = append(keys, api.KeyOf(p))
+		}
+	}
+	return keys
+}
+
+// noteStaleFiles is called for each change once a controller has mounted a ConfigMap or Secret.
+func (run *Runner) noteStaleFiles(r *api.Resource, key string, before, after api.Object) {
+	if r != api.ConfigMaps && r != api.Secrets || after == nil || hasSameData(before, after) {
+		return
+	}
+	name := r.Name + "/" + key
+	for _, k := range run.starts {
+		if k.Running && slices.Contains(k.mounted, name) && !slices.Contains(k.stale, name) {
+			k.stale = append(k.stale, name)
+		}
+	}
+}
+
+func hasSameData(before, after api.Object) bool {
+	switch a := before.(type) {
+	case *corev1.ConfigMap:
+		b := after.(*corev1.ConfigMap)
+		return equality.Semantic.DeepEqual(a.Data, b.Data) && equality.Semantic.DeepEqual(a.BinaryData, b.BinaryData)
+	case *corev1.Secret:
+		return equality.Semantic.DeepEqual(a.Data, after.(*corev1.Secret).Data)
+	}
+	return false
+}
