@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -30,7 +31,7 @@ func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
 	if p.image == planning.KarpenterImage && s.Spec.Cluster.Autoscaler == cluster.RealKarpenter {
 		return true
 	}
-	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return cluster.MatchImage(image, []string{p.image}) != "" })
+	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return containers.MatchImage(image, []string{p.image}) != "" })
 }
 
 // builtPrograms are the programs of a command. In a replay without --program, they have no files.

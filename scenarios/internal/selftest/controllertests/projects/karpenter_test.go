@@ -143,7 +143,7 @@ func figures(t *testing.T, text, autoscaler string, seed uint64) *reports.Autosc
 			t.Fatal(err)
 		}
 	}
-	e.Cluster().InspectControllers()
+	e.Cluster().Containers().InspectControllers()
 	for _, f := range e.Report().Findings() {
 		t.Errorf("%s with %s: %v", s.Metadata.Name, autoscaler, f)
 	}
