@@ -4,6 +4,7 @@ kind: Scenario
 metadata: {name: kueue-200-jobs}
 spec:
   timeout: 12h
+  controllers: [kueue/kueue]
   assumeAddOns: true
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}

@@ -146,6 +146,9 @@ func (q *startQuestions) idleStage(pod *corev1.Pod, p period) *trails.Trail {
 		gates := decision.Field(name, "spec.schedulingGates")
 		return q.inputs.explain(own(name, p.to, decision.Refuses, "SchedulingGated", "is held by its schedulingGates", gates), nil)
 	case pod.Spec.NodeName == "" && !slices.Contains(q.Cluster.SchedulerNames(), pod.Spec.SchedulerName):
+		if len(q.Cluster.Containers().ControllerActivities()) > 0 && api.PodCondition(pod, corev1.PodScheduled) != nil {
+			return nil // A real program has tried the pod, and only its Events say why that has failed.
+		}
 		text := "waits for a scheduler called " + pod.Spec.SchedulerName
 		d := own(name, p.to, decision.Refuses, "UnknownScheduler", text, decision.Field(name, "spec.schedulerName"))
 		d.Obstacle = decision.Obstacle{Class: decision.Scheduling, Subject: pod.Spec.SchedulerName, Field: "schedulerName"}
