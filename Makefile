@@ -124,7 +124,7 @@ skipped:
 # The tests of the modules that build controller-runtime and go-containerregistry.
 test-modules: tools
 	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
-	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) . ./envtest ./internal/...
+	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) ./envtest ./internal/...
 
 tools:
 	$(BUILD) -o bin/tools/ ./cmd/internal/testrun

@@ -52,7 +52,7 @@ const sourceGoes = "  - {at: 50s, kubectl: delete configmap a}\n"
 
 func copyingWith(t *testing.T, mistake, more string) *scenarios.Scenario {
 	t.Helper()
-	return decoded(t, fmt.Sprintf(copying, mistake)+more)
+	return decoded(t, copyingText(t, mistake)+more)
 }
 
 func ran(t *testing.T, s *scenarios.Scenario) *reports.Report {
@@ -76,7 +76,7 @@ func TestAKillAfterAWriteChangesTheEndState(t *testing.T) {
 }
 
 func TestAStoryTellsAKillAtItsTimeAndEachWriteOnce(t *testing.T) {
-	trial := &trials.Trial{Seed: 1, Scenario: fmt.Sprintf(copying,
+	trial := &trials.Trial{Seed: 1, Scenario: copyingText(t,
 		"correct") + `  - {name: kill, at: 0s, chaos: {kind: ControllerChaos, spec: {action: kill-after-write}}}
   expect: [{name: uncopied, never: "exists('Secret', 'default/a-copy') && exists('Secret', 'default/precious')"}]
 `}

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -57,7 +56,7 @@ func TestADeletionOfAnotherKindIsAWarning(t *testing.T) {
 func TestAControllerMayDeleteItsDuplicates(t *testing.T) {
 	const blind = "  - {name: blind, at: 19s, chaos: {kind: ControllerChaos, spec: {action: freeze-watch, resources: [secrets], duration: 24s}}}\n"
 	const twice = "  expect: [{name: twice, eventually: \"size(list('Secret', 'default')) > 1\", within: 42s}]\n"
-	trial := &trials.Trial{Seed: 1, Scenario: fmt.Sprintf(copying, "tidies") + blind + twice}
+	trial := &trials.Trial{Seed: 1, Scenario: copyingText(t, "tidies") + blind + twice}
 	trial.EndState, _ = surveyedCopier(t, "tidies", "").ground.EndStateCheck(&plans.Plan{}, []string{"blind"})
 	if r := trial.Run(t.Context()); r.Finding != nil || r.Invalid+r.Uncompared != "" {
 		t.Errorf("%v: %+v", r.Finding, r)

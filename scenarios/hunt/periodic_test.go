@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -16,7 +15,7 @@ func TestAPeriodicControllerMustNotCreateAnObjectTwice(t *testing.T) {
 	if got := (&Outcome{Hunt: h}).String(); !strings.Contains(got, "not compared (configmap)") || !h.ground.Controllers.IsPeriodic() {
 		t.Errorf("the verdict is %q", got)
 	}
-	trial := &trials.Trial{Seed: 1, Scenario: fmt.Sprintf(copying, "periodic") + lost + rest}
+	trial := &trials.Trial{Seed: 1, Scenario: copyingText(t, "periodic") + lost + rest}
 	trial.EndState, _ = h.ground.EndStateCheck(&plans.Plan{}, []string{"lost"})
 	r := trial.Run(t.Context())
 	if r.Finding == nil || r.Finding.Reported.Reason != "DuplicateObject" {

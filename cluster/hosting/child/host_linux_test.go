@@ -43,8 +43,9 @@ func TestAControllerThatHangsEndsWithItsParent(t *testing.T) {
 		return
 	}
 	t.Parallel()
+	start(t, "tidy", child.Options{}) // It skips the test if there is no program.
 	parent := exec.Command(os.Args[0], "-test.run="+t.Name())
-	parent.Env = append(os.Environ(), variable+"=1", "TMPDIR="+t.TempDir())
+	parent.Env = append(os.Environ(), variable+"=1", folderVariable+"="+folder, "TMPDIR="+t.TempDir())
 	out, err := parent.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

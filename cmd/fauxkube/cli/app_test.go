@@ -6,7 +6,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -18,6 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/adapter"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/adapter/example"
 	"github.com/fauxkube/fauxkube/sim"
@@ -42,9 +45,7 @@ func testClock(fast bool) func() time.Time {
 
 func TestMain(m *testing.M) {
 	progressClock = testClock(os.Getenv(clockVariable) == "fast")
-	registerListers()
 	actAsStandIn()
-	actAsWidgetOperator()
 	testscript.Main(withoutGitHub{m}, map[string]func(){"fauxkube": func() {
 		if os.Getenv(plantVariable) == "plugin" {
 			os.Exit(Main(WithPlugin(example.Name, adapter.Factory(example.New))))
@@ -59,7 +60,12 @@ func TestMain(m *testing.M) {
 			a.placed = labelWithProcessors
 		}
 		os.Exit(a.main(os.Args[1:]))
-	}, "widgets": func() { os.Exit(Main(WithController(widgetOperator))) }})
+	}, "widgets": func() {
+		if err := foreign.RegisterProgram("example.com/widgets", filepath.Join(os.Getenv("PROGRAMS"), "widgets")); err != nil {
+			panic(err)
+		}
+		os.Exit(Main())
+	}})
 }
 
 // withoutGitHub keeps the commands of the tests from writing annotations and summaries if the tests run on GitHub Actions.
@@ -152,7 +158,30 @@ var longScripts bool
 
 // The scripts are the specification of the command line: every verb, every kind of bad input, with exit status and
 // message. `exits N command...` runs a command and wants that status.
-func TestScripts(t *testing.T) { testscript.Run(t, scriptsIn("testdata/script")) }
+//
+// The condition [built:NAME] builds a program of cluster/foreign/testdata/operators as $PROGRAMS/NAME, and is false where that is not
+// supported. The command widgets is fauxkube with the program widgets for the image example.com/widgets.
+func TestScripts(t *testing.T) {
+	folder, builds := t.TempDir(), map[string]func() error{}
+	for _, name := range []string{"widgets", "inside"} {
+		r := foreign.BuildRequest{Folder: "../../../cluster/foreign/testdata/operators", Package: "./" + name}
+		r.Output = filepath.Join(folder, name)
+		builds["built:"+name] = sync.OnceValue(func() error { return foreign.Build(t.Context(), r) })
+	}
+	params := scriptsIn("testdata/script", "PROGRAMS="+folder)
+	other := params.Condition
+	params.Condition = func(name string) (bool, error) {
+		build := builds[name]
+		if build == nil {
+			return other(name)
+		}
+		if runtime.GOOS != "linux" || errors.Is(build(), errors.ErrUnsupported) {
+			return false, nil
+		}
+		return true, build()
+	}
+	testscript.Run(t, params)
+}
 
 func scriptsIn(folder string, variables ...string) testscript.Params {
 	return testscript.Params{

@@ -1,4 +1,4 @@
-# The manifests of the operator in widgets_test.go.
+# The manifests of the operator in cluster/foreign/testdata/operators/widgets.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.com}

@@ -1,19 +1,26 @@
+//go:build long && linux
+
 package operatortest_test
 
 import (
+	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/operatortest/inpod"
-	"github.com/fauxkube/fauxkube/scenarios/operatortest/wiki"
 )
 
-func TestMain(m *testing.M) {
-	foreign.Register(foreign.Controller{Image: "wiki-operator", Run: inpod.Main(wiki.Main)})
-	m.Run()
+func TestTheBuiltOperator(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "manager")
+	must(t, foreign.Build(t.Context(), foreign.BuildRequest{Package: "./testdata/wiki", Output: file}))
+	must(t, foreign.RegisterProgram("wiki-operator", file))
+	t.Run("leads again after a restart, and answers its webhook", testRestart)
+	t.Run("gives one digest", testDigests)
 }
 
 func must(t *testing.T, err error) {
@@ -30,7 +37,7 @@ func load(t *testing.T, path string) *scenarios.Scenario {
 	return all[0]
 }
 
-func TestAnUnchangedMainFunctionRunsInItsPod(t *testing.T) {
+func testRestart(t *testing.T) {
 	run, err := scenarios.Start(load(t, "testdata/restart.yaml"), scenarios.Options{Seed: 1})
 	must(t, err)
 	defer run.Close()
@@ -55,5 +62,34 @@ func TestAnUnchangedMainFunctionRunsInItsPod(t *testing.T) {
 	must(t, run.Simulation().Run(run.Simulation().Now().Add(10*time.Second)))
 	if refusal == nil || !strings.Contains(refusal.Error(), "spec.host cannot be changed") {
 		t.Errorf("the webhook has not refused another host name: %v", refusal)
+	}
+}
+
+// GOMAXPROCS is that of the simulation. A controller's process always has 1. The runs that go side by side load the machine for each other.
+func testDigests(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	for _, path := range []string{"wiki/scenario.yaml", "testdata/restart.yaml"} {
+		digests := make([]string, 60)
+		for half := range 2 {
+			runtime.GOMAXPROCS(1 + half)
+			var all sync.WaitGroup
+			for own := range slices.Chunk(digests[30*half:][:30], 5) {
+				s := load(t, path)
+				all.Go(func() {
+					for i := range own {
+						report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1})
+						if err != nil || !report.Held() {
+							t.Errorf("the run has not held: %v", err)
+							return
+						}
+						own[i] = report.Digest
+					}
+				})
+			}
+			all.Wait()
+		}
+		if digests = slices.Compact(digests); len(digests) != 1 {
+			t.Errorf("%s has the digests %v, want one", path, digests)
+		}
 	}
 }

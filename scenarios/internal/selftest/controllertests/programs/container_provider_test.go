@@ -1,83 +1,54 @@
-package containers_test
+//go:build linux
+
+package programs_test
 
 import (
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"math"
-	"net/http"
-	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/cloud/provider"
-	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 
-func createAt(c *foreign.Container, path string, o api.Object) error {
-	client, err := rest.HTTPClientFor(c.Config)
-	if err != nil {
-		return err
-	}
-	body, err := json.Marshal(o)
-	if err != nil {
-		return err
-	}
-	r, err := client.Post(c.Config.Host+"/api/v1/"+path, "application/json", strings.NewReader(string(body)))
-	if err != nil {
-		return err
-	}
-	answer, err := io.ReadAll(r.Body)
-	if r.StatusCode != http.StatusCreated {
-		err = errors.New(string(answer))
-	}
-	return errors.Join(err, r.Body.Close())
-}
-
 // createNode gives only the allocatable CPUs, as Karpenter's provider for KWOK does.
-func createNode(ctx context.Context, c *foreign.Container) error {
-	err := createAt(c, "nodes", &corev1.Node{
+func createNode(t *testing.T) string {
+	return "post, 0s" + posting(t, "/api/v1/nodes", runtime.ContentTypeJSON, &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: "made", Labels: map[string]string{corev1.LabelTopologyZone: "z", "fauxkube.dev/cost-per-hour": "6"},
 			Annotations: map[string]string{provider.ProvisioningTimeAnnotation: "40s"},
 		},
 		Spec: corev1.NodeSpec{ProviderID: "test://made"}, Status: corev1.NodeStatus{Allocatable: api.Quantities("cpu", "32")},
 	})
-	if err == nil {
-		<-ctx.Done()
-	}
-	return err
 }
 
-func placeOrders(ctx context.Context, c *foreign.Container) error {
-	inA, inB := provider.Offering{Type: "big", Zone: "a", CapacityType: provider.Spot}, provider.Offering{Type: "big", Zone: "b", CapacityType: provider.Spot}
+func placeOrders(t *testing.T) string {
+	inA := provider.Offering{Type: "big", Zone: "a", CapacityType: provider.Spot}
+	inB := provider.Offering{Type: "big", Zone: "b", CapacityType: provider.Spot}
+	args := "post, 0s"
 	for _, o := range []struct {
 		name      string
 		offerings []provider.Offering
 	}{{"second-choice", []provider.Offering{inA, inB}}, {"sold-out", []provider.Offering{inA}}, {"unknown", []provider.Offering{{Type: "huge"}}}} {
 		order := provider.Order{Pool: "p", Offerings: o.offerings, Labels: map[string]string{"team": "red"}}
 		placed := provider.With(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: o.name}}, order)
-		if err := createAt(c, "namespaces/"+provider.Namespace+"/configmaps", placed); err != nil {
-			return err
-		}
+		args += posting(t, "/api/v1/namespaces/"+provider.Namespace+"/configmaps", runtime.ContentTypeJSON, placed)
 	}
-	<-ctx.Done()
-	return nil
+	return args
 }
 
-// scenario has one free worker, a provider, and a pod that needs a larger node.
-func scenario(t *testing.T, cluster, image, rest string) *scenarios.Scenario {
+// withProvider has one free worker, a provider, and a pod that needs a larger node.
+func withProvider(t *testing.T, cluster, image, args, rest string) *scenarios.Scenario {
 	t.Helper()
+	needInside(t)
 	all, err := scenarios.Decode("provider.yaml", fmt.Appendf(nil, `apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: provider}
@@ -91,8 +62,8 @@ spec:
         roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}, subjects: [{kind: ServiceAccount, namespace: default, name: default}]}
       ---
       {apiVersion: apps/v1, kind: Deployment, metadata: {name: provider}, spec: {selector: {matchLabels: {app: provider}}, template: {metadata: {labels: {app: provider}},
-        spec: {nodeSelector: {pool: own}, containers: [{name: c, image: "test/%s:v1"}]}}}}
-%s`, cluster, image, rest))
+        spec: {nodeSelector: {pool: own}, containers: [{name: c, image: "test/%s:v1", args: [%s]}]}}}}
+%s`, cluster, image, args, rest))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,7 +73,7 @@ spec:
 const largePod = `  - kubectl: [create deployment web --image=web --replicas=0, set resources deployment web --requests=cpu=12, scale deployment web --replicas=1]
 `
 
-func run(t *testing.T, s *scenarios.Scenario) (*scenarios.Execution, *reports.Report) {
+func runToEnd(t *testing.T, s *scenarios.Scenario) (*scenarios.Execution, *reports.Report) {
 	t.Helper()
 	e, err := scenarios.Start(s, scenarios.Options{Seed: 1})
 	if err != nil {
@@ -125,7 +96,8 @@ func TestANodeOfAProviderHasAMachineUntilItIsDeleted(t *testing.T) {
   - {nodes: {boot: [made]}}
 `
 	for autoscaler, steps := range map[string]string{"": "", "autoscaler: external": crash} {
-		e, r := run(t, scenario(t, autoscaler, "nodes", largePod+steps+`  - {at: 5m, kubectl: [rollout status deployment web, delete deployment web, delete node made]}
+		e, r := runToEnd(t, withProvider(t, autoscaler, "inside", createNode(t), largePod+steps+`  - at: 5m
+    kubectl: [rollout status deployment web, delete deployment web, delete node made]
   expect:
   - eventually: list('Pod').exists(p, has(p.spec.nodeName) && p.spec.nodeName == 'made' && p.status.phase == 'Running')
   - always: list('Node').all(n, n.metadata.name != 'made' || n.metadata.labels['topology.kubernetes.io/zone'] == 'z')
@@ -152,14 +124,15 @@ func TestTheCloudAnswersOrders(t *testing.T) {
 		"deleted":     {"kubectl: delete configmap second-choice -n " + provider.Namespace, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := scenario(t, types, "orders", "  - nodes: {stockOut: [big/a]}\n"+largePod+`  - kubectl: [rollout status deployment web, delete deployment web]
+			s := withProvider(t, types, "inside", placeOrders(t), "  - nodes: {stockOut: [big/a]}\n"+largePod+
+				`  - kubectl: [rollout status deployment web, delete deployment web]
   - {at: 4m, `+c.step+`}
   - {at: 8m, kubectl: get nodes}
   expect:
   - eventually: list('Node').exists(n, n.metadata.name == 'p-0' && n.metadata.labels['team'] == 'red' && has(n.spec.providerID) && n.spec.providerID == 'fauxkube://b/p-0')
   - finally: list('Node').all(n, n.metadata.name != 'p-0')
 `)
-			e, r := run(t, s)
+			e, r := runToEnd(t, s)
 			for name, want := range map[string]provider.State{"second-choice": c.state, "sold-out": provider.NoCapacity, "unknown": provider.Refused} {
 				got := &provider.Machine{}
 				if o, ok := e.Cluster().Store().Get(api.ConfigMaps, provider.Namespace+"/"+name); ok {
@@ -183,7 +156,7 @@ func TestTheModelOfKarpenterMakesWayForARealOne(t *testing.T) {
       ---
       {apiVersion: karpenter.sh/v1, kind: NodePool, metadata: {name: p}, spec: {template: {spec: {requirements: [], nodeClassRef: {group: g, kind: K, name: c}}}}}
 `
-	e, err := scenarios.Start(scenario(t, "", "karpenter", pool+largePod), scenarios.Options{Seed: 1})
+	e, err := scenarios.Start(withProvider(t, "", "karpenter", "idle", pool+largePod), scenarios.Options{Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +167,7 @@ func TestTheModelOfKarpenterMakesWayForARealOne(t *testing.T) {
 	if launched := e.Cluster().Fleet().Instances(); len(launched) > 0 {
 		t.Errorf("the model has launched %s", launched[0].Name)
 	}
-	if planning.Check(scenario(t, "autoscaler: karpenter", "karpenter", pool)) == nil {
+	if planning.Check(withProvider(t, "autoscaler: karpenter", "karpenter", "idle", pool)) == nil {
 		t.Error("a scenario may run both")
 	}
 }

@@ -1,4 +1,4 @@
-// Habits does in a bubble what keeps controllers from repeating, and prints a hash of the result of each habit.
+// Habits does what keeps controllers from repeating, and prints a hash of the result of each habit.
 package main
 
 import (
@@ -13,33 +13,25 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"testing"
-	"testing/synctest"
+	"syscall"
 	"time"
-
-	"github.com/fauxkube/fauxkube/cluster/hosting/strict"
 )
 
 // atStart is the order of a map during initialization.
 var atStart = stringKeys()
 
 func main() {
-	seed, _ := strconv.ParseUint(os.Args[1], 10, 64)
-	strict.Seed(seed)
-	fmt.Println("built", strict.Built())
-	synctest.Test(new(testing.T), func(*testing.T) {
-		show("init", atStart)
-		show("strings", stringKeys())
-		show("pointers", pointerKeys())
-		show("contexts", cancellations())
-		show("select", selections())
-		show("timers", append(sleepers(), selectedTimers()...))
-		show("random", rand.Perm(50))
-		show("race", race())
-		if len(os.Args) > 2 {
-			show("mutex", waitForMutex())
-		}
-	})
+	show("init", atStart)
+	show("strings", stringKeys())
+	show("pointers", pointerKeys())
+	show("contexts", cancellations())
+	show("select", selections())
+	show("timers", append(sleepers(), selectedTimers()...))
+	show("random", rand.Perm(50))
+	show("race", race())
+	if len(os.Args) > 1 {
+		show("mutex", waitForMutex())
+	}
 }
 
 func show(name string, order []int) {
@@ -59,7 +51,7 @@ func stringKeys() []int {
 var garbage []byte
 
 // litter makes the garbage collector run, at moments that depend on the host.
-func litter() { garbage = make([]byte, 1<<12+os.Getpid()%1000*16) }
+func litter() { garbage = make([]byte, 1<<12+syscall.Gettid()%1000*16) }
 
 func pointerKeys() []int {
 	type pair struct{ a, b *[8]int }
@@ -85,7 +77,7 @@ func pointerKeys() []int {
 func selectedTimers() []int {
 	return together(func(i int, report func()) {
 		soon, late := time.NewTimer(time.Hour), time.NewTimer(time.Hour)
-		if os.Getpid()>>(i%8)&1 == 0 {
+		if syscall.Gettid()>>(i%8)&1 == 0 {
 			soon, late = late, soon
 		}
 		soon.Reset(time.Second)

@@ -1,13 +1,16 @@
-package containers_test
+//go:build linux
+
+package programs_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
-	"github.com/fauxkube/fauxkube/cluster/foreign"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
@@ -22,14 +25,10 @@ func writeFile(t *testing.T, text string) string {
 	return name
 }
 
-// certify creates a Secret after a while.
-func certify(ctx context.Context, c *foreign.Container) {
-	time.Sleep(20 * time.Second)
-	code, _, err := send(ctx, c.Config, "POST /api/v1/namespaces/default/secrets", "application/json", `{"metadata": {"name": "serving"}}`)
-	say("secret", code, err)
-}
-
 func TestNoSecretIsAssumedForAControllerThatRuns(t *testing.T) {
+	needInside(t)
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "serving"}}
+	args := "post, 20s" + posting(t, "/api/v1/namespaces/default/secrets", runtime.ContentTypeJSON, secret)
 	s, err := scenarios.FromManifests([]string{writeFile(t, `
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -42,7 +41,8 @@ metadata: {name: certify}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: certify}
 subjects: [{kind: ServiceAccount, name: default}]
 ---
-{apiVersion: v1, kind: Pod, metadata: {name: operator}, spec: {containers: [{name: c, image: "test/inside:v1", args: [certify, --secret=serving]}]}}
+{apiVersion: v1, kind: Pod, metadata: {name: operator},
+  spec: {containers: [{name: c, image: "test/inside:v1", args: [`+args+`], env: [{name: SECRET, value: serving}]}]}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: server}, spec: {containers: [{name: c, image: "server:v1"}], volumes: [{name: v, secret: {secretName: serving}}]}}
 `)}, manifests.Options{})
@@ -50,11 +50,12 @@ subjects: [{kind: ServiceAccount, name: default}]
 		t.Fatal(err)
 	}
 	o := play(t, s)
-	o.prints("secret 201")
+	o.prints("posted 201")
 	o.holds()
 }
 
 func TestAControllerOfATwinRuns(t *testing.T) {
+	needInside(t)
 	s, err := compose.FromCluster(writeFile(t, `
 apiVersion: v1
 kind: Node
