@@ -139,7 +139,7 @@ func play(t *testing.T, s *scenarios.Scenario) *told {
 		t.Fatal(err)
 	}
 	defer run.Close()
-	run.Cluster().LogControllerOutput()
+	run.Cluster().Containers().LogControllerOutput()
 	var lines strings.Builder
 	if err := errors.Join(log.Follow(t.Context(), run, scenarios.End()), log.WriteText(&lines, &runlog.Selection{}, 0)); err != nil {
 		t.Fatal(err)
@@ -251,14 +251,14 @@ func TestAControllerIsKilledAfterItsGracePeriod(t *testing.T) {
 	if o.prints("1m00", "terminating for 0", "1m06", "terminating for 6"); strings.Contains(o.printed, "for 8") {
 		t.Error(o.printed)
 	}
-	if starts := o.run.Cluster().ControllerStarts(); len(starts) != 1 || starts[0].Running || starts[0].Exit != nil {
+	if starts := o.run.Cluster().Containers().ControllerStarts(); len(starts) != 1 || starts[0].Running || starts[0].Exit != nil {
 		t.Errorf("starts: %+v, want one that was killed", starts)
 	}
 }
 
 func TestAControllerDiesWithItsNode(t *testing.T) {
 	o := story{container: "args: [stay]", steps: "- {at: 1m, chaos: {kind: NodeChaos, spec: {action: crash, mode: all, duration: 1m, selector: {nodes: [worker-0, worker-1]}}}}"}.tell(t)
-	starts := o.run.Cluster().ControllerStarts()
+	starts := o.run.Cluster().Containers().ControllerStarts()
 	if o.holds(); len(starts) != 2 || starts[1].Began.Sub(starts[0].Ended) < time.Minute || o.printed != "" {
 		t.Errorf("starts: %+v, want a second one after the crash, and no SIGTERM:\n%s", starts, o.printed)
 	}
@@ -282,7 +282,7 @@ const untilDeletion = "- {at: 10m, kubectl: delete deployment operator}"
 
 func TestAControllerRunsOnTheSimulatedClock(t *testing.T) {
 	run := story{container: "args: [write]", steps: untilDeletion}.tell(t).run
-	starts := run.Cluster().ControllerStarts()
+	starts := run.Cluster().Containers().ControllerStarts()
 	if len(starts) != 1 || starts[0].Running || starts[0].Exit == nil || starts[0].Exit.Code != 0 {
 		t.Fatalf("starts: %+v, want one that has exited with 0", starts)
 	}
@@ -316,7 +316,7 @@ func TestTheSeedOrdersRequestsOfOneInstant(t *testing.T) {
 }
 
 func TestAControllerThatFailsIsRestarted(t *testing.T) {
-	starts := story{container: "args: [quit]", steps: untilDeletion}.tell(t).run.Cluster().ControllerStarts()
+	starts := story{container: "args: [quit]", steps: untilDeletion}.tell(t).run.Cluster().Containers().ControllerStarts()
 	if len(starts) < 4 || len(starts) > 10 {
 		t.Fatalf("%d starts in ten minutes, want the kubelet's back-off", len(starts))
 	}
