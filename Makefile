@@ -124,7 +124,7 @@ skipped:
 # The tests of the modules that build controller-runtime and go-containerregistry.
 test-modules: tools
 	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
-	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) ./envtest ./internal/...
+	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) ./envtest
 
 tools:
 	$(BUILD) -o bin/tools/ ./cmd/internal/testrun
@@ -177,8 +177,8 @@ width:
 REACHED_OTHERWISE = -e 'example_test\.go:.* func: Example'
 # - `fauxkube build` compiles these packages into other programs.
 REACHED_OTHERWISE += -e '^cluster/hosting/(guest|traceback|turns)/'
-# - The modules scenarios/operatortest, cluster/oracle and cmd/fauxkube-controllers call these, in that order.
-REACHED_OTHERWISE += -e '^cluster/foreign/.* func: Container\.(Rank|AwaitTurn)$$' -e '^cluster/internal/testcluster/volumes\.go:' \
+# - The modules cluster/oracle and cmd/fauxkube-controllers call these, in that order.
+REACHED_OTHERWISE += -e '^cluster/internal/testcluster/volumes\.go:' \
   -e '^scenarios/planning/.* func: RegisterKarpenter$$'
 deadcode:
 	$(BUILD) -C .ci/golangci-lint -o $(CURDIR)/bin/tools/ golang.org/x/tools/cmd/deadcode

@@ -20,7 +20,7 @@ import (
 // NoAutoscaler is the name for a fleet without an autoscaler: its nodes are billed, and their number stays as it is.
 const NoAutoscaler = "none"
 
-// With these names, a registered controller is the autoscaler: one that the scenario deploys, or the real Karpenter. Package provider
+// With these names, a real controller is the autoscaler: one that the scenario deploys, or the real Karpenter. Package provider
 // describes how it gets machines.
 const (
 	ExternalAutoscaler = "external"
@@ -49,7 +49,7 @@ type Autoscaler struct {
 	PriceOf func(labels map[string]string, capacity corev1.ResourceList) (price int64, assumed bool)
 }
 
-// IsExternal reports whether a registered controller is the autoscaler. It is false for nil.
+// IsExternal reports whether a real controller is the autoscaler. It is false for nil.
 func (a *Autoscaler) IsExternal() bool {
 	return a != nil && (a.Name == ExternalAutoscaler || a.Name == RealKarpenter)
 }

@@ -21,7 +21,7 @@ func (c *Cluster) forContainers() *containers.Cluster {
 	return &containers.Cluster{
 		Simulation: c.simulation, Metrics: c.metrics, Replay: t.Replay, SecondRun: t.SecondRun,
 		Store: c.store, Objects: storedPermissions{c}, OnChange: c.store.onChange,
-		Front: c.front, Permissions: c.Permissions, ConfiguredWebhooks: c.ConfiguredWebhooks, ClientOf: c.serverClient,
+		Front: c.front, Permissions: c.Permissions, ClientOf: c.serverClient,
 		Catalogue: c.catalogue, Images: t.Images, KubeletOf: c.kubeletOf,
 		Network: c.network, Pods: c.pods, PodHost: c.PodHost, HasDNS: t.HasDNS(), NameDraws: c.simulation.Stream("names"),
 		LacksKubeProxies: t.Existing != nil && !t.Traffic.Enabled,
@@ -63,5 +63,5 @@ func (c *Cluster) serverClient(server *host.Process) *containers.ServerClient {
 // carriesSockets reports whether NetworkPolicies and load balancers must work for built programs, also without other traffic.
 func carriesSockets(c *Cluster) bool {
 	t := &c.topology
-	return t.Existing == nil && !slices.Contains(t.Webhooks.Inactive, api.NetworkPolicies) && c.containers.HasBuiltPrograms()
+	return t.Existing == nil && !slices.Contains(t.Webhooks.Inactive, api.NetworkPolicies) && c.containers.HasControllers()
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// providers has the machines that registered controllers ask for. Package provider describes how they do.
+// providers has the machines that real controllers ask for. Package provider describes how they do.
 type providers struct {
 	// fleet is nil until it is needed. Beside one of our own autoscalers, it shares only the bill with the cluster's fleet.
 	fleet *fleet.Fleet

@@ -11,7 +11,7 @@ const (
 	// Finding.Reason is the function in which it happened, or which started the goroutines.
 	CodeControllerPanic Code = "controller-panic" // also one that controller-runtime has recovered from
 	CodeControllerFatal Code = "controller-fatal" // a fatal error of Go's runtime, such as a stack overflow
-	CodeControllerLeak  Code = "controller-leak"  // goroutines remain after its end, or become more and more
+	CodeControllerLeak  Code = "controller-leak"  // goroutines become more and more
 
 	// The run ends with these, unless they are found after its end. Finding.Reason is Loop, Mutex, Network, SystemCall, Outside, Deadlock
 	// or Stuck for a hang.
@@ -67,7 +67,7 @@ const (
 	CodePodLost          Code = "pod-lost"           // Kubernetes deleted a pod that has no controller
 	CodeJobReplaced      Code = "job-replaced"       // a CronJob replaced a Job that had not completed
 
-	// These are about a registered controller. Finding.Subject is a kind or a field, such as widget.status.phase.
+	// These are about a real controller. Finding.Subject is a kind or a field, such as widget.status.phase.
 	CodeKeepsWriting    Code = "keeps-writing"     // it never stops writing an object
 	CodeEndStateDiffers Code = "end-state-differs" // what it has written is not as in a run without faults
 

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// Controller sums up all starts of a real controller: one that the program has registered with package cluster/foreign.
+// Controller sums up all starts of a real controller: a built program, see package cluster/foreign.
 type Controller struct {
 	// Image is the name under which it is registered.
 	Image  string `json:"image"`

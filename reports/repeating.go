@@ -11,7 +11,7 @@ import (
 // Repeating says whether the real controllers of a run do the same in another run with the same seed.
 type Repeating struct {
 	State RepeatState `json:"state"`
-	// Strict says that the controllers were built with the overlay of "fauxkube strict".
+	// Strict says that the seed orders the goroutines and maps of the programs. It is false only in reports of earlier releases.
 	Strict bool `json:"strict,omitempty"`
 	// Requests is the number of requests that were equal in the second run.
 	Requests int `json:"equalRequests,omitempty"`
@@ -61,25 +61,15 @@ type Difference struct {
 // DifferenceCause is a guess, from what a difference looks like.
 type DifferenceCause string
 
-// Values of DifferenceCause.
+// Values of DifferenceCause. Reports of earlier releases can also have map-order, random-numbers and race.
 const (
-	CauseMapOrder DifferenceCause = "map-order"
-	CauseRandom   DifferenceCause = "random-numbers"
-	CauseRace     DifferenceCause = "race"
-	CauseTime     DifferenceCause = "time"
-	// CauseHost takes the place of the first three in strict mode, which rules them out.
+	CauseTime DifferenceCause = "time"
 	CauseHost DifferenceCause = "host"
 )
 
 // String describes the cause for people.
 func (c DifferenceCause) String() string {
 	switch c {
-	case CauseMapOrder:
-		return "the order of a map"
-	case CauseRandom:
-		return "random numbers"
-	case CauseRace:
-		return "a race between goroutines"
 	case CauseTime:
 		return "a time from the host's clock"
 	case CauseHost:
@@ -108,20 +98,17 @@ func (r *Repeating) MayDiffer() bool {
 
 // Note returns the note that says the same. controllers are the images of those that ran.
 func (r *Repeating) Note(controllers []string) Note {
-	names, mode := strings.Join(controllers, ", "), ""
-	if r.Strict {
-		mode = " (strict mode)"
-	}
+	names := strings.Join(controllers, ", ")
 	n := Note{Kind: Remark, Subject: names}
 	switch r.State {
 	case Repeats:
-		n.Code, n.Message = CodeControllerRepeats, names+" did the same in a second run"+mode
+		n.Code, n.Message = CodeControllerRepeats, names+" did the same in a second run"
 	case Differs:
-		n.Kind, n.Code, n.Subject, n.Message = Skipped, CodeControllerDiffers, r.Difference.Controller, r.Difference.String()+mode
+		n.Kind, n.Code, n.Subject, n.Message = Skipped, CodeControllerDiffers, r.Difference.Controller, r.Difference.String()
 	case RepeatUnchecked:
-		n.Kind, n.Code, n.Message = Skipped, CodeRepeatUnchecked, "a run of "+names+mode+" had no second run, so it is not known to repeat"
+		n.Kind, n.Code, n.Message = Skipped, CodeRepeatUnchecked, "a run of "+names+" had no second run, so it is not known to repeat"
 	case Replayed:
-		n.Kind, n.Code, n.Message = Skipped, CodeReplayed, names+" did not run: this is the replay of a recording"+mode
+		n.Kind, n.Code, n.Message = Skipped, CodeReplayed, names+" did not run: this is the replay of a recording"
 	}
 	return n
 }

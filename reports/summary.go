@@ -49,7 +49,7 @@ type Whose string
 // Values of Whose.
 const (
 	OfApplication         Whose = "application"          // the manifests or the scenario
-	OfController          Whose = "controller"           // a registered controller
+	OfController          Whose = "controller"           // a real controller
 	OfControlPlane        Whose = "control-plane"        // a control plane that fails worse than any application can survive
 	OfKubernetesKnown     Whose = "kubernetes-known"     // a bug that the simulated version is known to have
 	OfKubernetesPlanted   Whose = "kubernetes-planted"   // a bug that the scenario has planted

@@ -126,7 +126,7 @@ func (o *Options) repeat(s *Scenario) string {
 	return layout.Command(append([]string{"fauxkube", "run"}, o.arguments(s)...)...)
 }
 
-// isInTestWithControllers reports whether this is a Go test that has registered controllers. No command repeats its runs.
+// isInTestWithControllers reports whether this is a Go test that has real controllers. No command repeats its runs.
 func isInTestWithControllers() bool { return testing.Testing() && foreign.AnyRegistered() }
 
 // getFlags returns GetFlags or their default.

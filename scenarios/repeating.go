@@ -51,6 +51,9 @@ func (r *repeating) prepare(p *planning.Plan, o *Options, t *cluster.Topology) e
 	}
 	recorded.ThisBuild = batch.Build()
 	switch {
+	case len(recorded.Programs) < len(recorded.Images):
+		err = recorded.Errorf("it was made with a compiled-in controller: build the controller (`fauxkube build`, or `make controllers` " +
+			"for Kueue, JobSet, Karpenter and the descheduler), and record again with `--program IMAGE=FILE --record FILE`")
 	case recorded.Seed != o.Seed:
 		err = recorded.Errorf("it has seed %d, and this run has seed %d", recorded.Seed, o.Seed)
 	case recorded.Mode != o.Mode.String():
@@ -92,7 +95,7 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 		return
 	}
 	slices.Sort(names)
-	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: of.Cluster.Containers().StrictControllers()}
+	p := &reports.Repeating{State: reports.RepeatUnchecked, Strict: true}
 	switch second := of.Cluster.Containers().SecondRun(); {
 	case r.replay != nil:
 		p.State = reports.Replayed
@@ -104,10 +107,10 @@ func (r *repeating) report(report *reports.Report, of judges.Run, o *Options) {
 		p.State, p.Requests = reports.Differs, second.Requests
 		p.Difference = &reports.Difference{
 			Controller: d.Controller, At: of.Since(sim.Time(d.At)).Seconds(), Request: d.Request, Field: d.Field, First: d.First, Second: d.Second,
-			Cause: reports.DifferenceCause(d.Cause),
+			Cause: reports.CauseHost,
 		}
-		if p.Strict && p.Difference.Cause != reports.CauseTime {
-			p.Difference.Cause = reports.CauseHost
+		if d.InTime {
+			p.Difference.Cause = reports.CauseTime
 		}
 	}
 	report.Repeating, r.needsRecording = p, !onlyControlPlane || p.State == reports.Differs

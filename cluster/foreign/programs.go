@@ -2,8 +2,10 @@ package foreign
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"path/filepath"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/hosting/built"
 )
@@ -29,8 +31,9 @@ type BuildRequest struct {
 // The first build takes minutes, and later ones use Go's cache.
 func Build(ctx context.Context, r BuildRequest) error { return built.Build(ctx, built.Request(r)) }
 
-// RegisterProgram makes each container of an image run a file from [Build], in every simulation of the process. The image has the form of
-// Controller.Image. It is an error if the image is registered already, or if the file was not built for this simulator and machine.
+// RegisterProgram makes each container of an image run a file from [Build], in every simulation of the process.
+// The image is a repository without a tag, or its last elements: "team/operator" stands for example.com/team/operator:v1 too.
+// It is an error if the image is registered already, or if the file was not built for this simulator and machine.
 func RegisterProgram(image, file string) error {
 	if err := built.Check(file); err != nil {
 		return err
@@ -39,7 +42,18 @@ func RegisterProgram(image, file string) error {
 	if err != nil {
 		return err
 	}
-	return add(Controller{Image: image}, file)
+	registry.Lock()
+	defer registry.Unlock()
+	switch {
+	case image == "" || strings.ContainsAny(image[strings.LastIndexByte(image, '/')+1:], ":@"):
+		return fmt.Errorf("image %q: want a repository without tag and digest", image)
+	case registry.programs[image] != "":
+		return fmt.Errorf("image %q is registered twice", image)
+	case registry.programs == nil:
+		registry.programs = map[string]string{}
+	}
+	registry.images, registry.programs[image] = append(registry.images, image), file
+	return nil
 }
 
 // ProgramFile returns the absolute path of the file that is registered for an image, or nothing.

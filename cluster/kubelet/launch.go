@@ -23,8 +23,6 @@ type Launch struct {
 	Env []string
 	// Files has the mounted files by their absolute paths. A path that ends with a slash is the folder of a volume.
 	Files map[string][]byte
-	// Mounted lists the ConfigMaps and Secrets whose changes the kubelet would write to these files, as resource/namespace/name.
-	Mounted []string
 	// Unset names the variables whose source is not simulated.
 	Unset []string
 }
@@ -143,9 +141,6 @@ func (l *launcher) mount(m *corev1.VolumeMount, subPath string) {
 		if file := path.Join(at, rest); inside && cmp.Or(MountOf(l.container, file), m) == m {
 			l.Files[file] = []byte(lines[name])
 		}
-	}
-	if volume != nil && subPath == "/" && changes(volume.volume) {
-		l.Mounted = append(l.Mounted, api.SortedKeys(volume.objects)...)
 	}
 	if _, isFile := l.Files[at]; !isFile {
 		l.Files[strings.TrimSuffix(at, "/")+"/"] = nil

@@ -22,10 +22,8 @@ type Built interface {
 }
 
 func (n *container) built() Built {
-	if m, ok := n.program.(Main); ok {
-		return m.Built()
-	}
-	return nil
+	b, _ := n.program.(Built)
+	return b
 }
 
 // refuses reports whether the container has a built program that does not listen at a port.

@@ -9,12 +9,11 @@ import (
 // Main is a Program that decides when its container ends, by calling Server.End. Its methods are called in its process.
 type Main interface {
 	Program
+	Built
 	// Begin is called when the container runs.
 	Begin()
 	// Terminate is SIGTERM.
 	Terminate()
-	// Built returns nil unless the program is a built one.
-	Built() Built
 }
 
 // SetMains makes containers run programs. find is asked once for each image, and returns nil if the image has none.

@@ -13,9 +13,7 @@ import (
 // Programs returns an input for each built program of the process. Journals and parts include them.
 func Programs() (all []Input) {
 	for _, image := range slices.Sorted(slices.Values(foreign.Images())) {
-		if path := foreign.ProgramFile(image); path != "" {
-			all = append(all, Input{Name: "--program " + image, Hash: ProgramHash(path)})
-		}
+		all = append(all, Input{Name: "--program " + image, Hash: ProgramHash(foreign.ProgramFile(image))})
 	}
 	for _, c := range foreign.Components() {
 		if path := foreign.RegisteredControlPlane().File(c); path != "" {

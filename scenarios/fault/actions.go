@@ -17,7 +17,7 @@ type Action struct {
 	LosesData bool
 	// Composed is true if the action injects other faults.
 	Composed bool
-	// OnController is true if the action needs a registered controller.
+	// OnController is true if the action needs a real controller.
 	OnController bool
 }
 

@@ -23,7 +23,7 @@ metadata: {name: half-done}
 spec: {action: kill-after-write, resources: [configmaps], afterWrites: 2}
 `
 
-// ControllerChaos acts on registered controllers (package cluster/foreign), also on those that start later.
+// ControllerChaos acts on real controllers (package cluster/foreign), also on those that start later.
 //
 //	kill              the containers are killed at once
 //	kill-after-write  a container is killed when a write has taken effect, before it learns of that
@@ -194,7 +194,7 @@ func (c *ControllerChaos) describe(f *proxy.Fault) (string, evidence) {
 	return who + " is killed", killed
 }
 
-// DescribeWrite says what a write of a registered controller does, such as "updates the status of widget/default/a".
+// DescribeWrite says what a write of a real controller does, such as "updates the status of widget/default/a".
 func DescribeWrite(e *proxy.Event) string {
 	r, name := e.Request, e.Request.Name
 	for _, o := range []api.Object{e.Object, r.Object} {

@@ -27,9 +27,7 @@ func (c *ControllerChaos) checkLockDelay(d *document) error {
 }
 
 func (c *ControllerChaos) delayLocks(i *injection) error {
-	images := slices.DeleteFunc(i.Cluster.Containers().RegisteredControllers(), func(image string) bool {
-		return !i.Cluster.Containers().IsBuilt(image)
-	})
+	images := i.Cluster.Containers().RegisteredControllers()
 	switch {
 	case len(images) == 0:
 		return errors.New(delayLocks + " needs a program from fauxkube build, given with --program")

@@ -17,7 +17,7 @@ import (
 // mostVarying is how many objects and fields a note names that differ between the runs without faults.
 const mostVarying = 6
 
-// controllerNotes says what a hunt has not tried or compared with registered controllers.
+// controllerNotes says what a hunt has not tried or compared with real controllers.
 func (h *Hunt) controllerNotes() (notes []reports.Note) {
 	c := h.ground.Controllers
 	if c == nil || c.Plain {

@@ -28,7 +28,8 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	if runtime.GOOS == "linux" {
-		r := foreign.BuildRequest{Folder: "../../cluster/foreign/testdata/operators", Package: "./copier", Output: filepath.Join(folder, "c")}
+		r := foreign.BuildRequest{Folder: "../../cluster/foreign/testdata/operators", Package: "./copier"}
+		r.Output = filepath.Join(folder, "copier")
 		errCopier = foreign.Build(context.Background(), r)
 		for _, name := range strings.Fields(copiers) {
 			errCopier = cmp.Or(errCopier, foreign.RegisterProgram("copier/"+name, r.Output))

@@ -14,7 +14,7 @@ import (
 const (
 	// moments is at how many moments luck is changed, and luckDraws how many runs each gets.
 	moments, luckDraws = 8, 30
-	// Runs with registered controllers take longer, and get fewer of both.
+	// Runs with real controllers take longer, and get fewer of both.
 	controllerMoments, controllerLuckDraws = 4, 10
 	// leastGap is the shortest time between two moments.
 	leastGap = time.Second

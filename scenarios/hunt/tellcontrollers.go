@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 
-// deeds are what registered controllers did in a run, and what faults did to them.
+// deeds are what real controllers did in a run, and what faults did to them.
 type deeds struct {
 	run *scenarios.Execution
 	all []deed

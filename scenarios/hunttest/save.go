@@ -93,7 +93,7 @@ func save(test string, s *scenarios.Scenario, h *history) string {
 // requirePrograms adds the built programs that have run in a case to its scenario, and returns the flags that name their files.
 func requirePrograms(s *scenarios.Scenario, h *history) (flags []string) {
 	for _, start := range h.run.Cluster().Containers().ControllerStarts() {
-		if image := start.Controller; foreign.ProgramFile(image) != "" && !slices.Contains(s.Spec.Controllers, image) {
+		if image := start.Controller; !slices.Contains(s.Spec.Controllers, image) {
 			s.Spec.Controllers = append(slices.Clip(s.Spec.Controllers), image) // Without its program, the file must not hold.
 		}
 	}

@@ -1,4 +1,4 @@
-// Package provider is how a registered controller gets machines from the simulated cloud. It does so through the Kubernetes API, in one
+// Package provider is how a real controller gets machines from the simulated cloud. It does so through the Kubernetes API, in one
 // of two ways.
 //
 // A provider can create a Node, as those for KWOK do. The cloud then starts a machine with the Node's name, zone and resources, whose

@@ -24,7 +24,7 @@ var (
 // addedFile is the file that the main package gains.
 const addedFile = "zz_fauxkube.go"
 
-// importsKubernetes matches the guest's files that only registered controllers need. A standard package cannot import a module.
+// importsKubernetes matches the guest's files that only attached Go tests need. A standard package cannot import a module.
 var importsKubernetes = regexp.MustCompile(`(?m)^(import |\t)(\w+ )?"k8s\.io/[^"]+"\s*(//.*)?$`)
 
 // meterFiles are left out of a program without the meter. Even unused code moves its types, whose places decide the order of some maps.

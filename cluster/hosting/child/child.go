@@ -1,14 +1,12 @@
-//sim:allow environment a variable marks a child process
 //sim:allow goroutine a watchdog runs beside each process
 //sim:allow channel it is told when the process has ended
 
-// Package child runs a real controller in a process of its own, as a turns.Guest.
+// Package child runs a built program in a process of its own, as a turns.Guest.
 //
-// The process is a built program, or this program once more, whose main function registers the same controllers. Package guest takes over.
 // Each start of a container is a new process, so it has fresh global variables, and a fatal error ends only that container.
 //
 // Files: watchdog.go (hangs and memory), folder.go (its files), host_*.go (what the system says about a process), tail.go and drain_linux.go (its
-// output), quiet.go (turns that it need not take), and death.go (why it has ended).
+// output), and death.go (why it has ended).
 package child
 
 import (
@@ -29,7 +27,7 @@ import (
 
 // Options say how a process is started.
 type Options struct {
-	// Executable is the program. By default it is this one.
+	// Executable is the file of the program.
 	Executable string
 	// Log, if not nil, gets what the controller has printed, at the end of each turn.
 	Log io.Writer
@@ -50,26 +48,17 @@ type Process struct {
 	folder   *folder
 	mounts   *volumes.Session
 	watchdog watchdog
-	quiet    quiet
 	cpu      *time.Duration
 	ended    chan struct{}
-	// draining is empty if the process prints to a file. held is nil unless it is a built program with a log.
+	// draining copies what the process prints. held is nil without a log.
 	draining draining
 	held     *heldOutput
 	closed   bool
-	// built says that the program is not this one.
-	built bool
 }
-
-// registerFirst is the remedy for a process that does not become a guest.
-const registerFirst = "call foreign.Register at the beginning of main or TestMain, whatever the arguments and the environment are"
 
 // Start starts a process. The controller begins to run in the first turn.
 func Start(s *turns.Start, o Options) (*Process, error) {
-	if os.Getenv(turns.Variable) != "" {
-		return nil, errors.New("a controller's process runs a simulation: " + registerFirst)
-	}
-	p := &Process{cpu: o.CPU, built: o.Executable != "", ended: make(chan struct{})}
+	p := &Process{cpu: o.CPU, ended: make(chan struct{})}
 	p.log = tail{copy: o.Log, watchdog: &p.watchdog}
 	var err error
 	if p.watchdog.limits, err = readLimits(o.Patience); err != nil {
@@ -92,13 +81,13 @@ func Start(s *turns.Start, o Options) (*Process, error) {
 	}
 	if err != nil {
 		p.wait()
-		return nil, p.neverRegistered(s.Controller)
+		return nil, p.neverGreeted(s.Controller)
 	}
 	return p, nil
 }
 
-// neverRegistered explains a process that has ended without a greeting.
-func (p *Process) neverRegistered(controller string) error {
+// neverGreeted explains a process that has ended without a greeting.
+func (p *Process) neverGreeted(controller string) error {
 	exit := p.lastReply().Exit
 	what := cmp.Or(exit.Message, "exited")
 	switch exit.Failure {
@@ -112,18 +101,11 @@ func (p *Process) neverRegistered(controller string) error {
 			what += " (" + line + ")"
 		}
 	}
-	if p.built {
-		return fmt.Errorf("%s, the program of %s, %s before it reached main: build it again with fauxkube build", p.command.Path, controller, what)
-	}
-	return fmt.Errorf("this program was started again for controller %s, and %s before it registered that: %s", controller, what, registerFirst)
+	const text = "%s, the program of %s, %s before it reached main: build it again with fauxkube build"
+	return fmt.Errorf(text, p.command.Path, controller, what)
 }
 
-func (p *Process) start(s *turns.Start, executable string) (err error) {
-	if executable == "" {
-		if executable, err = os.Executable(); err != nil {
-			return err
-		}
-	}
+func (p *Process) start(s *turns.Start, executable string) error {
 	stderr, err := p.openOutput()
 	if err != nil {
 		return err
@@ -171,9 +153,6 @@ func (p *Process) Step(t *turns.Turn) (reply *turns.Reply, err error) {
 	if p.closed {
 		return &turns.Reply{Exit: &turns.Exit{}}, nil
 	}
-	if reply := p.quiet.reply(t); reply != nil {
-		return reply, nil
-	}
 	t = p.mounts.BeforeTurn(t)
 	p.watchdog.last.Store(t.Last)
 	p.watchdog.turn.Add(1)
@@ -194,7 +173,6 @@ func (p *Process) Step(t *turns.Turn) (reply *turns.Reply, err error) {
 	p.watchdog.turn.Add(1)
 	p.passOutput()
 	p.mounts.AfterTurn()
-	p.quiet.take(t, reply)
 	return reply, nil
 }
 
@@ -210,9 +188,8 @@ func (p *Process) Close() {
 // wait waits for the end of the process, which the watchdog enforces during a turn.
 func (p *Process) wait() {
 	p.closed = true
-	if <-p.ended; p.draining.done != nil {
-		<-p.draining.done
-	}
+	<-p.ended
+	<-p.draining.done
 	_, _ = p.in.Close(), p.out.Close() // They are pipes.
 	p.passOutput()
 	p.mounts.End()

@@ -33,11 +33,8 @@ func (p *Process) lastReply() *turns.Reply {
 	case !state.Exited() || crashed && p.log.opening == quitOpening:
 		return brokeDown(exitKilled, turns.Breakdown{Failure: turns.Killed, Message: fmt.Sprintf("was killed on the host, perhaps for lack of memory (%v)", state)})
 	case !crashed && state.ExitCode() != 0:
-		r := &turns.Reply{Exit: &turns.Exit{Code: int32(state.ExitCode()), Message: traceback.Message(p.log.lastLine())}}
-		if p.built {
-			r.Breakdowns = []turns.Breakdown{{Failure: turns.GaveUp, Stack: p.log.lastLines()}}
-		}
-		return r
+		exit := &turns.Exit{Code: int32(state.ExitCode()), Message: traceback.Message(p.log.lastLine())}
+		return &turns.Reply{Exit: exit, Breakdowns: []turns.Breakdown{{Failure: turns.GaveUp, Stack: p.log.lastLines()}}}
 	case !crashed:
 		return &turns.Reply{Exit: &turns.Exit{}}
 	}
@@ -71,28 +68,18 @@ func swelled(all []traceback.Goroutine, limitBytes int64) turns.Breakdown {
 	return b
 }
 
-// blocks are the ways in which a goroutine stops the clock of its bubble. The holder of a mutex may be blocked itself, so mutexes come last.
+// blocks are the ways in which a goroutine stops the clock of its bubble.
 var blocks = []struct {
 	reason  string
 	is      func(*traceback.Goroutine) bool
 	message string
 }{
 	{turns.HangNetwork, func(g *traceback.Goroutine) bool { return g.State == "IO wait" },
-		"waits for a socket or a pipe, which stops the simulated clock; switch off its listeners (metrics, probes) and file watchers, and give it fakes of other services"},
+		"waits for a pipe or a device of the host, which stops the simulated clock; use io.Pipe in place of os.Pipe"},
 	{turns.HangSystemCall, func(g *traceback.Goroutine) bool { return g.State == "syscall" },
-		"waits in a system call, which stops the simulated clock; switch off its file watchers, and run no other programs"},
+		"waits in a system call, which stops the simulated clock"},
 	{turns.HangOutside, func(g *traceback.Goroutine) bool { return !g.WaitsForMutex() },
-		"waits for a channel or a WaitGroup that was not made in Run, which stops the simulated clock; make it in Run, and use Run's context in place of a signal handler"},
-	{turns.HangMutex, (*traceback.Goroutine).WaitsForMutex,
-		"waits for a mutex, which stops the simulated clock; unless that is a deadlock, its holder waits for the API or a timer: " +
-			"build with -tags fauxkube_mutexes -ldflags=-checklinkname=0"},
-}
-
-// blocksOfPrograms replace the messages of blocks for a built program, whose listeners and signals are simulated.
-var blocksOfPrograms = map[string]string{
-	turns.HangNetwork:    "waits for a pipe or a device of the host, which stops the simulated clock; use io.Pipe in place of os.Pipe",
-	turns.HangSystemCall: "waits in a system call, which stops the simulated clock",
-	turns.HangOutside:    "waits for something that Go's runtime or standard library made before main, which stops the simulated clock",
+		"waits for something that Go's runtime or standard library made before main, which stops the simulated clock"},
 }
 
 // hung finds the goroutine that keeps a turn from ending. It names none if the stacks do not show which one that is.
@@ -115,24 +102,20 @@ func (p *Process) hung(all []traceback.Goroutine) turns.Breakdown {
 		b.Message += unknown
 		return b
 	}
-	if found, ok := blocked(all, p.built); ok {
+	if found, ok := blocked(all); ok {
 		return found
 	}
 	b.Message += unknown
 	return b
 }
 
-// blocked finds a goroutine whose wait stops the clock. In a built program, the others stay runnable during that wait.
-func blocked(all []traceback.Goroutine, built bool) (turns.Breakdown, bool) {
+// blocked finds a goroutine whose wait stops the clock. The others stay runnable during that wait.
+func blocked(all []traceback.Goroutine) (turns.Breakdown, bool) {
 	for _, block := range blocks {
 		g := traceback.Choose(all, func(g *traceback.Goroutine) bool { return g.InBubble && !g.Durable && !g.Runs() && block.is(g) })
-		if g == nil {
-			continue
+		if g != nil {
+			return turns.Breakdown{Failure: turns.Hung, Reason: block.reason, Message: block.message, Stack: g.Lines()}, true
 		}
-		if message, differs := blocksOfPrograms[block.reason]; built && differs {
-			block.message = message
-		}
-		return turns.Breakdown{Failure: turns.Hung, Reason: block.reason, Message: block.message, Stack: g.Lines()}, true
 	}
 	return turns.Breakdown{}, false
 }

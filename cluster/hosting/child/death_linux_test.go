@@ -91,7 +91,8 @@ func TestBreakdownsAreToldApart(t *testing.T) {
 				t.Fatalf("breakdowns: %+v, want one", all)
 			}
 			got, stack := all[0], strings.Join(all[0].Stack, "\n")
-			if got.Failure != want.failure || got.Reason != want.reason || !strings.Contains(got.Message, want.message) || !strings.Contains(stack, want.stack) {
+			if got.Failure != want.failure || got.Reason != want.reason || !strings.Contains(got.Message, want.message) ||
+				!strings.Contains(stack, want.stack) {
 				t.Errorf("got %+v, want %+v", got, want)
 			}
 			if strings.Contains(stack, "0x") || strings.Contains(stack, "guest.") {

@@ -1,10 +1,7 @@
-//sim:allow environment Windows needs one of the user's variables
-
 package child
 
 import (
 	"errors"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -16,13 +13,9 @@ import (
 )
 
 // folder is the private folder of a process. Only its owner can read it, because it has the container's Secrets.
-type folder struct {
-	path string
-	// output reads the file to which the process prints. It is nil if the process prints to a pipe.
-	output *os.File
-}
+type folder struct{ path string }
 
-// newFolder writes a container's files and its kubeconfig.
+// newFolder writes a container's files.
 func newFolder(s *turns.Start, m *volumes.Session) (*folder, error) {
 	name, err := os.MkdirTemp("", turns.FolderPrefix)
 	if err != nil {
@@ -50,7 +43,7 @@ func (f *folder) fill(s *turns.Start) error {
 	if err != nil {
 		return err
 	}
-	err = errors.Join(all.WriteFile(turns.Kubeconfig, kubeconfig(s.Namespace), 0o600), all.Mkdir("home", 0o700), all.MkdirAll(turns.RootFolder+"/tmp", 0o700))
+	err = all.MkdirAll(turns.RootFolder+"/tmp", 0o700)
 	for _, file := range s.Files {
 		name := path.Join(turns.RootFolder, path.Join("/", file.Path))
 		if strings.HasSuffix(file.Path, "/") {
@@ -62,29 +55,12 @@ func (f *folder) fill(s *turns.Start) error {
 	return errors.Join(err, all.Close())
 }
 
-func kubeconfig(namespace string) []byte {
-	return []byte(`apiVersion: v1
-kind: Config
-current-context: fauxkube
-clusters: [{name: fauxkube, cluster: {server: "` + turns.Server + `"}}]
-users: [{name: fauxkube, user: {auth-provider: {name: ` + turns.AuthProvider + `}}}]
-contexts: [{name: fauxkube, context: {cluster: fauxkube, user: fauxkube, namespace: "` + namespace + `"}}]
-`)
-}
-
 func (f *folder) root() string { return filepath.Join(f.path, turns.RootFolder) }
 
-// environment returns the container's variables, and then those that they cannot override. Of the user's, it has only what Windows needs
-// to start a program.
+// environment returns the container's variables, and then the one that they cannot override. It has none of the user's.
 func (f *folder) environment(s *turns.Start) []string {
-	home, temporary := filepath.Join(f.path, "home"), filepath.Join(f.root(), "tmp")
-	all := slices.Concat([]string{"TZ=UTC"}, slices.DeleteFunc(slices.Clone(s.Env), isWithheld), []string{
-		"HOME=" + home, "TMPDIR=" + temporary, "KUBECONFIG=" + filepath.Join(f.path, turns.Kubeconfig), turns.FolderVariable + "=" + f.path,
-	})
-	if system := os.Getenv("SYSTEMROOT"); system != "" {
-		all = append(all, "SYSTEMROOT="+system, "USERPROFILE="+home, "TMP="+temporary)
-	}
-	return all
+	own := slices.DeleteFunc(slices.Clone(s.Env), isWithheld)
+	return slices.Concat([]string{"TZ=UTC"}, own, []string{turns.FolderVariable + "=" + f.path})
 }
 
 // isWithheld reports whether a variable is one that a manifest must not set: it makes the host load code, or write files of its own.
@@ -94,33 +70,6 @@ func isWithheld(variable string) bool {
 	})
 }
 
-// createOutput returns a file to which the process can print. Unlike with a pipe, copyOutput then gets all that a turn has printed.
-func (f *folder) createOutput() (*os.File, error) {
-	name := filepath.Join(f.path, "output")
-	w, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	if f.output, err = os.Open(name); err != nil {
-		return nil, errors.Join(err, w.Close())
-	}
-	return w, nil
-}
-
-// copyOutput copies what the process has printed since the last call, in one piece.
-func (f *folder) copyOutput(to io.Writer) {
-	if f.output == nil {
-		return
-	}
-	if data, _ := io.ReadAll(f.output); len(data) > 0 { // A log that fails does not end the run.
-		_, _ = to.Write(data)
-	}
-}
-
 func (f *folder) remove() {
-	if f.output != nil {
-		_ = f.output.Close() // It was only read.
-		f.output = nil
-	}
 	_ = os.RemoveAll(f.path) // Nothing else can be done about it.
 }

@@ -12,7 +12,7 @@ import (
 type draining struct {
 	// done is closed after the last write.
 	done <-chan struct{}
-	// catchUp copies at once what is in the pipe. Only Linux has it.
+	// catchUp copies at once what is in the pipe.
 	catchUp func() int
 }
 
@@ -45,11 +45,8 @@ func (h *heldOutput) release() {
 	}
 }
 
-// openOutput returns the file to which the process prints. For a built program that is always a pipe, as in a container.
+// openOutput returns the file to which the process prints. That is a pipe, as in a container.
 func (p *Process) openOutput() (w *os.File, err error) {
-	if p.log.copy != nil && !p.built {
-		return p.folder.createOutput()
-	}
 	if p.log.copy != nil {
 		p.held = &heldOutput{to: p.log.copy}
 		p.log.copy = p.held
@@ -60,7 +57,6 @@ func (p *Process) openOutput() (w *os.File, err error) {
 
 // passOutput gives Options.Log all that the process has printed so far.
 func (p *Process) passOutput() {
-	p.folder.copyOutput(&p.log)
 	if p.held != nil {
 		p.draining.catchUp()
 		p.held.release()

@@ -158,7 +158,7 @@ func (k *realController) observe() observer {
 	all := &k.runner.activity.all
 	i := slices.IndexFunc(*all, func(a *ControllerActivity) bool { return a.Controller == k.Controller })
 	if i < 0 {
-		i, *all = len(*all), append(*all, &ControllerActivity{Controller: k.Controller, plain: k.hasOwnProcess()})
+		i, *all = len(*all), append(*all, &ControllerActivity{Controller: k.Controller, plain: true})
 	}
 	k.activity = (*all)[i]
 	k.activity.Starting = k.Began

@@ -50,13 +50,6 @@ type outgoing struct {
 	front *rest.Front
 }
 
-func (k *realController) outgoing(front *rest.Front) gate.Network {
-	if !k.isBuilt() {
-		return nil
-	}
-	return outgoing{k, front}
-}
-
 // Identify implements gate.Network.
 func (o outgoing) Identify(authorization string) (*api.User, error) {
 	return o.cluster.userOfToken(authorization)

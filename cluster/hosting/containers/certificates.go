@@ -1,7 +1,6 @@
 package containers
 
 import (
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,15 +14,10 @@ import (
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-// HasBuiltPrograms reports whether the controller of any registered image is a built program.
-func (run *Runner) HasBuiltPrograms() bool {
-	return slices.ContainsFunc(run.images, func(image string) bool { return isProgram(run.cluster.Replay, image) })
-}
-
 // CertificateData returns the values that cert-manager would write into a Secret for some hosts. They follow from the arguments, so they
 // protect nothing. It returns nil for a cluster without built programs, since nothing else reads certificates.
 func (run *Runner) CertificateData(secret string, hosts []string) map[string][]byte {
-	if !run.HasBuiltPrograms() {
+	if !run.HasControllers() {
 		return nil
 	}
 	return keypair.Files(secret, hosts)
@@ -32,7 +26,7 @@ func (run *Runner) CertificateData(secret string, hosts []string) map[string][]b
 // PublishAuthentication creates the ConfigMap that servers of k8s.io/apiserver, such as kube-scheduler's, read at their start. The values
 // are kubeadm's arguments for kube-apiserver. kubectl is the client of operator, or nil if the cluster has no API.
 func (run *Runner) PublishAuthentication(operator *host.Process, kubectl *client.Client) {
-	if !run.HasBuiltPrograms() || kubectl == nil {
+	if !run.HasControllers() || kubectl == nil {
 		return
 	}
 	authority := string(keypair.Authority())

@@ -6,7 +6,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
-	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/cluster/invariants"
@@ -33,9 +32,8 @@ type Cluster struct {
 	OnChange func(f func(r *api.Resource, key string, before, after api.Object))
 
 	// Front returns a new connection of a process to the API.
-	Front              func(*host.Process) *rest.Front
-	Permissions        func() (*authorization.Authorizer, authorization.Source)
-	ConfiguredWebhooks func() []webhook.Configured
+	Front       func(*host.Process) *rest.Front
+	Permissions func() (*authorization.Authorizer, authorization.Source)
 	// ClientOf returns nil unless the API server is up.
 	ClientOf func(server *host.Process) *ServerClient
 

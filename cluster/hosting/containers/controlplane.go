@@ -197,7 +197,7 @@ func (*programStart) Explained(*api.Request, int, []byte) {}
 
 // BrokeDown implements gate.Observer. These programs leave their goroutines to the end of the process, so they are not searched for leaks.
 func (k *programStart) BrokeDown(b turns.Breakdown) {
-	if b.Failure != turns.Leaked && b.Failure != turns.Multiplied && b.Failure != turns.GaveUp {
+	if b.Failure != turns.Multiplied && b.Failure != turns.GaveUp {
 		k.program.Activity.noteBreakdown(k.runner, b, k.Pod)
 	}
 }

@@ -33,7 +33,7 @@ func (d *LockDelay) Lift() {
 }
 
 func (d *LockDelay) aimsAt(k *realController) bool {
-	return k.hasOwnProcess() && (d.image == "" || d.image == k.Controller)
+	return d.image == "" || d.image == k.Controller
 }
 
 func (d *LockDelay) announce() {

@@ -124,7 +124,7 @@ type ProgramFiles struct{ disks *programDisks }
 // FilesOfProgram returns nil unless a built program runs in a container.
 func (run *Runner) FilesOfProgram(pod *corev1.Pod, container string) *ProgramFiles {
 	for _, k := range run.starts {
-		if k.Running && k.Exit == nil && k.pod.UID == pod.UID && k.Container == container && k.isBuilt() {
+		if k.Running && k.Exit == nil && k.pod.UID == pod.UID && k.Container == container {
 			return &ProgramFiles{&k.disks}
 		}
 	}

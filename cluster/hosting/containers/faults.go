@@ -17,7 +17,7 @@ func (k *realController) connect() *proxy.Connection {
 	})
 }
 
-// DisturbControllers has a fault act on registered controllers, also on those that start later, until lift is called. Its Image may
+// DisturbControllers has a fault act on real controllers, also on those that start later, until lift is called. Its Image may
 // also name a real program of the control plane. Without an Image, it acts on those only if no controller is registered.
 func (run *Runner) DisturbControllers(f *proxy.Fault) (lift func()) {
 	f.Revision = run.cluster.Store.Revision()
@@ -30,7 +30,7 @@ func (run *Runner) DisturbControllers(f *proxy.Fault) (lift func()) {
 	}
 }
 
-// OnControllerEvent calls f for the requests of registered controllers, and for what faults do to them. f must not keep the event.
+// OnControllerEvent calls f for the requests of real controllers, and for what faults do to them. f must not keep the event.
 func (run *Runner) OnControllerEvent(f func(*proxy.Event)) {
 	run.proxy.Observe(func(e *proxy.Event) {
 		if !e.OfControlPlane {

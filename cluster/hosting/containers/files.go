@@ -22,8 +22,8 @@ type mountedVolume struct {
 	files      turns.Header
 }
 
-// complete adds to a launch what only a built program finds, and returns the volumes that follow changes.
-func (k builtContainer) complete(l *kubelet.Launch, pod *corev1.Pod, c *corev1.Container) []mountedVolume {
+// complete adds to a launch what the kubelet does not know, and returns the volumes that follow changes.
+func (k *realController) complete(l *kubelet.Launch, pod *corev1.Pod, c *corev1.Container) []mountedVolume {
 	ip := cmp.Or(k.server.IP(), k.cluster.PodHost(pod.Spec.NodeName).IP)
 	l.Env = append(l.Env, turns.AddressVariable+"="+ip, turns.MountsVariable+"="+mountTable(pod, c), "PWD="+path.Join("/", c.WorkingDir))
 	volumes := takeVolumes(l.Files, pod, c)
@@ -45,12 +45,11 @@ func (k builtContainer) complete(l *kubelet.Launch, pod *corev1.Pod, c *corev1.C
 			l.Files[file] = append(l.Files[file], strings.ReplaceAll(image.Writes[file], "$HOSTNAME", pod.Name)+"\n"...)
 		}
 	}
-	l.Mounted = nil
 	return volumes
 }
 
 // Remount passes the files of a volume on if they have changed.
-func (k builtContainer) Remount(pod *corev1.Pod, volume string) {
+func (k *realController) Remount(pod *corev1.Pod, volume string) {
 	if k.gate != nil && !kubeletWrites(pod, volume) {
 		k.passWrites(pod, volume)
 	}

@@ -6,7 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -19,8 +18,6 @@ type ControllerLimits struct {
 	Controller string
 	// Outside lists addresses outside of the simulation that it has tried to reach.
 	Outside []string
-	// Stale lists ConfigMaps and Secrets that have changed while it had their files, as resource/namespace/name.
-	Stale []string
 	// Shared lists the mounts whose files another built program has had at the same time. Neither sees what the other writes.
 	Shared []string
 	// Unowned lists the mounts of claims that a real container may be unable to write, because it is not root and has no fsGroup.
@@ -41,7 +38,7 @@ type ControllerLimits struct {
 	Unreached []string
 }
 
-// ControllerLimits returns the limits that each registered controller has met.
+// ControllerLimits returns the limits that each real controller has met.
 func (run *Runner) ControllerLimits() (all []ControllerLimits) {
 	for _, image := range run.images {
 		l := ControllerLimits{Controller: image, Unanswered: run.unanswered[image], Unreached: run.outcomes[image].unreached()}
@@ -52,14 +49,12 @@ func (run *Runner) ControllerLimits() (all []ControllerLimits) {
 				state = k.gate.State()
 			}
 			if k.Controller == image {
-				l.Outside, l.Stale, l.Unset = union(l.Outside, state.Outside), union(l.Stale, k.stale), union(l.Unset, k.unset)
+				l.Outside, l.Unset = union(l.Outside, state.Outside), union(l.Unset, k.unset)
 				l.Policies, l.MissedStep = union(l.Policies, run.egressPolicies(k.pod)), l.MissedStep || state.MissedStep
 				l.Shared = union(l.Shared, k.disks.sharedPaths())
-				if k.isBuilt() {
-					l.Unowned = union(l.Unowned, unownedMounts(k.pod, k.container))
-					l.Probes = union(l.Probes, assumedProbes(k.container))
-					l.OtherPorts = union(l.OtherPorts, k.otherPorts)
-				}
+				l.Unowned = union(l.Unowned, unownedMounts(k.pod, k.container))
+				l.Probes = union(l.Probes, assumedProbes(k.container))
+				l.OtherPorts = union(l.OtherPorts, k.otherPorts)
 			}
 		}
 		all = append(all, l)
@@ -92,28 +87,4 @@ func (run *Runner) egressPolicies(pod *corev1.Pod) (keys []string) {
 		}
 	}
 	return keys
-}
-
-// noteStaleFiles is called for each change once a controller has mounted a ConfigMap or Secret.
-func (run *Runner) noteStaleFiles(r *api.Resource, key string, before, after api.Object) {
-	if r != api.ConfigMaps && r != api.Secrets || after == nil || hasSameData(before, after) {
-		return
-	}
-	name := r.Name + "/" + key
-	for _, k := range run.starts {
-		if k.Running && slices.Contains(k.mounted, name) && !slices.Contains(k.stale, name) {
-			k.stale = append(k.stale, name)
-		}
-	}
-}
-
-func hasSameData(before, after api.Object) bool {
-	switch a := before.(type) {
-	case *corev1.ConfigMap:
-		b := after.(*corev1.ConfigMap)
-		return equality.Semantic.DeepEqual(a.Data, b.Data) && equality.Semantic.DeepEqual(a.BinaryData, b.BinaryData)
-	case *corev1.Secret:
-		return equality.Semantic.DeepEqual(a.Data, after.(*corev1.Secret).Data)
-	}
-	return false
 }

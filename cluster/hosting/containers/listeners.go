@@ -16,23 +16,21 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
-// builtContainer implements runtime.Built.
-type builtContainer struct{ *realController }
+// Ready implements runtime.Program. The program answers its probes itself.
+func (*realController) Ready() bool { return true }
 
-// Built returns nil for a registered controller.
-func (k *realController) Built() runtime.Built {
-	if !k.isBuilt() {
-		return nil
-	}
-	return builtContainer{k}
+// Serve implements runtime.Program. A request without a connection succeeds, as in any container.
+func (*realController) Serve(_ any, reply func(answer any, sizeBytes int)) {
+	reply(nil, runtime.AnswerBytes)
 }
 
-func (k builtContainer) ListensAt(port int32) bool {
+// ListensAt implements runtime.Built.
+func (k *realController) ListensAt(port int32) bool {
 	return k.gate != nil && slices.Contains(k.gate.State().Ports, strconv.Itoa(int(port)))
 }
 
 // ListensOnLoopback lets the kubelet explain a refused probe.
-func (k builtContainer) ListensOnLoopback(port int32) bool {
+func (k *realController) ListensOnLoopback(port int32) bool {
 	return k.sockets != nil && slices.Contains(k.sockets.LoopbackPorts, port)
 }
 
@@ -40,7 +38,7 @@ func (k builtContainer) ListensOnLoopback(port int32) bool {
 func (run *Runner) ListensOnLoopback(image string, port int32) bool {
 	name := run.ControllerOf(image)
 	return slices.ContainsFunc(run.starts, func(k *realController) bool {
-		return k.Controller == name && builtContainer{k}.ListensOnLoopback(port)
+		return k.Controller == name && k.ListensOnLoopback(port)
 	})
 }
 
@@ -48,7 +46,7 @@ func (run *Runner) ListensOnLoopback(image string, port int32) bool {
 func (run *Runner) ProgramPorts(image string) (ports []runtime.Port, built bool) {
 	name := run.ControllerOf(image)
 	for _, k := range run.starts {
-		if k.Controller != name || !k.isBuilt() {
+		if k.Controller != name {
 			continue
 		}
 		state := k.last
@@ -65,7 +63,7 @@ func (run *Runner) ProgramPorts(image string) (ports []runtime.Port, built bool)
 }
 
 // ServeAt passes a request to the program.
-func (k builtContainer) ServeAt(port int32, request any, reply func(answer any, sizeBytes int)) {
+func (k *realController) ServeAt(port int32, request any, reply func(answer any, sizeBytes int)) {
 	call, _ := request.(*runtime.HTTPCall)
 	switch r, _ := request.(*podnetwork.HTTP); {
 	case !k.ListensAt(port):
@@ -84,7 +82,7 @@ func (k builtContainer) ServeAt(port int32, request any, reply func(answer any, 
 }
 
 // Get gives done both a status and an error if only the body has failed.
-func (k builtContainer) Get(url string, header http.Header, timeout time.Duration, done func(status int, err error)) {
+func (k *realController) Get(url string, header http.Header, timeout time.Duration, done func(status int, err error)) {
 	k.gate.Probe(url, header, timeout, func(a gate.Response) {
 		if len(a.Body) > 0 {
 			done(a.Status, errors.New(string(a.Body)))

@@ -1,7 +1,6 @@
 package containers
 
 import (
-	"io"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/sim"
@@ -10,17 +9,6 @@ import (
 
 // LogControllerOutput adds what real controllers print to the simulation's log, if it has one. It applies to those that start from now on.
 func (run *Runner) LogControllerOutput() { run.logsOutput = run.cluster.Simulation.Log() != nil }
-
-// output returns child.Options.Log.
-func (k *realController) output() io.Writer {
-	if k.isBuilt() {
-		return programOutput{start: k, recent: k.runner.processes.printed.of(k.Pod, k.Container)}
-	}
-	if !k.runner.logsOutput {
-		return nil
-	}
-	return outputLog{k.process, k.Pod}
-}
 
 // outputLog makes an entry of each line that a controller has printed in a turn.
 type outputLog struct {

@@ -34,9 +34,6 @@ type processState struct {
 	failpoints programFailpoints
 }
 
-// hasOwnProcess reports whether the guest is a built program that knows turns.ToProcess. That of an old recording does not.
-func (k *realController) hasOwnProcess() bool { return k.isBuilt() && k.runner.protocolOf() != "" }
-
 // followProcess is called before the first turn.
 func (k *realController) followProcess() {
 	k.gate.Attach(turns.FromProcess, k.takeProcessEvent)
@@ -142,7 +139,7 @@ func (k *realController) isClient() bool {
 		policy = corev1.RestartPolicy(*own)
 	}
 	isInit := slices.ContainsFunc(k.pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == k.Container })
-	return k.hasOwnProcess() && (policy == corev1.RestartPolicyNever || policy == corev1.RestartPolicyOnFailure && !isInit)
+	return policy == corev1.RestartPolicyNever || policy == corev1.RestartPolicyOnFailure && !isInit
 }
 
 func (k *realController) gaveUp(lastLines []string) {

@@ -2,12 +2,10 @@ package containers
 
 import (
 	"io"
-	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/cluster/hosting/secondrun"
-	"github.com/fauxkube/fauxkube/cluster/hosting/strict"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 )
 
@@ -23,22 +21,6 @@ func (run *Runner) controllerImages() []string {
 		return r.Images
 	}
 	return foreign.Images()
-}
-
-// isProgram reports whether the controller of a registered image is a built program. replay may be nil.
-func isProgram(replay *recording.Reader, image string) bool {
-	if replay != nil {
-		return slices.Contains(replay.Programs, image)
-	}
-	return foreign.ProgramFile(image) != ""
-}
-
-// protocolOf returns recording.Header.Protocol for a run.
-func (run *Runner) protocolOf() string {
-	if r := run.cluster.Replay; r != nil {
-		return r.Protocol
-	}
-	return turns.Version
 }
 
 // recordedGuest starts a controller by calling start once or twice, or takes it from a recording.
@@ -67,22 +49,9 @@ func (run *Runner) SecondRun() *secondrun.Check {
 	return &run.second
 }
 
-// StrictControllers reports whether the real controllers run in strict mode, or did when they were recorded.
-func (run *Runner) StrictControllers() bool {
-	if r := run.cluster.Replay; r != nil {
-		return r.Strict
-	}
-	starts := run.starts
-	allBuilt := !slices.ContainsFunc(starts, func(k *realController) bool { return !k.isBuilt() })
-	return strict.Built() || len(starts)+len(run.programs) > 0 && allBuilt
-}
-
-// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs, ControlPlane,
-// Protocol and Strict.
+// WriteRecording writes what the real controllers have sent so far. It fills in the header's Images, Programs, Protocol and ControlPlane.
 func (run *Runner) WriteRecording(w io.Writer, h recording.Header) error {
-	h.Images, h.Strict = run.images, run.StrictControllers()
-	h.Programs = slices.DeleteFunc(slices.Clone(h.Images), func(image string) bool { return !isProgram(run.cluster.Replay, image) })
-	h.Protocol = run.protocolOf()
+	h.Images, h.Programs, h.Protocol = run.images, run.images, turns.Version
 	h.ControlPlane = recordedPrograms(run.programs)
 	return run.recorder.Save(w, h)
 }

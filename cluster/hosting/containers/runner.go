@@ -41,8 +41,8 @@ type Runner struct {
 	images []string
 	starts []*realController
 	// cutOff counts the faults that keep each pod from the API.
-	cutOff                   map[types.UID]int
-	followsFiles, logsOutput bool
+	cutOff     map[types.UID]int
+	logsOutput bool
 	repeating
 	proxy   proxy.Proxy
 	sockets podsockets.Network
@@ -128,7 +128,8 @@ func (k *realController) Begin() {
 		if container == nil { // The pod was deleted by force, and the kubelet is about to stop its containers.
 			return
 		}
-		g, err := k.runner.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.mounts(), k.output())
+		output := programOutput{start: k, recent: k.runner.processes.printed.of(k.Pod, k.Container)}
+		g, err := k.runner.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.mounts(), output)
 		if err != nil {
 			c.Simulation.Stop(err)
 			return
@@ -141,7 +142,7 @@ func (k *realController) Begin() {
 		defer via.Close()
 		k.gate = gate.Start(k.process, gate.Config{
 			Guest: g, Front: via.Front, Proxy: via, Authenticate: k.authenticator(), Exited: k.exited, Failed: c.Simulation.Stop,
-			Observer: k.observe(), Network: k.outgoing(via.Front), Jobs: newJobs(k.runner, k.Controller), Punctual: k.hasOwnProcess(),
+			Observer: k.observe(), Network: outgoing{k, via.Front}, Jobs: newJobs(k.runner, k.Controller), Punctual: true,
 			NeedsLastTurn: func() bool { return k.activity.IsController() }, Worked: func(w turns.Work) { k.activity.addWork(c, w) },
 		})
 		k.followProcess()
@@ -203,6 +204,3 @@ func (k *realController) Terminate() {
 	k.Terminated = true
 	k.gate.Terminate()
 }
-
-// isBuilt reports whether the controller is a program from fauxkube build, or was one when it was recorded.
-func (k *realController) isBuilt() bool { return isProgram(k.cluster.Replay, k.Controller) }

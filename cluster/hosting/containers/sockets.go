@@ -20,9 +20,6 @@ type socketSurroundings struct{ outgoing }
 
 // useSockets connects a built program to the pods' network.
 func (k *realController) useSockets() {
-	if !k.isBuilt() {
-		return
-	}
 	h := k.cluster.PodHost(k.process.Machine().Name())
 	ip, _ := netip.ParseAddr(cmp.Or(k.server.IP(), h.IP)) // The runtime has made it.
 	k.sockets = k.runner.sockets.Join(podsockets.Config{

@@ -33,7 +33,7 @@ type ProgramStart struct {
 // ProgramStarts lists the starts of built programs in pods, in their order.
 func (run *Runner) ProgramStarts() (all []ProgramStart) {
 	for _, k := range run.starts {
-		if !k.hasOwnProcess() || k.sockets == nil {
+		if k.sockets == nil {
 			continue
 		}
 		s := ProgramStart{
@@ -59,7 +59,7 @@ type ProgramSelection struct {
 }
 
 func (s ProgramSelection) has(k *realController) bool {
-	return slices.Contains(s.Pods, k.Pod) && (len(s.Containers) == 0 || slices.Contains(s.Containers, k.Container)) && k.hasOwnProcess()
+	return slices.Contains(s.Pods, k.Pod) && (len(s.Containers) == 0 || slices.Contains(s.Containers, k.Container))
 }
 
 // RunningProgram is a start of a built program that a fault can hit.

@@ -21,19 +21,14 @@ import (
 type surroundings struct {
 	pod       *corev1.Pod // as it was at the start
 	container *corev1.Container
-	// volumes are those that a built program has now.
+	// volumes are those that it has now.
 	volumes []mountedVolume
-	// disks are the volumes in which a built program's files outlast it.
+	// disks are the volumes in which its files outlast it.
 	disks programDisks
-	// mounted are the ConfigMaps and Secrets in its files, and stale those of them that have changed since.
-	mounted, stale []string
 	// unset names the variables whose source is not simulated.
-	unset    []string
-	hasToken bool
+	unset []string
 	// otherPorts are those at which requests have succeeded without an HTTP response, in decimal.
 	otherPorts []string
-	// wasReady is set once the controller is taken to have started its servers.
-	wasReady bool
 	// last is what the gate knew at the end.
 	last gate.State
 }
@@ -45,21 +40,13 @@ const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token"
 func (k *realController) describe(s *turns.Start, pod *corev1.Pod) {
 	c := k.cluster
 	l := c.KubeletOf(pod.Spec.NodeName).Launch(pod, k.Container, k.server.IP(), c.Store)
-	_, hasToken := l.Files[tokenFile]
 	_, container := k.spec()
-	var volumes []mountedVolume
-	if k.isBuilt() {
-		volumes = builtContainer{k}.complete(&l, pod, container)
-	}
+	volumes := k.complete(&l, pod, container)
 	s.Args, s.Env = l.Args, l.Env
 	for _, name := range api.SortedKeys(l.Files) {
 		s.Files = append(s.Files, turns.File{Path: name, Data: l.Files[name]})
 	}
-	k.surroundings = surroundings{pod: pod, container: container, volumes: volumes, mounted: l.Mounted, unset: l.Unset, hasToken: hasToken}
-	if len(l.Mounted) > 0 && !k.runner.followsFiles {
-		k.runner.followsFiles = true
-		c.OnChange(k.runner.noteStaleFiles)
-	}
+	k.surroundings = surroundings{pod: pod, container: container, volumes: volumes, unset: l.Unset}
 }
 
 const (
@@ -68,8 +55,6 @@ const (
 	// tokenCacheTime is how long kube-apiserver remembers that a token is valid (TokenSuccessCacheTTL).
 	tokenCacheTime = 10 * time.Second
 )
-
-var errNoToken = errors.New("Unauthorized: the container has no token at " + tokenFile + "; see automountServiceAccountToken") //nolint:staticcheck // It begins as upstream's.
 
 // credentials are the token of a pod's service account. It becomes invalid when the pod or the account is deleted.
 type credentials struct {
@@ -105,8 +90,6 @@ func (t *credentials) issue() {
 func (t *credentials) authenticate() (_ *api.User, err error) {
 	now := t.cluster.Simulation.Now()
 	switch {
-	case !t.hasToken:
-		return nil, errNoToken
 	case t.user != nil && now.Sub(t.checked) < tokenCacheTime:
 		return t.user, nil
 	case now.Sub(t.issued) >= tokenRenewal:

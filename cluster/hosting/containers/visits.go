@@ -19,13 +19,10 @@ import (
 var errOfProgram = errors.New("the program failed the request")
 
 // IsBuilt reports whether the containers of an image run a built program.
-func (run *Runner) IsBuilt(image string) bool {
-	name := run.ControllerOf(image)
-	return name != "" && isProgram(run.cluster.Replay, name)
-}
+func (run *Runner) IsBuilt(image string) bool { return run.ControllerOf(image) != "" }
 
 // visit passes the request of a simulated client to the program. The answer is a *runtime.HTTPAnswer without a body, or an error.
-func (k builtContainer) visit(port int32, r *podnetwork.HTTP, reply func(answer any, sizeBytes int)) {
+func (k *realController) visit(port int32, r *podnetwork.HTTP, reply func(answer any, sizeBytes int)) {
 	if r.Protocol == podnetwork.GRPC {
 		k.assumeAnswer(port, reply)
 		return
@@ -50,7 +47,7 @@ func (k builtContainer) visit(port int32, r *podnetwork.HTTP, reply func(answer 
 }
 
 // relay passes on the request of another program that has come through a simulated proxy.
-func (k builtContainer) relay(port int32, c *runtime.HTTPCall, reply func(answer any, sizeBytes int)) {
+func (k *realController) relay(port int32, c *runtime.HTTPCall, reply func(answer any, sizeBytes int)) {
 	v := &turns.HTTPRequest{
 		Port: port, TLS: c.TLS, Method: c.Method, Host: cmp.Or(c.Host, fmt.Sprint(k.server.IP(), ":", port)), Target: c.Target,
 		Header: turns.HeaderOf(c.Header), Body: c.Body, Timeout: callTimeout, Whole: true,
@@ -65,14 +62,14 @@ func (k builtContainer) relay(port int32, c *runtime.HTTPCall, reply func(answer
 }
 
 // assumeAnswer lets a request succeed whose protocol no simulated client speaks.
-func (k builtContainer) assumeAnswer(port int32, reply func(answer any, sizeBytes int)) {
+func (k *realController) assumeAnswer(port int32, reply func(answer any, sizeBytes int)) {
 	if text := strconv.Itoa(int(port)); !slices.Contains(k.otherPorts, text) {
 		k.otherPorts = append(k.otherPorts, text)
 	}
 	reply(nil, runtime.AnswerBytes)
 }
 
-func (k builtContainer) lackOfResponse(port int32, a gate.Response) error {
+func (k *realController) lackOfResponse(port int32, a gate.Response) error {
 	switch a.Status {
 	case turns.Silence:
 		return k.failure(podnetwork.ErrTimeout, "has not answered yet")
@@ -88,7 +85,7 @@ func (k builtContainer) lackOfResponse(port int32, a gate.Response) error {
 	return f
 }
 
-func (k builtContainer) failure(err error, what string) *runtime.Failure {
+func (k *realController) failure(err error, what string) *runtime.Failure {
 	err = decision.Error(err, decision.ContainerField(decision.Of(k.pod), k.Container, "image"))
 	return &runtime.Failure{Err: err, Moment: runtime.Serving, Pod: k.Pod, What: what}
 }

@@ -39,7 +39,7 @@ func (k *realController) awaitPredecessor(t *sim.Task) {
 }
 
 func (k *realController) succeeds(other *realController) bool {
-	if !other.Running || other.process.Machine() != k.process.Machine() || !k.hasOwnProcess() {
+	if !other.Running || other.process.Machine() != k.process.Machine() {
 		return false
 	}
 	pod, _ := k.spec()
@@ -56,9 +56,6 @@ func (k *realController) succeeds(other *realController) bool {
 
 // mounts returns the volumes of a built program, with the files that earlier starts have left. It must be called after describe.
 func (k *realController) mounts() *volumes.Session {
-	if !k.isBuilt() {
-		return nil
-	}
 	var all []volumes.Mount
 	for i := range k.container.VolumeMounts {
 		m := &k.container.VolumeMounts[i]
@@ -173,7 +170,7 @@ func claimedBytes(claim *corev1.PersistentVolumeClaim) int64 {
 }
 
 // passWrites gives a running program the files that described containers have written to a volume.
-func (k builtContainer) passWrites(pod *corev1.Pod, volume string) {
+func (k *realController) passWrites(pod *corev1.Pod, volume string) {
 	l := k.cluster.KubeletOf(pod.Spec.NodeName).Launch(pod, k.Container, k.server.IP(), k.cluster.Store)
 	for i := range k.container.VolumeMounts {
 		m := &k.container.VolumeMounts[i]

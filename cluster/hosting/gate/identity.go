@@ -27,7 +27,6 @@ func (g *Program) read(o *turns.Output) (*rest.Call, *rest.Reply) {
 	}
 	call, reply := g.Front.Read(r, o.Body, user)
 	if call != nil {
-		g.state.Watches = g.state.Watches || call.Watches()
 		g.eventNames.separate(call.Request())
 		if g.Jobs != nil {
 			g.Jobs.Mark(call.Request())

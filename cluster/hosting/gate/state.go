@@ -10,10 +10,6 @@ import (
 
 // State is what a Program has learnt about its guest.
 type State struct {
-	// Listening says that the guest has a handler for webhooks, and Unready that it has failed its own readiness check.
-	Listening, Unready bool
-	// Watches says that it has started a watch.
-	Watches bool
 	// Outside lists addresses that it could not reach, because they are outside of the simulation.
 	Outside []string
 	// MissedStep says that its machine's clock has jumped, which the guest's cannot do.
@@ -41,6 +37,6 @@ func (s *State) setPorts(o *turns.Output) {
 
 func (g *Program) learn(r *turns.Reply) {
 	s, origin := &g.state, g.process.Wall()-sim.Wall(g.now())
-	s.Listening, s.Unready, s.Outside = s.Listening || r.Listening, r.Unready, append(s.Outside, r.Outside...)
+	s.Outside = append(s.Outside, r.Outside...)
 	s.MissedStep, s.origin = s.MissedStep || s.origin != 0 && time.Duration(origin-s.origin).Abs() >= leastStep, origin
 }

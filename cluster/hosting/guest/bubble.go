@@ -17,7 +17,7 @@ import (
 
 // Bubble is a turns.Guest for the synctest bubble in which it was made. Only goroutines of that bubble may use it.
 type Bubble struct {
-	// Webhooks answers the calls that reach the guest.
+	// Webhooks answers the calls that reach a guest from New.
 	Webhooks *http.ServeMux
 	// Receivers take the inputs other than answers and SIGTERM. They must not block.
 	Receivers map[turns.InputKind]func(*turns.Input)
@@ -27,7 +27,7 @@ type Bubble struct {
 	BeforeTurn []func(*turns.Turn)
 	// BeforeEnd has functions that send what they have held back, when a built program ends in a turn. They must not block.
 	BeforeEnd []func()
-	// Panicked reports a panic, from the deferred function that recovers from it. Only a child process has it.
+	// Panicked reports a panic, from the deferred function that recovers from it. Only a built program has it.
 	Panicked func(value any)
 
 	seed      uint64
@@ -40,16 +40,13 @@ type Bubble struct {
 	requests  uint64
 	// reply is that of the turn in progress, or nil.
 	reply *turns.Reply
-	// ownsProcess is true in a child process. See report for listening and reported.
-	ownsProcess, listening bool
-	reported               int
+	// reported counts the addresses in outside that a reply has had.
+	reported int
 
 	mutex   sync.Mutex
 	sent    []sent
-	exit    *turns.Exit
-	unready bool
-	outside []string // see Refuse
-	waiting []waiter // see AwaitTurn
+	exit    *turns.Exit // nil until Close
+	outside []string    // see Refuse
 }
 
 // sent is an output that the simulation does not have yet.
@@ -64,23 +61,10 @@ type sent struct {
 // newBubble moves the bubble's clock forward to a time of day, which is then the guest's start.
 func newBubble(seed uint64, start time.Time) *Bubble {
 	time.Sleep(time.Until(start))
-	b := &Bubble{Webhooks: http.NewServeMux(), seed: seed, began: time.Now(), timers: findTimers(), exchanges: map[uint64]*exchange{}}
+	b := &Bubble{seed: seed, began: time.Now(), timers: findTimers(), exchanges: map[uint64]*exchange{}}
 	b.Receivers = map[turns.InputKind]func(*turns.Input){}
 	b.ctx, b.terminate = context.WithCancel(context.Background())
 	return b
-}
-
-// Go runs the controller. Its context ends at SIGTERM, and the guest exits when it returns.
-func (b *Bubble) Go(run func(context.Context) error) {
-	go func() {
-		exit := &turns.Exit{}
-		if err := run(b.ctx); err != nil {
-			exit.Code, exit.Message = 1, err.Error()
-		}
-		b.mutex.Lock()
-		defer b.mutex.Unlock()
-		b.exit = exit
-	}()
 }
 
 // Step implements turns.Guest.
@@ -121,7 +105,7 @@ func (b *Bubble) Close() {
 	b.timers.close()
 	b.mutex.Lock()
 	unsent := b.sent
-	b.sent, b.exit = nil, cmp.Or(b.exit, &turns.Exit{})
+	b.sent, b.exit = nil, &turns.Exit{}
 	b.mutex.Unlock()
 	closed := &turns.Input{End: true, Error: errClosed.Error()}
 	for _, s := range unsent {
@@ -170,7 +154,7 @@ func (b *Bubble) send(o turns.Output, e *exchange) bool {
 
 // collect waits until all goroutines are blocked, and adds what they have sent to a reply.
 func (b *Bubble) collect(r *turns.Reply) {
-	for synctest.Wait(); b.wakeNext() || b.Wake != nil && b.Wake(); {
+	for synctest.Wait(); b.Wake != nil && b.Wake(); {
 		synctest.Wait()
 	}
 	b.takeSent(r)

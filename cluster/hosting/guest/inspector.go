@@ -54,7 +54,9 @@ func newInspector(b *Bubble) *inspector {
 // step is Bubble.Step with what the inspector finds.
 func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 	if t.Last {
-		return i.last()
+		found := i.multiplied()
+		hangs, err := process.stop(i.bubble)
+		return &turns.Reply{Breakdowns: append(found, hangs...)}, err
 	}
 	i.grown = nil
 	if slices.ContainsFunc(t.Inputs, func(in turns.Input) bool { return in.Kind == turns.Terminate }) {
@@ -64,9 +66,7 @@ func (i *inspector) step(t *turns.Turn) (*turns.Reply, error) {
 	if err != nil {
 		return nil, err
 	}
-	if process != nil {
-		r.Exit = process.exit.Load()
-	}
+	r.Exit = process.exit.Load()
 	if runtime.NumGoroutine() >= i.most+max(leastRise, i.most/50) {
 		i.census()
 	}
@@ -162,42 +162,6 @@ func isIdleWorker(site traceback.Frame) bool {
 // windDown is how long goroutines get to end. It covers the 30 s in which controller-runtime's manager stops, and clients' back-offs.
 const windDown = 2 * time.Minute
 
-// last sends SIGTERM, lets each request fail within a second, and looks at what remains.
-func (i *inspector) last() (*turns.Reply, error) {
-	b, found := i.bubble, i.multiplied()
-	if process != nil {
-		hangs, err := process.stop(b)
-		return &turns.Reply{Breakdowns: append(found, hangs...)}, err
-	}
-	b.terminate()
-	r, from := &turns.Reply{}, time.Since(b.began)
-	lastOutput := from
-	for at := from; at <= from+windDown; at += time.Second {
-		var err error
-		if r, err = failRequests(b, at); err != nil {
-			return nil, err
-		}
-		if r.Exit != nil {
-			b.Close()
-		} else if len(r.Outputs) > 0 {
-			lastOutput = at
-		}
-	}
-	remaining := goroutines()
-	var locked []turns.Breakdown
-	isSilent := lastOutput < from+windDown/2
-	if isSilent { // Otherwise the holder of a mutex may only be waiting for an answer.
-		locked = deadlocked(remaining)
-	}
-	switch found = append(found, locked...); {
-	case r.Exit != nil:
-		found = append(found, leaked(remaining)...)
-	case len(locked) == 0:
-		found = append(found, unreturned(remaining, isSilent, "Run had not returned 2 minutes after its context had ended"))
-	}
-	return &turns.Reply{Breakdowns: found}, nil
-}
-
 // failRequests takes a turn in which all open requests fail.
 func failRequests(b *Bubble, at time.Duration) (*turns.Reply, error) {
 	t := &turns.Turn{At: at}
@@ -207,8 +171,9 @@ func failRequests(b *Bubble, at time.Duration) (*turns.Reply, error) {
 	return b.Step(t)
 }
 
-// unreturned says why Run or main has not returned. That is a hang unless the controller sleeps or waits for the API to come back.
-func unreturned(remaining []traceback.Goroutine, isSilent bool, late string) turns.Breakdown {
+// unreturned says why main has not returned. That is a hang unless the controller sleeps or waits for the API to come back.
+func unreturned(remaining []traceback.Goroutine, isSilent bool) turns.Breakdown {
+	const late = "main had not returned 2 minutes after SIGTERM"
 	isOwn := func(g *traceback.Goroutine) bool { return g.Site().Origin() == traceback.Own }
 	if !isSilent {
 		return turns.Breakdown{Failure: turns.Lingered, Message: late + ", and it still sent requests"}
@@ -237,32 +202,11 @@ func goroutines() []traceback.Goroutine {
 	return all
 }
 
-// deadlocked finds goroutines that still wait for a mutex. They stop the clock unless the program counts such waits as idle.
+// deadlocked finds goroutines that still wait for a mutex.
 func deadlocked(remaining []traceback.Goroutine) []turns.Breakdown {
 	g := traceback.Choose(remaining, (*traceback.Goroutine).WaitsForMutex)
 	if g == nil {
 		return nil
 	}
 	return []turns.Breakdown{{Failure: turns.Hung, Reason: turns.HangDeadlock, Stack: g.Lines(), Message: "waits for a mutex that is never unlocked, in " + g.Site().Name()}}
-}
-
-// leaked finds the goroutines that the program's own code runs or has started. Libraries always leave a few.
-func leaked(remaining []traceback.Goroutine) (all []turns.Breakdown) {
-	for n := range remaining {
-		g := &remaining[n]
-		site := g.Site()
-		if site.Origin() != traceback.Own {
-			site = g.Creator
-		}
-		if site.Origin() != traceback.Own || g.WaitsForMutex() {
-			continue
-		}
-		at := slices.IndexFunc(all, func(b turns.Breakdown) bool { return b.Reason == site.Name() })
-		if at < 0 {
-			at, all = len(all), append(all, turns.Breakdown{Failure: turns.Leaked, Reason: site.Name(), Stack: g.Lines()})
-		}
-		all[at].Goroutines++
-		all[at].Message = fmt.Sprintf("leaks goroutines: %d of %s remained after Run had returned and its context had ended", all[at].Goroutines, site.Name())
-	}
-	return all
 }

@@ -4,7 +4,6 @@
 package guest
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -26,8 +25,9 @@ func IdleMutexes() { idleMutexes() }
 // Wanted returns the controller that this process was started for, or nothing if it is no guest.
 func Wanted() string { return os.Getenv(turns.Variable) }
 
-// Serve runs a controller in a child process of the simulation, and ends the process. prepare runs in the bubble before the first turn.
-func Serve(prepare func(*Bubble, *turns.Start) error, run func(context.Context, *Bubble, *turns.Start) error) {
+// Serve runs the program in a child process of the simulation, and ends the process. prepare runs in the bubble before the first turn.
+func (p *Process) Serve(prepare func(*Bubble, *turns.Start) error) {
+	process = p
 	endWithParent()
 	in, out, err := takeStandardFiles()
 	if err != nil {
@@ -41,28 +41,22 @@ func Serve(prepare func(*Bubble, *turns.Start) error, run func(context.Context, 
 	if err != nil {
 		leave(err)
 	}
-	IdleMutexes()
 	seedGlobals(start.Seed)
 	// The testing package is the only way into a bubble. It needs nothing of its T as long as the function does not return.
 	synctest.Test(&testing.T{}, func(*testing.T) {
 		b := newBubble(start.Seed, start.Time)
-		b.ownsProcess = true
 		forbidSockets()
 		if err := prepare(b, start); err != nil {
 			leave(err)
 		}
-		leave(serve(b, pipe, func(ctx context.Context) error { return run(ctx, b, start) }))
+		leave(p.serve(b, pipe))
 	})
 }
 
 // serve takes turns until the pipe fails.
-func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
-	collector, inspector, gauges := newCollector(), newInspector(b), &gauges{}
-	step := inspector.step
-	if process != nil {
-		process.attach(pipe, inspector)
-		step = process.step
-	}
+func (p *Process) serve(b *Bubble, pipe *turns.Pipe) error {
+	collector := newCollector()
+	p.attach(pipe, newInspector(b))
 	for first := true; ; first = false {
 		turn, err := turns.Receive[turns.Turn](pipe)
 		if err != nil {
@@ -70,14 +64,11 @@ func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
 		}
 		runtime.Gosched() // The runtime's own goroutines run here, and the turn begins with a whole time slice.
 		if first {
-			b.Go(run)
+			go p.Main(b.ctx)
 		}
-		reply, err := step(turn)
+		reply, err := p.step(turn)
 		if err != nil {
 			return err
-		}
-		if process == nil {
-			reply.Quiet = gauges.quiet(b)
 		}
 		if err := turns.Send(pipe, reply); err != nil {
 			return err
@@ -88,9 +79,7 @@ func serve(b *Bubble, pipe *turns.Pipe, run func(context.Context) error) error {
 
 // leave ends the process. The end of the input means that the simulation has ended.
 func leave(err error) {
-	if process != nil {
-		process.Release()
-	}
+	process.Release()
 	removeFolder()
 	if errors.Is(err, io.EOF) {
 		os.Exit(0)

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 )
 
 var errNoNetwork = errors.New("a controller in Fauxkube reaches only the simulated API, not the host's network")
@@ -19,4 +21,13 @@ func (b *Bubble) Refuse(address string) error {
 		b.outside = append(b.outside, address)
 	}
 	return fmt.Errorf("no connection to %s: %w", address, errNoNetwork)
+}
+
+// report adds the addresses to a reply that no earlier one has had.
+func (b *Bubble) report(r *turns.Reply) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	if len(b.outside) > b.reported {
+		r.Outside, b.reported = slices.Sorted(slices.Values(b.outside[b.reported:])), len(b.outside)
+	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 )
 
-// Process is the life of a built program. Unlike a registered controller, it need not stop its goroutines before it ends.
+// Process is the life of a built program. It need not stop its goroutines before it ends.
 type Process struct {
 	// Main runs the program, and sees to it that End is called. Its context ends at SIGTERM.
 	Main func(context.Context)
@@ -36,15 +36,6 @@ type Process struct {
 
 // process is nil unless this is a built program.
 var process *Process
-
-// Serve is the function Serve for a built program.
-func (p *Process) Serve(prepare func(*Bubble, *turns.Start) error) {
-	process = p
-	Serve(prepare, func(ctx context.Context, _ *Bubble, _ *turns.Start) error {
-		p.Main(ctx)
-		select {} // After a return, the other goroutines would see their requests fail.
-	})
-}
 
 // attach is called before the first turn.
 func (p *Process) attach(pipe *turns.Pipe, i *inspector) {
@@ -153,7 +144,7 @@ func (p *Process) stop(b *Bubble) ([]turns.Breakdown, error) {
 		if locked := deadlocked(remaining); isSilent && locked != nil {
 			return locked, nil
 		}
-		return []turns.Breakdown{unreturned(remaining, isSilent, "main had not returned 2 minutes after SIGTERM")}, nil
+		return []turns.Breakdown{unreturned(remaining, isSilent)}, nil
 	}
 	if !isSilent || p.interrupted.Load() {
 		return []turns.Breakdown{{Failure: turns.Lingered, Message: "it exited while " + waiting[0].Site().Name() + " waited for a mutex, which may be a deadlock"}}, nil

@@ -24,7 +24,7 @@ func (b *Bubble) outputOf(r *http.Request) (o turns.Output, err error) {
 	o = turns.Output{Kind: turns.Request, Method: r.Method, URL: b.withSeededTimeout(r.URL).RequestURI(), Header: turns.HeaderOf(r.Header)}
 	for i := range o.Header {
 		if f := &o.Header[i]; f.Name == "User-Agent" {
-			f.Value = b.userAgent(f.Value)
+			f.Value = userAgent(f.Value)
 		}
 	}
 	if r.Body != nil {
@@ -37,10 +37,10 @@ func (b *Bubble) outputOf(r *http.Request) (o turns.Output, err error) {
 	return o, err
 }
 
-// userAgent removes the host's platform from client-go's default. A child process has the name of the container's command; in a
+// userAgent removes the host's platform from client-go's default. A built program has the name of the container's command; in a
 // test's own process, "test" replaces the name of the executable. API servers derive the names of field managers from it.
-func (b *Bubble) userAgent(agent string) string {
-	if rest, isDefault := strings.CutPrefix(agent, executable+"/"); isDefault && !b.ownsProcess {
+func userAgent(agent string) string {
+	if rest, isDefault := strings.CutPrefix(agent, executable+"/"); isDefault && process == nil {
 		agent = "test/" + rest
 	}
 	return strings.Replace(agent, "("+runtime.GOOS+"/"+runtime.GOARCH+")", "(linux/amd64)", 1)

@@ -15,8 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 )
 
-// seedGlobals seeds the sources of random numbers that a process can seed. The global source of math/rand/v2 is among them only
-// in strict mode.
+// seedGlobals seeds the sources of random numbers of a built program.
 func seedGlobals(seed uint64) {
 	strict.Seed(seed)
 	rand.Seed(int64(seed)) //nolint:staticcheck // It works with GODEBUG=randseednop=0, which package child sets.

@@ -9,9 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// forbidSockets makes socket(2) fail with EPERM in all threads of the process. This covers clients with dialers of their own, and
-// listeners, which would stop the bubble's clock. It guards against mistakes, and is no sandbox. A kernel without seccomp leaves only the
-// guards of takeNetwork.
+// forbidSockets makes socket(2) fail with EPERM in all threads of the process. This covers the calls that the simulated
+// network does not replace. It guards against mistakes, and is no sandbox.
 func forbidSockets() {
 	FilterCalls([]unix.SockFilter{
 		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS}, // The number of the call is the first word of seccomp_data.

@@ -2,5 +2,5 @@
 
 package guest
 
-// forbidSockets does nothing: only the guards of takeNetwork apply.
+// forbidSockets does nothing: no built program runs on these systems.
 func forbidSockets() {}

@@ -35,13 +35,13 @@ type (
 		timer runtimeTimer
 	}
 	runtimeTimer struct {
-		_            uintptr
-		_, state     uint8
-		_            [2]bool
-		_            [2]uint32
-		when, period int64
-		_            [4]uintptr
-		set          *runtimeTimers
+		_        uintptr
+		_, state uint8
+		_        [2]bool
+		_        [2]uint32
+		when, _  int64
+		_        [4]uintptr
+		set      *runtimeTimers
 	}
 	runtimeTimers struct {
 		_    uintptr
@@ -86,24 +86,25 @@ func (t *timers) next(began time.Time) time.Duration {
 		return time.Since(began) + blindStep
 	}
 	next := turns.Never
-	for _, due := range t.all(began) { // The heap's order is that of the times before timers were reset, so every entry counts.
+	for due := range t.all(began) { // The heap's order is that of the times before timers were reset, so every entry counts.
 		next = min(next, due)
 	}
 	return next
 }
 
-// all yields the timers that will fire, each with its time from began. It yields none if the layout is unknown.
-func (t *timers) all(began time.Time) iter.Seq2[*runtimeTimer, time.Duration] {
-	return func(yield func(*runtimeTimer, time.Duration) bool) { t.each(began.UnixNano(), yield) }
+// all yields the times from began at which timers will fire. It yields none if the layout is unknown.
+func (t *timers) all(began time.Time) iter.Seq[time.Duration] {
+	return func(yield func(time.Duration) bool) { t.each(began.UnixNano(), yield) }
 }
 
 //go:norace
-func (t *timers) each(origin int64, yield func(*runtimeTimer, time.Duration) bool) {
+func (t *timers) each(origin int64, yield func(time.Duration) bool) {
 	if t.heap == nil {
 		return
 	}
 	for _, e := range *t.heap {
-		if after := time.Duration(e.timer.when - origin); e.timer.state&stopped == 0 && e.timer.when > 0 && after < anchorAfter && !yield(e.timer, after) {
+		after := time.Duration(e.timer.when - origin)
+		if e.timer.state&stopped == 0 && e.timer.when > 0 && after < anchorAfter && !yield(after) {
 			return
 		}
 	}
@@ -122,10 +123,9 @@ func (t *timers) sleepUntil(turn time.Time) {
 	time.Sleep(time.Until(turn))
 }
 
-// hasDueBefore ignores the tickers of a registered controller's work queues, which get no turns of their own.
 func (t *timers) hasDueBefore(limit time.Time) bool {
-	for timer, after := range t.all(limit) {
-		if after < 0 && (process != nil || !timer.hasGaugePeriod()) {
+	for after := range t.all(limit) {
+		if after < 0 {
 			return true
 		}
 	}
@@ -144,10 +144,5 @@ func (t *timers) postpone(until int64) {
 		}
 	}
 }
-
-// hasGaugePeriod reports whether the timer is a ticker with the period of work queues.
-//
-//go:norace
-func (t *runtimeTimer) hasGaugePeriod() bool { return t.period == int64(turns.TickPeriod) }
 
 func (t *timers) close() { t.anchor.Stop() }

@@ -1,4 +1,4 @@
-// Package proxy stands between registered controllers and the API servers. It tells observers what passes, and it is where faults of
+// Package proxy stands between real controllers and the API servers. It tells observers what passes, and it is where faults of
 // controllers act. It is on the simulation's side of the gate, so that a replay meets the same faults.
 //
 // The faults produce the three views of a cluster that Sieve (github.com/sieve-project/sieve) tests controllers with:
@@ -23,7 +23,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
-// Proxy serves all registered controllers of a cluster. The zero value is ready for use.
+// Proxy serves all real controllers of a cluster. The zero value is ready for use.
 type Proxy struct {
 	connections []*Connection
 	faults      []*Fault
@@ -63,7 +63,7 @@ const (
 // Observe calls f for every event from now on. f must not keep the event.
 func (p *Proxy) Observe(f func(*Event)) { p.observers = append(p.observers, f) }
 
-// Container is a running container of a registered controller.
+// Container is a running container of a real controller.
 type Container struct {
 	// Image is that under which the controller is registered, and Pod is namespace/name.
 	Image, Pod string
@@ -168,7 +168,7 @@ const (
 	coalesceWatch
 )
 
-// Fault disturbs registered controllers.
+// Fault disturbs real controllers.
 type Fault struct {
 	Action Action
 	// Image selects a program. Empty means all in pods, or all of the control plane if OfControlPlane is set.

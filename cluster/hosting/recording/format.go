@@ -23,10 +23,9 @@ type Header struct {
 	// Command runs the scenario, and Build names the program that did.
 	Command string `json:"command"`
 	Build   string `json:"build"`
-	// Images are those of all registered controllers. Strict says that they ran in strict mode.
+	// Images are those of all real controllers.
 	Images []string `json:"images"`
-	Strict bool     `json:"strict"`
-	// Programs are those of the images whose controllers were built programs.
+	// Programs are those of the images that had built programs. The others were compiled into an earlier release.
 	Programs []string `json:"programs,omitempty"`
 	// ControlPlane has the real programs that took the place of models.
 	ControlPlane []Program `json:"controlPlane,omitempty"`

@@ -18,10 +18,6 @@ import (
 
 // explain describes how the outputs of one turn differ. drifted says that timers have differed before.
 func explain(first, second []turns.Output, drifted bool) *Difference {
-	timing := Race
-	if drifted {
-		timing = Random
-	}
 	a, b := without(first, second), without(second, first)
 	switch {
 	case len(a) == 0 && len(b) == 0:
@@ -29,27 +25,25 @@ func explain(first, second []turns.Output, drifted bool) *Difference {
 		for i < len(first)-1 && sameContent(&first[i], &second[i]) {
 			i++
 		}
-		return &Difference{Request: title(&first[i]), First: "earlier", Second: "later", Cause: timing}
+		return &Difference{Request: title(&first[i]), First: "earlier", Second: "later"}
 	case len(a) == 0:
-		return &Difference{Request: title(&b[0]), First: "not sent", Second: "sent", Cause: timing}
+		return &Difference{Request: title(&b[0]), First: "not sent", Second: "sent"}
 	case len(b) == 0:
-		return &Difference{Request: title(&a[0]), First: "sent", Second: "not sent", Cause: timing}
+		return &Difference{Request: title(&a[0]), First: "sent", Second: "not sent"}
 	}
 	x := &a[0]
 	y := counterpart(x, b)
 	if sameTarget(x, y) {
 		d := contentDifference(x, y)
-		if d.Cause == Time && drifted {
-			d.Cause = Random
-		}
+		d.InTime = d.InTime && !drifted
 		return d
 	}
-	d := &Difference{Request: title(x), First: "sent", Second: title(y), Cause: timing}
+	d := &Difference{Request: title(x), First: "sent", Second: title(y)}
 	if title(x) == title(y) && x.Kind == turns.Request {
 		d.Field, d.First, d.Second = "the query", short(query(x)), short(query(y))
 	}
 	if x.Kind == y.Kind && x.Method == y.Method && strings.Count(x.URL, "/") == strings.Count(y.URL, "/") {
-		d.Cause = causeOfTexts(x.URL, y.URL)
+		d.InTime = x.URL != y.URL && differInTime(x.URL, y.URL)
 	}
 	return d
 }
@@ -115,17 +109,17 @@ func contentDifference(a, b *turns.Output) *Difference {
 	case a.Status != b.Status:
 		d.Field, x, y = "the status", a.Status, b.Status
 	case bytes.Equal(a.Body, b.Body): // Headers can hold credentials.
-		d.Field, d.First, d.Second, d.Cause = "a header", hidden, hidden, causeOfTexts(fmt.Sprint(a.Header), fmt.Sprint(b.Header))
+		d.Field, d.First, d.Second, d.InTime = "a header", hidden, hidden, differInTime(fmt.Sprint(a.Header), fmt.Sprint(b.Header))
 		return d
 	default:
 		if x, y = decode(a.Body), decode(b.Body); reflect.DeepEqual(x, y) {
-			d.Field, d.First, d.Second, d.Cause = "the order of its fields", "one order", "another", MapOrder
+			d.Field, d.First, d.Second = "the order of its fields", "one order", "another"
 			return d
 		}
 		d.Field, x, y = firstField("", x, y)
 		d.Field = cmp.Or(strings.TrimPrefix(d.Field, "."), "the body")
 	}
-	d.First, d.Second, d.Cause = shown(x), shown(y), causeOf(x, y)
+	d.First, d.Second, d.InTime = shown(x), shown(y), differInTime(fmt.Sprint(x), fmt.Sprint(y))
 	// The answer of a webhook does not say whether it is about a Secret.
 	mayBeSecret := a.Kind == turns.Response || a.Kind.IsOrdered()
 	if mayBeSecret || strings.Contains(d.Request+"/", "/secrets/") || strings.HasSuffix(d.Request, "/tokenreviews") {

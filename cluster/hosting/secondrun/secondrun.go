@@ -33,7 +33,8 @@ type Difference struct {
 	Request string
 	// Field is the path of a field in the body, or empty. First and Second are what the two runs had, in a few words.
 	Field, First, Second string
-	Cause                Cause
+	// InTime says that they look like two readings of the host's clock.
+	InTime bool
 }
 
 // Decided reports whether there is nothing left to find out.
@@ -85,17 +86,15 @@ func (p *pair) compare(t *turns.Turn, a, b *turns.Reply) {
 	// Timers that differ do not matter as long as something else comes before both.
 	if p.next[0] != p.next[1] && t.At >= min(p.next[0], p.next[1]) {
 		if p.drifted = true; p.check.Difference == nil {
-			p.found(t, &Difference{First: p.timer(p.next[0]), Second: p.timer(p.next[1]), Cause: Random})
+			p.found(t, &Difference{First: p.timer(p.next[0]), Second: p.timer(p.next[1])})
 		}
 	}
 	p.next = [2]time.Duration{a.Next, b.Next}
 	switch {
 	case ending(a.Exit) != ending(b.Exit):
-		p.found(t, &Difference{Request: "the end of the process", First: ending(a.Exit), Second: ending(b.Exit), Cause: Race})
+		p.found(t, &Difference{Request: "the end of the process", First: ending(a.Exit), Second: ending(b.Exit)})
 	case !slices.EqualFunc(a.Outputs, b.Outputs, func(x, y turns.Output) bool { return x.ID == y.ID && sameContent(&x, &y) }):
 		p.found(t, explain(a.Outputs, b.Outputs, p.drifted))
-	case a.Listening != b.Listening || a.Unready != b.Unready:
-		p.found(t, &Difference{Request: "its readiness", First: readiness(a), Second: readiness(b), Cause: Race})
 	default:
 		for i := range a.Outputs {
 			if a.Outputs[i].Kind == turns.Request {
@@ -127,10 +126,6 @@ func ending(e *turns.Exit) string {
 		return string(e.Failure)
 	}
 	return fmt.Sprint("exit code ", e.Code)
-}
-
-func readiness(r *turns.Reply) string {
-	return fmt.Sprintf("ready=%t, webhooks=%t", !r.Unready, r.Listening)
 }
 
 // sameContent ignores the number of a request, which depends on the other requests of its turn.

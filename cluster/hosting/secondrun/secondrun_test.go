@@ -62,24 +62,25 @@ func inProtobuf(t *testing.T, value string) string {
 func TestTheFieldAndTheLikelyCauseAreNamed(t *testing.T) {
 	for _, c := range []struct {
 		first, second, field string
-		cause                Cause
+		inTime               bool
 	}{
-		{`PUT /a {"spec":{"env":[{"name":"A"},{"name":"B"}]}}`, `PUT /a {"spec":{"env":[{"name":"B"},{"name":"A"}]}}`, "spec.env", MapOrder},
-		{"PUT /a " + inProtobuf(t, "a,b,c"), "PUT /a " + inProtobuf(t, "c,a,b"), "data.peers", MapOrder},
-		{`PUT /a {"a":1,"b":2}`, `PUT /a {"b":2,"a":1}`, "the order of its fields", MapOrder},
-		{`DELETE /pods/web-1`, `DELETE /pods/web-2`, "", MapOrder},
-		{`POST /a {"data":1,"metadata":{"name":"red"}}`, `POST /a {"data":2,"metadata":{"name":"blue"}}`, "metadata.name", MapOrder},
-		{`POST /a {"metadata":{"name":"job-x7k2q"}}`, `POST /a {"metadata":{"name":"job-b9zzt"}}`, "metadata.name", Random},
-		{`PUT /a {"ports":[{"port":31007}]}`, `PUT /a {"ports":[{"port":30422}]}`, "ports[0].port", Random},
-		{`PUT /a {"at":"2026-01-01T10:00:00.25Z"}`, `PUT /a {"at":"2026-01-01T10:00:01.5Z"}`, "at", Time},
-		{`PUT /a {"at":1767261600123}`, `PUT /a {"at":1767261600456}`, "at", Time},
-		{`PUT /a {"status":{"pending":3}}`, `PUT /a {"status":{"pending":4}}`, "status.pending", Race},
-		{`PUT /a {}`, `GET /b/c`, "", Race},
+		{`PUT /a {"spec":{"env":[{"name":"A"},{"name":"B"}]}}`, `PUT /a {"spec":{"env":[{"name":"B"},{"name":"A"}]}}`, "spec.env", false},
+		{"PUT /a " + inProtobuf(t, "a,b,c"), "PUT /a " + inProtobuf(t, "c,a,b"), "data.peers", false},
+		{`PUT /a {"a":1,"b":2}`, `PUT /a {"b":2,"a":1}`, "the order of its fields", false},
+		{`DELETE /pods/web-1`, `DELETE /pods/web-2`, "", false},
+		{`POST /a {"data":1,"metadata":{"name":"red"}}`, `POST /a {"data":2,"metadata":{"name":"blue"}}`, "metadata.name", false},
+		{`POST /a {"metadata":{"name":"job-x7k2q"}}`, `POST /a {"metadata":{"name":"job-b9zzt"}}`, "metadata.name", false},
+		{`PUT /a {"ports":[{"port":31007}]}`, `PUT /a {"ports":[{"port":30422}]}`, "ports[0].port", false},
+		{`PUT /a {"at":"2026-01-01T10:00:00.25Z"}`, `PUT /a {"at":"2026-01-01T10:00:01.5Z"}`, "at", true},
+		{`PUT /a {"at":1767261600123}`, `PUT /a {"at":1767261600456}`, "at", true},
+		{`PUT /a {"status":{"pending":3}}`, `PUT /a {"status":{"pending":4}}`, "status.pending", false},
+		{`PUT /a {}`, `GET /b/c`, "", false},
 	} {
 		found := check(t, []turns.Reply{sends("GET /x"), sends("GET /y", c.first), {}}, []turns.Reply{sends("GET /x"), sends(c.second, "GET /y")})
 		d := found.Difference
-		if d == nil || d.Field != c.field || d.Cause != c.cause || !strings.HasPrefix(c.first, d.Request) || d.At != time.Minute+time.Second || found.Requests != 1 {
-			t.Errorf("%q and %q: %+v, want %s in %q", c.first, c.second, d, c.cause, c.field)
+		if d == nil || d.Field != c.field || d.InTime != c.inTime || !strings.HasPrefix(c.first, d.Request) ||
+			d.At != time.Minute+time.Second || found.Requests != 1 {
+			t.Errorf("%q and %q: %+v, want InTime %t in %q", c.first, c.second, d, c.inTime, c.field)
 		}
 	}
 }
@@ -97,10 +98,11 @@ func TestTimersDifferOnlyWhenTheyAreDue(t *testing.T) {
 		t.Errorf("timers that never fired: %+v", d)
 	}
 	early, late := turns.Reply{Next: time.Second}, turns.Reply{Next: time.Minute}
-	if d := check(t, []turns.Reply{early, {}}, []turns.Reply{late, {}}).Difference; d == nil || d.Request != "" || d.Cause != Random {
+	if d := check(t, []turns.Reply{early, {}}, []turns.Reply{late, {}}).Difference; d == nil || d.Request != "" || d.InTime {
 		t.Errorf("a timer: %+v", d)
 	}
-	if d := check(t, []turns.Reply{early, sends("GET /a")}, []turns.Reply{late, {}}).Difference; d == nil || d.Request != "GET /a" || d.Cause != Random {
+	d := check(t, []turns.Reply{early, sends("GET /a")}, []turns.Reply{late, {}}).Difference
+	if d == nil || d.Request != "GET /a" || d.InTime {
 		t.Errorf("a request after a timer: %+v", d)
 	}
 }

@@ -1,11 +1,10 @@
-// Package strict makes a controller's process repeat exactly, by changing Go's runtime with a build overlay.
+// Package strict makes a built program repeat exactly, by changing Go's runtime with a build overlay.
 //
-//	Generate   reads the sources of an installed Go, and writes changed copies and the file for go build -overlay
-//	Built      says whether this program was built with the overlay
-//	Seed       gives the changed runtime the run's seed
+//	ProgramFiles  reads the sources of an installed Go, and returns changed copies
+//	WriteOverlay  writes them, and the file for go build -overlay
+//	Seed          gives the changed runtime the run's seed
 //
-// The changes sleep unless the process is a controller's, so the simulation, which is the same program, runs on Go's usual runtime. In a
-// controller's process:
+// The changes, called strict mode, take effect in a process that a simulation has started:
 //
 //   - One goroutine of the bubble runs at a time, until it blocks, ends or calls runtime.Gosched. The seed chooses the next one. Time
 //     slices, system calls and the garbage collector do not change that order.

@@ -18,8 +18,8 @@ var (
 	mapsAddition string
 )
 
-// OverlayName is the name of the file for go build -overlay.
-const OverlayName = "overlay.json"
+// overlayName is the name of the file for go build -overlay.
+const overlayName = "overlay.json"
 
 // PlaceError says that the sources of a Go version are not as the edits expect.
 type PlaceError struct {
@@ -33,16 +33,6 @@ func (e *PlaceError) Error() string {
 		place += ", function " + e.Function
 	}
 	return fmt.Sprintf("strict mode does not know this version of Go: %s: found %q %d times, want %d", place, e.Text, e.Found, e.Want)
-}
-
-// Generate writes the overlay for the Go that is installed in goroot into a folder, and returns the path of its file. variable is the
-// environment variable that only a controller's process has. After a *VersionError or a *PlaceError, it has written nothing.
-func Generate(goroot, variable, folder string) (string, error) {
-	files, err := strictFiles(filepath.Join(goroot, "src"), variable, nil)
-	if err != nil {
-		return "", err
-	}
-	return WriteOverlay(folder, Below(goroot, files))
 }
 
 // Below returns files of the standard library by their paths.
@@ -73,7 +63,7 @@ func WriteOverlay(folder string, files map[string]string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	path := filepath.Join(folder, OverlayName)
+	path := filepath.Join(folder, overlayName)
 	return path, write(path, append(data, '\n'))
 }
 
@@ -84,8 +74,8 @@ func write(path string, data []byte) error {
 	return os.WriteFile(path, data, 0o666)
 }
 
-// strictFiles applies the edits of strict mode and then more, adds the files of strict mode, and returns the texts by the files' names.
-func strictFiles(source, variable string, more []edit) (map[string]string, error) {
+// strictFiles applies the edits of strict mode and of programs, adds the files of strict mode, and returns the texts by the files' names.
+func strictFiles(source, variable string) (map[string]string, error) {
 	own, err := editsFor(source)
 	if err != nil {
 		return nil, err
@@ -94,7 +84,7 @@ func strictFiles(source, variable string, more []edit) (map[string]string, error
 		"runtime/fauxkube_strict.go":               runtimeAddition + fmt.Sprintf("\nconst strictVariable = %q\n", variable),
 		"internal/runtime/maps/fauxkube_strict.go": mapsAddition,
 	}
-	if err := applyAll(source, files, slices.Concat(own, more)); err != nil {
+	if err := applyAll(source, files, slices.Concat(own, programEdits)); err != nil {
 		return nil, err
 	}
 	return files, nil

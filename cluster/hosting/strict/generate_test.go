@@ -13,7 +13,7 @@ import (
 // After a change of the edits, also run the tests with the tag long, with each supported version of Go.
 func TestEveryPlaceIsFoundInThisVersionOfGo(t *testing.T) {
 	source := filepath.Join(goRoot(t), "src")
-	files, err := strictFiles(source, "VARIABLE", programEdits)
+	files, err := strictFiles(source, "VARIABLE")
 	must(t, err)
 	own, err := editsFor(source)
 	must(t, err)
@@ -23,9 +23,6 @@ func TestEveryPlaceIsFoundInThisVersionOfGo(t *testing.T) {
 		if err != nil || text == string(original) || strings.Count(text, "\n") != strings.Count(string(original), "\n") {
 			t.Errorf("%s is unchanged, or has other line numbers: %v", name, err)
 		}
-	}
-	if Built() {
-		t.Error("a program without the overlay says that it has it")
 	}
 }
 
@@ -43,16 +40,13 @@ func TestALaterVersionOfGoIsRefused(t *testing.T) {
 	}
 }
 
-// generateFrom returns the error of Generate for sources in which the first place is missing.
+// generateFrom returns the error of ProgramFiles for sources in which the first place is missing.
 func generateFrom(t *testing.T, version string) error {
-	root, folder := t.TempDir(), filepath.Join(t.TempDir(), "overlay")
+	root := t.TempDir()
 	const proc = "package runtime\n\nfunc schedinit() {\n}\n\nfunc other() {\n\tgoenvs()\n}\n"
 	must(t, write(filepath.Join(root, "src", procFile), []byte(proc)))
 	must(t, write(filepath.Join(root, "src", versionFile), []byte(version)))
-	_, refusal := Generate(root, "VARIABLE", folder)
-	if _, err := os.Stat(folder); err == nil {
-		t.Error("a part of the overlay was written")
-	}
+	_, refusal := ProgramFiles(root, "VARIABLE")
 	return refusal
 }
 

@@ -101,7 +101,7 @@ var programEdits = []edit{
 // ProgramFiles returns the changed and added files of the standard library for a built program, by their names below GOROOT/src.
 func ProgramFiles(goroot, variable string) (map[string]string, error) {
 	source := filepath.Join(goroot, "src")
-	files, err := strictFiles(source, variable, programEdits)
+	files, err := strictFiles(source, variable)
 	if err != nil {
 		return nil, err
 	}

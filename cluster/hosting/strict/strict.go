@@ -6,21 +6,10 @@ import "runtime"
 // build tag, and compiles without the overlay.
 type changedRuntime interface{ FauxkubeSeed(seed uint64) }
 
-func hook() (changedRuntime, bool) {
-	r, ok := any(new(runtime.Frames)).(changedRuntime)
-	return r, ok
-}
-
-// Built reports whether this program was built with the overlay.
-func Built() bool {
-	_, ok := hook()
-	return ok
-}
-
-// Seed seeds the changed runtime. A controller's process calls it once, before the controller starts. Until then, as in init functions, the
+// Seed seeds the changed runtime. A controller's process calls it once, before the controller starts. Until then, the
 // seed is 0. Without the overlay it does nothing.
 func Seed(seed uint64) {
-	if r, ok := hook(); ok {
+	if r, ok := any(new(runtime.Frames)).(changedRuntime); ok {
 		r.FauxkubeSeed(seed)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"reflect"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -137,16 +136,7 @@ const (
 // machinery are the beginnings of the names of functions that are on the stacks of all controllers.
 var machinery = []string{
 	"runtime.", "runtime/debug.", "internal/", "testing.", "testing/synctest.", "sync.runtime_", GuestFolder,
-	"github.com/fauxkube/fauxkube/cluster/hosting/guest.", "github.com/fauxkube/fauxkube/cluster/foreign.",
-	"github.com/fauxkube/fauxkube/scenarios/operatortest/internal/informers.",
 }
-
-// standardFolder is that of the standard library's source when the program was built. With -trimpath it is empty.
-var standardFolder = sync.OnceValue(func() string {
-	f := runtime.FuncForPC(reflect.ValueOf(strconv.Atoi).Pointer())
-	file, _ := f.FileLine(f.Entry())
-	return file[:max(strings.LastIndex(file, "strconv/"), 0)]
-})
 
 // standardRoots are the top folders of the standard library. With -trimpath, only they tell it from a module whose path has no dot.
 var standardRoots = strings.Fields(`archive arena bufio builtin bytes cmp compress container context crypto database debug embed encoding errors expvar
@@ -163,16 +153,13 @@ var mainModule = sync.OnceValue(func() string {
 // MainModule returns the path of this program's module.
 func MainModule() string { return mainModule() }
 
-// Origin says whose code the function is. The parent of a controller's process can ask too: the process is the same program, or
-// was built with -trimpath.
+// Origin says whose code the function is. It relies on -trimpath, which each built program has.
 func (f Frame) Origin() Origin {
 	first, _, _ := strings.Cut(f.File, "/")
-	switch folder := standardFolder(); {
+	switch {
 	case f.Function == "" || slices.ContainsFunc(machinery, func(prefix string) bool { return strings.HasPrefix(f.Function, prefix) }):
 		return Machinery
-	case folder != "" && strings.HasPrefix(f.File, folder):
-		return Standard
-	case strings.Contains(f.File, "/vendor/"), strings.HasPrefix(f.Function, "github.com/fauxkube/fauxkube/scenarios/operatortest."):
+	case strings.Contains(f.File, "/vendor/"):
 		return Library
 	case strings.HasPrefix(f.Function, "main.") || mainModule() != "" && strings.HasPrefix(f.File, mainModule()+"/"):
 		return Own

@@ -10,9 +10,9 @@ const (
 	Hung       Failure = "hung"       // a turn did not end, or goroutines wait for each other's mutexes
 	Swelled    Failure = "swelled"    // it took more memory than a controller may
 	Killed     Failure = "killed"     // something on the host ended the process
-	Leaked     Failure = "leaked"     // goroutines remain after Run has returned
+	Leaked     Failure = "leaked"     // goroutines have multiplied, and the objects do not explain that
 	Multiplied Failure = "multiplied" // the goroutines at one place have become more, again and again
-	Lingered   Failure = "lingered"   // Run did not return in the last turn, but may have a reason
+	Lingered   Failure = "lingered"   // main did not return in the last turn, but may have a reason
 )
 
 const (
@@ -25,12 +25,11 @@ const (
 // The reasons for Hung.
 const (
 	HangLoop       = "Loop"
-	HangMutex      = "Mutex"
 	HangNetwork    = "Network"
 	HangSystemCall = "SystemCall"
 	HangOutside    = "Outside" // it waits for a channel or a WaitGroup from outside the bubble
 	HangDeadlock   = "Deadlock"
-	HangStuck      = "Stuck" // Run does not return after its context has ended
+	HangStuck      = "Stuck" // main does not return after SIGTERM
 )
 
 // Breakdown is a fault in a controller's code. It has no addresses and no IDs of goroutines.

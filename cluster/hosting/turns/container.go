@@ -6,21 +6,14 @@ const Server = "https://" + ServerName
 // ServerName is the host of Server.
 const ServerName = "kubernetes.fauxkube.invalid"
 
-// AuthProvider is the provider that a guest's kubeconfig names, and that leads its requests into the simulation.
-const AuthProvider = "fauxkube"
-
 // FolderVariable is the environment variable with the path of a child process's private folder, whose name begins with FolderPrefix.
 const (
 	FolderVariable = "FAUXKUBE_CONTAINER"
 	FolderPrefix   = "fauxkube-container-"
 )
 
-// The contents of the private folder.
-const (
-	// RootFolder stands for the root of the container's file system.
-	RootFolder = "root"
-	Kubeconfig = "kubeconfig"
-)
+// RootFolder is the part of the private folder that stands for the root of the container's file system.
+const RootFolder = "root"
 
 // AddressVariable is the environment variable with the IP address of a built program's pod.
 const AddressVariable = "FAUXKUBE_POD_IP"

@@ -22,7 +22,7 @@ type Guest interface {
 
 // Start is what a guest begins with.
 type Start struct {
-	// Controller is the image under which the controller is registered.
+	// Controller is the image under which the program is registered.
 	Controller string
 	Seed       uint64
 	// Time is the time of day at the start.
@@ -96,26 +96,17 @@ type Reply struct {
 	Next time.Duration
 	// Exit is nil while the guest runs.
 	Exit *Exit
-	// Listening says that the guest has a handler for webhooks, and Unready that it fails its own readiness check.
+	// No guest sets Listening, Unready and Quiet. They have their places in the encoding, which recordings contain.
 	Listening, Unready bool
 	// Outside has the addresses outside of the simulation that it has asked for, each in one reply only.
 	Outside []string
 	// Breakdowns are the faults in the controller's code that have shown in this turn.
 	Breakdowns []Breakdown
-	// Quiet is only between a child process and package child, which removes it.
-	Quiet Quiet
+	Quiet      struct {
+		Until time.Duration
+		Ticks []time.Duration
+	}
 }
-
-// Quiet says for how long a guest without inputs will do nothing but update the metrics of its work queues.
-type Quiet struct {
-	// Until is when its first other timer is due.
-	Until time.Duration
-	// Ticks are the times of the next updates. Each repeats after TickPeriod.
-	Ticks []time.Duration
-}
-
-// TickPeriod is defaultUnfinishedWorkUpdatePeriod in client-go's util/workqueue. controller-runtime's priority queue has the same.
-const TickPeriod = 500 * time.Millisecond
 
 // OutputKind says what the guest has sent.
 type OutputKind uint8

@@ -180,7 +180,6 @@ func toolCommands() []commandRow {
 			noCluster: "a recording contains its cluster", simulates: true,
 			writes: []outputFlag{{name: "scenario", writes: outfile.Exported}}},
 		{path: "envtest", build: envtestCommand, group: groupOperators, inputs: readsCluster},
-		{path: "strict", build: strictCommand, group: groupOperators},
 
 		{path: "get", build: getCommand, group: groupInspect, inputs: readsAll, seeds: singleSeed, outputs: printsObjects,
 			defaultSeeds: firstSeed},

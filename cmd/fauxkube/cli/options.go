@@ -1,9 +1,6 @@
 package cli
 
-import (
-	"github.com/fauxkube/fauxkube/cluster/foreign"
-	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
-)
+import "github.com/fauxkube/fauxkube/cluster/scheduler/config"
 
 // Option extends the program that Main runs.
 type Option struct{ apply func() error }
@@ -12,13 +9,4 @@ type Option struct{ apply func() error }
 // name, in all commands. adapter.Factory makes the factory of a plugin that is written against k8s.io/kube-scheduler/framework.
 func WithPlugin(name string, factory config.Factory) Option {
 	return Option{func() error { return config.Register(name, factory) }}
-}
-
-// WithController makes each container of an image run a real controller, in all commands. See package foreign. In the process of such a
-// container, Main runs the controller in place of a command.
-func WithController(c foreign.Controller) Option {
-	return Option{func() error {
-		foreign.Register(c)
-		return nil
-	}}
 }

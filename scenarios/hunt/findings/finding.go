@@ -25,7 +25,7 @@ const (
 	Undecided   Class = "undecided"   // the run ended without a verdict
 	Livelock    Class = "livelock"
 	Crash       Class = "crash" // of the simulator
-	// Controller is a registered controller that breaks down, keeps writing, or leaves another state than without faults.
+	// Controller is a real controller that breaks down, keeps writing, or leaves another state than without faults.
 	Controller Class = "controller"
 	// Outage is a workload that lost all replicas or a needed majority; see spec.keepServing.
 	Outage Class = "outage"

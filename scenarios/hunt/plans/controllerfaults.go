@@ -13,7 +13,7 @@ import (
 // AllOfControllers stands for all of ControllerFaultKinds in spec.hunt.faults and spec.hunt.without.
 const AllOfControllers = "controller"
 
-// The kinds of faults of registered controllers.
+// The kinds of faults of real controllers.
 const (
 	KilledAfterWrite = "controller killed after a write"
 	LostAnswer       = "lost answer to a controller"
@@ -25,7 +25,7 @@ const (
 	StaleRestart     = "controller restart with a stale cache"
 )
 
-// ControllerFaultKinds are drawn only if a registered controller runs.
+// ControllerFaultKinds are drawn only if a real controller runs.
 var ControllerFaultKinds = []FaultKind{
 	{KilledAfterWrite, Nothing, onController, 0, 0, afterWrite("kill-after-write"), nil},
 	{LostAnswer, Nothing, onController, 0, 0, afterWrite("lose-answer"), nil},
@@ -255,7 +255,7 @@ func (g *Ground) aimedAt(seed uint64) *Aimed {
 // mostOfControllers is how many faults of controllers a plan has at most.
 const mostOfControllers = 4
 
-// disturbsOnlyControllers makes a plan with nothing but faults of registered controllers if that is the seed's share, and reports whether
+// disturbsOnlyControllers makes a plan with nothing but faults of real controllers if that is the seed's share, and reports whether
 // it is. Of the seeds without an aimed fault, that is every other one.
 func (p *Plan) disturbsOnlyControllers(g *Ground, seed uint64, d Draws) bool {
 	if a := g.aimedAt(seed); a != nil {
@@ -276,7 +276,7 @@ func (p *Plan) disturbsOnlyControllers(g *Ground, seed uint64, d Draws) bool {
 	return p.addControllerFaults(g, d) > 0
 }
 
-// addControllerFaults draws faults of registered controllers, most of them close to their work. It returns how many it has added.
+// addControllerFaults draws faults of real controllers, most of them close to their work. It returns how many it has added.
 func (p *Plan) addControllerFaults(g *Ground, d Draws) int {
 	for _, w := range g.Controllers.Watched {
 		for _, b := range w.Bursts {

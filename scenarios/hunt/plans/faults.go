@@ -32,7 +32,7 @@ const (
 	onApplication  target = iota // workers, pods and volumes
 	onControlPlane               // its hosts, its components and their watches
 	onStore                      // the control plane too, but the fault also works if the store runs alone
-	onController                 // a registered controller
+	onController                 // a real controller
 	onService                    // a built server or client
 )
 

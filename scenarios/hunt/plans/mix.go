@@ -70,7 +70,7 @@ func (p *Plan) addApplicationFaults(g *Ground, l *Ledger, d Draws) {
 	p.addFaults(g, l, others, wanted, d.Of("control plane"))
 }
 
-// addChosenFaults draws the faults of a hunt that spec.hunt.faults restricts, other than those of registered controllers.
+// addChosenFaults draws the faults of a hunt that spec.hunt.faults restricts, other than those of real controllers.
 func (p *Plan) addChosenFaults(g *Ground, l *Ledger, d Draws) {
 	kinds := slices.DeleteFunc(slices.Concat(g.FaultKinds(), ExtraFaultKinds), func(k FaultKind) bool { return !g.Has(&k) })
 	p.addFaults(g, l, kinds, 2+d.Below("faults", mostFaults/2), d.Of("chosen"))

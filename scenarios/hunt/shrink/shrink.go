@@ -27,7 +27,7 @@ type Shrunk struct {
 	Unsure bool
 	// Unfinished says that shrinking stopped at its limit of runs.
 	Unfinished bool
-	// Failed is in how many Of further runs the trial failed. Both are 0 if its runs repeat; those of a registered controller may not.
+	// Failed is in how many Of further runs the trial failed. Both are 0 if its runs repeat; those of a real controller may not.
 	Failed, Of int
 }
 

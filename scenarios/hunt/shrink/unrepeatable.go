@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 )
 
-// This file is about registered controllers that race in memory, so that a trial fails in some of its runs only.
+// This file is about real controllers that race in memory, so that a trial fails in some of its runs only.
 
 const (
 	// A trial is taken to repeat after equalRuns that fail with one digest. Otherwise it is run SampleRuns times.
@@ -36,7 +36,7 @@ func sampleOf(ctx context.Context, r trials.Runner, t *trials.Trial, want *findi
 	return s, err
 }
 
-// shrinkControllers is Shrink for a trial with registered controllers. Its runs are never cut off, so that their recordings are whole.
+// shrinkControllers is Shrink for a trial with real controllers. Its runs are never cut off, so that their recordings are whole.
 func shrinkControllers(ctx context.Context, r trials.Runner, t *trials.Trial, want *findings.Finding) (*Shrunk, error) {
 	first, err := sampleOf(ctx, r, t, want)
 	if err != nil || first.Failed == 0 {

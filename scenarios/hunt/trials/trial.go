@@ -51,7 +51,7 @@ type Trial struct {
 	JudgedRequests []string `json:"judgedRequests,omitempty"`
 	// Followed are the workloads that Result.Feedback describes. If it is nil, there is no feedback.
 	Followed []string `json:"followed,omitzero"`
-	// Controllers says that a registered controller runs, so that two runs of the trial may differ.
+	// Controllers says that a real controller runs, so that two runs of the trial may differ.
 	Controllers bool `json:"controllers,omitempty"`
 	// EndState, if not nil, has the end state compared.
 	EndState *endstate.EndStateCheck `json:"endState,omitempty"`

@@ -271,7 +271,6 @@ func (j *ControllersJudge) NoteContainers(found *Found) {
 		note(len(l.Outside) > 0, "controller-network", "reaches only the simulated cluster, and got an error for: "+format.Abridge(l.Outside))
 		note(len(l.Shared) > 0, "controller-files",
 			"shares no writes or locks with another program at: "+format.Abridge(l.Shared))
-		note(len(l.Stale) > 0, "controller-files", "keeps the files that it had at its start, and has missed changes of: "+format.Abridge(l.Stale))
 		note(len(l.Probes) > 0, "controller-probes",
 			"is assumed to pass probes that run a command or name a host: "+format.Abridge(l.Probes))
 		note(len(l.OtherPorts) > 0, "answers-assumed",

@@ -21,7 +21,7 @@ type WritesJudge struct {
 	// OnEndless is called when a controller keeps writing after everything is decided, and OnLoop when it writes in a fast loop before.
 	OnEndless, OnLoop func()
 
-	// images has the image of each registered controller that has sent a request, by the names of its users.
+	// images has the image of each real controller that has sent a request, by the names of its users.
 	images map[string]string
 	// rest is nil until then. writes and endState are nil unless somebody asks for the end state.
 	rest *controllercheck.Rest
@@ -41,7 +41,7 @@ const (
 	mostDifferences = 10
 )
 
-// Subscribe sets the checks up. They cost nothing until a registered controller sends a request.
+// Subscribe sets the checks up. They cost nothing until a real controller sends a request.
 func (j *WritesJudge) Subscribe() {
 	if stated := j.Scenario.Spec.EndState; len(stated) > 0 {
 		j.writes, j.endState = controllercheck.NewWrites(j.Cluster.Store()), controllercheck.Judges{controllercheck.Stated(stated)}
@@ -76,7 +76,7 @@ func (j *WritesJudge) followPrograms(commit cluster.Commit) {
 	}
 }
 
-// checkControllers is called at each commit once a registered controller runs.
+// checkControllers is called at each commit once a real controller runs.
 func (j *WritesJudge) checkControllers(commit cluster.Commit) {
 	image := ""
 	if commit.Author != nil && commit.Author.User != nil {
@@ -112,7 +112,7 @@ func (j *WritesJudge) checkControllers(commit cluster.Commit) {
 	}
 }
 
-// WaitUntil returns the time before which a run must not end that otherwise could: a registered controller still writes, or
+// WaitUntil returns the time before which a run must not end that otherwise could: a real controller still writes, or
 // has time left to reach the end state.
 func (j *WritesJudge) WaitUntil() sim.Time {
 	now := j.Simulation.Now()
@@ -172,7 +172,7 @@ func (j *WritesJudge) Pending(a *Agenda) {
 	}
 }
 
-// Endless reports whether a registered controller keeps writing. The run may then have ended before the cluster had settled.
+// Endless reports whether a real controller keeps writing. The run may then have ended before the cluster had settled.
 func (j *WritesJudge) Endless() bool { return j.rest != nil && j.rest.Endless() }
 
 // FollowEndState makes EndState work. The run must end like the reference, unless that is nil.

@@ -96,7 +96,7 @@ func (j *PermissionsJudge) noteUncheckedPermissions(found *Found) {
 	}
 }
 
-// noteUnusedControllers says that no registered controller has started, although the scenario has given permissions to a program. That
+// noteUnusedControllers says that no real controller has started, although the scenario has given permissions to a program. That
 // program is probably one of them, under another image.
 func (j *PermissionsJudge) noteUnusedControllers(found *Found) {
 	images := j.Cluster.Containers().RegisteredControllers()

@@ -48,7 +48,7 @@ func useFiles(h *Hooks, b *guest.Bubble, s *turns.Start) error {
 	return errors.Join(root.MkdirAll(working, 0o755), os.Chdir(path.Join(folder, working)))
 }
 
-// restoreVariables replaces the variables in which package child has named files of the host.
+// restoreVariables gives the variables that name files of the host the values of the container.
 func restoreVariables(container []string) (err error) {
 	replaced := []string{"HOME", "TMPDIR", "KUBECONFIG", turns.FolderVariable}
 	for _, name := range replaced {

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 )
 
-// Controllers is what the run without faults shows of the registered controllers. Their faults are aimed with it.
+// Controllers is what the run without faults shows of the real controllers. Their faults are aimed with it.
 type Controllers struct {
 	Images  []string
 	Writes  []ControllerWrite
@@ -134,7 +134,7 @@ func (c *Controllers) addChanges(commit *cluster.Commit, at time.Duration) {
 	}
 }
 
-// findControllers keeps what a run has shown of its registered controllers, if it had any.
+// findControllers keeps what a run has shown of its real controllers, if it had any.
 func (g *Facts) findControllers(c *Controllers, run *scenarios.Execution, report *reports.Report) {
 	if len(run.Cluster().Containers().ControllerStarts()) == 0 {
 		return
@@ -206,7 +206,7 @@ func (c *Controllers) WritesIn(of ControllerResource, b Burst) bool {
 	})
 }
 
-// ExpectedEnd returns the end states of the registered controllers, or else those of the real programs. It may be nil.
+// ExpectedEnd returns the end states of the real controllers, or else those of the real programs. It may be nil.
 func (g *Facts) ExpectedEnd() *EndStates {
 	if g.Controllers != nil {
 		return &g.Controllers.EndStates

@@ -82,7 +82,7 @@ type Facts struct {
 	OfPrograms *EndStates
 	// Services is nil unless built servers or clients run.
 	Services *Services
-	// Controllers is nil unless a registered controller runs. Commands then has the times of the scenario's kubectl steps.
+	// Controllers is nil unless a real controller runs. Commands then has the times of the scenario's kubectl steps.
 	Controllers *Controllers
 	Commands    []Command
 }

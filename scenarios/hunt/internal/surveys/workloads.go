@@ -47,7 +47,7 @@ type Workload struct {
 	// SizedBy is the step after which the scenario leaves the number of replicas alone, and SizedAt when it ends without faults.
 	SizedBy string
 	SizedAt time.Duration
-	// IsController says that it runs a registered controller, which may be correct with one replica only.
+	// IsController says that it runs a real controller, which may be correct with one replica only.
 	IsController bool
 	// HasRealData says that it runs a built program, which may rely on what it has synced.
 	HasRealData bool

@@ -7,7 +7,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
-	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
@@ -58,14 +57,7 @@ func (a *Answers) Notes(c *cluster.Cluster) (all []reports.Note) {
 	}
 	list(reports.Assumed, CodeAssumed, "webhooks that spec.cluster.webhooks does not describe are assumed to allow every request unchanged: ", assumed)
 	list(reports.Assumed, CodeDirect, "webhooks without simulated pods are assumed to be reachable: ", direct)
-	unchecked := "the certificate and caBundle"
-	if slices.ContainsFunc(c.Containers().ControllerStarts(), func(s containers.ControllerStart) bool {
-		_, built := c.Containers().ProgramPorts(s.Controller)
-		return !built
-	}) {
-		unchecked = "real controllers answer without TLS, so the certificate, caBundle and port"
-	}
-	list(reports.Assumed, CodeReal, unchecked+" are assumed to be right for: ", slices.Clone(answered))
+	list(reports.Assumed, CodeReal, "the certificate and caBundle are assumed to be right for: ", slices.Clone(answered))
 	list(reports.Skipped, CodeIdle, "no request has matched these webhooks since they were configured: ", idle(c))
 	var unused, replaced []string
 	for _, e := range a.entries {

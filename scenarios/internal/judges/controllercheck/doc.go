@@ -1,4 +1,4 @@
-// Package controllercheck has the checks of registered controllers that need no expectation.
+// Package controllercheck has the checks of real controllers that need no expectation.
 //
 // A controller at rest stops writing (rest.go). [Rest] follows the changes of the store after the last step, keeps the run from ending
 // while a controller makes some, and names the objects that it never leaves alone.

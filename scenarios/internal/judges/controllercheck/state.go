@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// Writes learns what registered controllers are responsible for: the objects that they write. Of a custom object that is all of it, and
+// Writes learns what real controllers are responsible for: the objects that they write. Of a custom object that is all of it, and
 // of other kinds the fields that they set or change.
 type Writes struct {
 	store *cluster.Store

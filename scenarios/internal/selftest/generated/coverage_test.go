@@ -23,7 +23,7 @@ const drawn = 4000
 // notDrawn are the fields of the format that are never given: they change nothing about a run, or break promises on purpose.
 var notDrawn = []string{"Spec.bugs", "Spec.controllers", "Spec.hunt", "Hunt.ignore", "Hunt.acceptUnready", "Hunt.without", "Hunt.faults", "Hunt.acceptDifferences", "Metadata.labels", "Metadata.annotations", "ChaosMetadata.labels", "ChaosMetadata.annotations"}
 
-// needControllers are choices that only work in a program with a registered controller, such as one that creates nodes. The tests in
+// needControllers are choices that only work in a program with a real controller, such as one that creates nodes. The tests in
 // scenarios/internal/selftest/controllertests and cmd/fauxkube-controllers use them.
 var needControllers = []string{"Jobs.kueue", "ClusterSpec.autoscaler external", "ClusterSpec.autoscaler real-karpenter"}
 

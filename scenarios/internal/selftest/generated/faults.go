@@ -11,7 +11,7 @@ import (
 )
 
 // actions returns the actions that the scenario can have. A part of a composed fault is not composed itself, and
-// no scenario has a registered controller.
+// no scenario has a real controller.
 func (d *draft) actions(isPart bool) []fault.Action {
 	return slices.DeleteFunc(fault.Actions(), func(a fault.Action) bool {
 		losesData := a.LosesData || d.failsSyncs && cutsPower(a)

@@ -37,7 +37,10 @@ func placeOrders(t *testing.T) string {
 	for _, o := range []struct {
 		name      string
 		offerings []provider.Offering
-	}{{"second-choice", []provider.Offering{inA, inB}}, {"sold-out", []provider.Offering{inA}}, {"unknown", []provider.Offering{{Type: "huge"}}}} {
+	}{
+		{"second-choice", []provider.Offering{inA, inB}}, {"sold-out", []provider.Offering{inA}},
+		{"unknown", []provider.Offering{{Type: "huge"}}},
+	} {
 		order := provider.Order{Pool: "p", Offerings: o.offerings, Labels: map[string]string{"team": "red"}}
 		placed := provider.With(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: o.name}}, order)
 		args += posting(t, "/api/v1/namespaces/"+provider.Namespace+"/configmaps", runtime.ContentTypeJSON, placed)

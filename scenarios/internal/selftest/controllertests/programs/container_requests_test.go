@@ -21,7 +21,8 @@ func TestEventsOfOneInstantDoNotCollide(t *testing.T) {
 	about := corev1.ObjectReference{Kind: "Pod", Namespace: "default", Name: "a"}
 	for _, media := range []string{runtime.ContentTypeJSON, runtime.ContentTypeProtobuf} {
 		old := posting(t, "/api/v1/namespaces/default/events", media, &corev1.Event{
-			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Event"}, ObjectMeta: meta, InvolvedObject: about, Reason: "Old", Message: media,
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Event"}, ObjectMeta: meta, InvolvedObject: about,
+			Reason: "Old", Message: media,
 		})
 		current := posting(t, "/apis/events.k8s.io/v1/namespaces/default/events", media, &eventsv1.Event{
 			TypeMeta: metav1.TypeMeta{APIVersion: "events.k8s.io/v1", Kind: "Event"}, ObjectMeta: meta, Regarding: about,
@@ -37,14 +38,17 @@ func TestEventsOfOneInstantDoNotCollide(t *testing.T) {
 func TestTheSeedDecidesWhenWatchesEnd(t *testing.T) {
 	s := story{container: "args: [watch]", steps: "- {at: 11m, kubectl: get pods}"}
 	first, second := s.tell(t), s.tell(t)
-	if first.prints("ended in time: true"); first.printed != second.printed || first.run.Simulation().Digest() != second.run.Simulation().Digest() {
+	if first.prints("ended in time: true"); first.printed != second.printed ||
+		first.run.Simulation().Digest() != second.run.Simulation().Digest() {
 		t.Errorf("two runs differ:\n%s\n%s", first.printed, second.printed)
 	}
 }
 
 const (
-	partitionOfPods  = "{kind: NetworkChaos, spec: {action: partition, direction: both, mode: all, duration: 2m, selector: {labelSelectors: {app: operator}}}}"
-	partitionOfNodes = "{kind: NetworkChaos, spec: {action: partition, direction: both, mode: all, duration: 2m, selector: {nodes: [worker-0, worker-1]}}}"
+	partitionOfPods = "{kind: NetworkChaos, spec: {action: partition, direction: both, mode: all, duration: 2m, " +
+		"selector: {labelSelectors: {app: operator}}}}"
+	partitionOfNodes = "{kind: NetworkChaos, spec: {action: partition, direction: both, mode: all, duration: 2m, " +
+		"selector: {nodes: [worker-0, worker-1]}}}"
 )
 
 func TestClientGoRecognisesTheErrorsOfTheNetwork(t *testing.T) {

@@ -123,7 +123,8 @@ type told struct {
 func (s story) tell(t *testing.T) *told {
 	t.Helper()
 	needInside(t)
-	text := fmt.Appendf(nil, storyTemplate, s.cluster, strings.ReplaceAll(s.objects, "\n", "\n      "), s.container, s.pod, strings.ReplaceAll(s.steps, "\n", "\n  "))
+	objects, steps := strings.ReplaceAll(s.objects, "\n", "\n      "), strings.ReplaceAll(s.steps, "\n", "\n  ")
+	text := fmt.Appendf(nil, storyTemplate, s.cluster, objects, s.container, s.pod, steps)
 	all, err := scenarios.Decode("inside.yaml", text)
 	if err != nil {
 		t.Fatal(err)
@@ -195,7 +196,8 @@ func TestAControllerSeesItsContainerAndNothingOfTheUser(t *testing.T) {
 	o := story{
 		objects: "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {mode: fast}}",
 		container: `command: [/manager], args: [look, "--mode=$(MODE)"], env: [` +
-			`{name: MODE, valueFrom: {configMapKeyRef: {name: settings, key: mode}}}, {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, ` +
+			`{name: MODE, valueFrom: {configMapKeyRef: {name: settings, key: mode}}}, ` +
+			`{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, ` +
 			`{name: KUBECONFIG, value: /none/config}, {name: HOME, value: /none}, {name: LD_PRELOAD, value: none.so}]`,
 		steps: "- {at: 2m, kubectl: get pods}",
 	}.tell(t)
@@ -243,11 +245,13 @@ func TestRequestsNeedThePodsToken(t *testing.T) {
 	if o.prints("list 403"); strings.Contains(o.printed, "200") {
 		t.Error(o.printed)
 	}
-	story{container: "args: [list]", steps: "- {at: 1m, kubectl: delete serviceaccount operator}\n- {at: 2m, kubectl: get pods}"}.tell(t).prints("list 200", "\n1m", "list 401")
+	const steps = "- {at: 1m, kubectl: delete serviceaccount operator}\n- {at: 2m, kubectl: get pods}"
+	story{container: "args: [list]", steps: steps}.tell(t).prints("list 200", "\n1m", "list 401")
 }
 
 func TestAControllerIsKilledAfterItsGracePeriod(t *testing.T) {
-	o := story{container: "args: [stay]", pod: "terminationGracePeriodSeconds: 7", steps: "- {at: 1m, kubectl: delete deployment operator}\n- {at: 2m, kubectl: get pods}"}.tell(t)
+	const steps = "- {at: 1m, kubectl: delete deployment operator}\n- {at: 2m, kubectl: get pods}"
+	o := story{container: "args: [stay]", pod: "terminationGracePeriodSeconds: 7", steps: steps}.tell(t)
 	if o.prints("1m00", "terminating for 0", "1m06", "terminating for 6"); strings.Contains(o.printed, "for 8") {
 		t.Error(o.printed)
 	}
@@ -257,7 +261,8 @@ func TestAControllerIsKilledAfterItsGracePeriod(t *testing.T) {
 }
 
 func TestAControllerDiesWithItsNode(t *testing.T) {
-	o := story{container: "args: [stay]", steps: "- {at: 1m, chaos: {kind: NodeChaos, spec: {action: crash, mode: all, duration: 1m, selector: {nodes: [worker-0, worker-1]}}}}"}.tell(t)
+	const crash = "{kind: NodeChaos, spec: {action: crash, mode: all, duration: 1m, selector: {nodes: [worker-0, worker-1]}}}"
+	o := story{container: "args: [stay]", steps: "- {at: 1m, chaos: " + crash + "}"}.tell(t)
 	starts := o.run.Cluster().Containers().ControllerStarts()
 	if o.holds(); len(starts) != 2 || starts[1].Began.Sub(starts[0].Ended) < time.Minute || o.printed != "" {
 		t.Errorf("starts: %+v, want a second one after the crash, and no SIGTERM:\n%s", starts, o.printed)
@@ -265,9 +270,12 @@ func TestAControllerDiesWithItsNode(t *testing.T) {
 }
 
 func TestFaultsThatCannotReachAControllerSaySo(t *testing.T) {
-	const pods, nodes = "mode: all, duration: 20s, selector: {labelSelectors: {app: operator}}", "mode: all, duration: 20s, selector: {nodes: [worker-0, worker-1]}"
-	const policy = "---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}, policyTypes: [Egress]}}"
-	o := story{container: "args: [list]", objects: policy, steps: "- {at: 1m, chaos: {kind: TimeChaos, spec: {timeOffset: 5s, " + nodes + "}}}\n" +
+	const pods = "mode: all, duration: 20s, selector: {labelSelectors: {app: operator}}"
+	const nodes = "mode: all, duration: 20s, selector: {nodes: [worker-0, worker-1]}"
+	const policy = "---\n{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, " +
+		"spec: {podSelector: {}, policyTypes: [Egress]}}"
+	o := story{container: "args: [list]", objects: policy, steps: "- {at: 1m, chaos: {kind: TimeChaos, " +
+		"spec: {timeOffset: 5s, " + nodes + "}}}\n" +
 		"- {at: 2m, chaos: {kind: NetworkChaos, spec: {action: delay, delay: {latency: 1s}, " + pods + "}}}\n" +
 		"- {at: 3m, chaos: {kind: TimeChaos, spec: {timeOffset: 5s, " + pods + "}}}"}.tell(t)
 	o.notes("controller-clock", "test/inside")
