@@ -23,8 +23,8 @@ const drawn = 4000
 // notDrawn are the fields of the format that are never given: they change nothing about a run, or break promises on purpose.
 var notDrawn = []string{"Spec.bugs", "Spec.controllers", "Spec.hunt", "Hunt.ignore", "Hunt.acceptUnready", "Hunt.without", "Hunt.faults", "Hunt.acceptDifferences", "Metadata.labels", "Metadata.annotations", "ChaosMetadata.labels", "ChaosMetadata.annotations"}
 
-// needControllers are choices that only work in a program with a registered controller, such as one that creates nodes. The tests in
-// scenarios/internal/selftest/controllertests uses them.
+// needControllers are choices that only work with a real controller, such as one that creates nodes. The tests in
+// scenarios/internal/selftest/controllertests use them.
 var needControllers = []string{"Jobs.kueue", "ClusterSpec.autoscaler external", "ClusterSpec.autoscaler real-karpenter"}
 
 // needHelm are the fields that need the program helm. They become kubectl and wait steps before a run.
