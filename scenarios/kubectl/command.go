@@ -262,6 +262,9 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	if dash := flags.ArgsLenAtDash(); dash >= 0 {
 		before = dash
 	}
+	if v.name == "create" && before < len(c.args) && !c.createsWithCommand(before) {
+		return nil, fmt.Errorf("kubectl %s: only create deployment NAME and create job NAME take a command after --", line)
+	}
 	if extra := c.surplus(before); len(extra) > 0 {
 		return nil, fmt.Errorf("kubectl %s: nothing takes %q: want kubectl %s %s, and each command by itself", line, strings.Join(extra, " "), v.name, v.usage)
 	}

@@ -68,6 +68,11 @@ func (c *Command) checkCreate(args []string) error {
 	return fmt.Errorf("create %s is not simulated: apply a manifest instead, or use kubectl create %s", what, c.verb.usage)
 }
 
+// createsWithCommand reports whether the arguments before -- are the kind and the name of something that takes a command.
+func (c *Command) createsWithCommand(before int) bool {
+	return before >= 2 && slices.Contains([]*api.Resource{api.Deployments, api.Jobs}, c.resources.ForName(c.args[0]))
+}
+
 // generate makes the object of a create without a file.
 func (e *execution) generate() (Manifest, error) {
 	kind, name := e.args[0], e.args[len(e.args)-1]
@@ -93,7 +98,8 @@ func (e *execution) generate() (Manifest, error) {
 		j, err := e.job()
 		return Manifest{resource: api.Jobs, object: j}, err
 	case api.Deployments:
-		return Manifest{resource: api.Deployments, object: e.deployment(meta)}, nil
+		d, err := e.deployment()
+		return Manifest{resource: api.Deployments, object: d}, err
 	case api.Services:
 		s, err := e.service(meta)
 		return Manifest{resource: api.Services, object: s}, err
@@ -118,20 +124,25 @@ func (e *execution) literals() (map[string]string, error) {
 }
 
 // deployment is what kubectl create deployment makes.
-func (e *execution) deployment(meta metav1.ObjectMeta) *appsv1.Deployment {
-	labels := map[string]string{"app": meta.Name}
-	meta.Labels = labels
+func (e *execution) deployment() (*appsv1.Deployment, error) {
+	name, command := e.args[1], e.args[2:]
+	if len(command) > 0 && len(e.options.images) > 1 {
+		return nil, errors.New("cannot specify multiple --image options and command")
+	}
+	labels := map[string]string{"app": name}
+	meta := metav1.ObjectMeta{Name: name, Namespace: e.options.namespace, Labels: labels}
 	d := &appsv1.Deployment{ObjectMeta: meta, Spec: appsv1.DeploymentSpec{
 		Replicas: new(int32(e.options.replicas)), Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}},
 	}}
 	for _, image := range e.options.images {
-		d.Spec.Template.Spec.Containers = append(d.Spec.Template.Spec.Containers, corev1.Container{Name: containerName(image), Image: image})
+		container := corev1.Container{Name: containerName(image), Image: image, Command: append([]string(nil), command...)}
+		d.Spec.Template.Spec.Containers = append(d.Spec.Template.Spec.Containers, container)
 	}
 	if containers := d.Spec.Template.Spec.Containers; e.options.containerPort >= 0 && len(containers) > 0 {
 		containers[0].Ports = []corev1.ContainerPort{{ContainerPort: e.options.containerPort}}
 	}
-	return d
+	return d, nil
 }
 
 // containerName is the last part of an image's path, without its tag.

@@ -88,6 +88,8 @@ func (c *Command) scaleNamed(totals Counter, scale func(key string, n int64) err
 	case len(c.args) == 1: // A selector may match any workload, so earlier replicas are not known any more.
 		totals.Release()
 		pairs = []string{c.args[0] + "/"}
+	case c.verb.name == "create": // Further arguments are the container's command.
+		pairs = []string{c.args[0] + "/" + c.args[1]}
 	default:
 		for _, name := range c.args[1:] {
 			pairs = append(pairs, c.args[0]+"/"+name)

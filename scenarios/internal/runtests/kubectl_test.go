@@ -24,6 +24,8 @@ func TestCommandsPrintWhatKubectlPrints(t *testing.T) {
 		{"get svc front -o jsonpath={.spec.selector.app}-{.spec.ports[0].targetPort}", "web-8080"},
 		{"run one --image=nginx:1 --restart=Never --env=A=b -- sleep 5", "pod/one created"},
 		{"get pod one -o jsonpath={.metadata.labels.run}{.spec.containers[0].env[0].value}{.spec.containers[0].args[1]}", "oneb5"},
+		{"create deployment tool --image=tool:1 -- serve now", "deployment.apps/tool created"},
+		{"get deploy tool -o jsonpath={.spec.template.spec.containers[0].command[1]}", "now"},
 		{"scale deploy/web --replicas=3", "deployment.apps/web scaled"},
 		{"patch deploy/web -p {spec:{paused:false}}", "deployment.apps/web patched (no change)"},
 		{"label node n-0 a=b", "node/n-0 labeled"},
