@@ -123,6 +123,7 @@ skipped:
 
 # The tests of the modules that build controller-runtime and go-containerregistry.
 test-modules: tools
+	$(GO) vet -tags fauxkube_mutexes ./cluster/hosting/guest
 	cd cmd/internal/dist && $(GO) vet -tags long . && $(TEST) .
 	cd scenarios/operatortest && $(GO) vet -tags long,$(TAGS) ./... && $(TEST) ./envtest
 

@@ -27,12 +27,14 @@ const (
 	RealKarpenter      = "real-karpenter"
 )
 
-// Autoscalers returns the names of the simulated node autoscalers.
-func Autoscalers() []string { return []string{clusterautoscaler.Name, karpenter.Name, NoAutoscaler} }
+// Autoscalers returns the names of the node autoscalers that can be compared.
+func Autoscalers() []string {
+	return []string{clusterautoscaler.Name, karpenter.Name, NoAutoscaler, RealKarpenter}
+}
 
 // Autoscaler selects and configures the node autoscaler.
 type Autoscaler struct {
-	// Name is one of Autoscalers, ExternalAutoscaler or RealKarpenter.
+	// Name is one of Autoscalers, or ExternalAutoscaler.
 	Name              string
 	ClusterAutoscaler clusterautoscaler.Settings
 	Karpenter         karpenter.Settings

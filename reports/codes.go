@@ -11,7 +11,7 @@ const (
 	// Finding.Reason is the function in which it happened, or which started the goroutines.
 	CodeControllerPanic Code = "controller-panic" // also one that controller-runtime has recovered from
 	CodeControllerFatal Code = "controller-fatal" // a fatal error of Go's runtime, such as a stack overflow
-	CodeControllerLeak  Code = "controller-leak"  // goroutines become more and more
+	CodeControllerLeak  Code = "controller-leak"  // the number of goroutines keeps growing
 
 	// The run ends with these, unless they are found after its end. Finding.Reason is Loop, Mutex, Network, SystemCall, Outside, Deadlock
 	// or Stuck for a hang.

@@ -11,7 +11,7 @@ import (
 // Repeating says whether the real controllers of a run do the same in another run with the same seed.
 type Repeating struct {
 	State RepeatState `json:"state"`
-	// Strict says that the seed orders the goroutines and maps of the programs. It is false only in reports of earlier releases.
+	// Strict says that the seed orders the goroutines and maps of the programs. It is always true now, and stays for its JSON key.
 	Strict bool `json:"strict,omitempty"`
 	// Requests is the number of requests that were equal in the second run.
 	Requests int `json:"equalRequests,omitempty"`

@@ -50,10 +50,8 @@ func (r *repeating) prepare(p *planning.Plan, o *Options, t *cluster.Topology) e
 		return err
 	}
 	recorded.ThisBuild = batch.Build()
-	switch {
-	case len(recorded.Programs) < len(recorded.Images):
-		err = recorded.Errorf("it was made with a compiled-in controller: build the controller (`fauxkube build`, or `make controllers` " +
-			"for Kueue, JobSet, Karpenter and the descheduler), and record again with `--program IMAGE=FILE --record FILE`")
+	switch err = recorded.CheckReplayable(); {
+	case err != nil:
 	case recorded.Seed != o.Seed:
 		err = recorded.Errorf("it has seed %d, and this run has seed %d", recorded.Seed, o.Seed)
 	case recorded.Mode != o.Mode.String():

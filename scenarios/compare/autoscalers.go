@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
@@ -24,7 +25,7 @@ import (
 
 // Autoscalers is the kind of comparison in which Options.Schedulers names node autoscalers, each as [LABEL=]NAME[:SETTING=VALUE,...].
 var Autoscalers = Kind{
-	Flags: clusterFlags, Seeds: "1-10", Ties: []string{""}, Known: planning.Autoscalers, New: newAutoscalers, ofScenarios: true,
+	Flags: clusterFlags, Seeds: "1-10", Ties: []string{""}, Known: cluster.Autoscalers, New: newAutoscalers, ofScenarios: true,
 }
 
 // autoscalerMetrics are totals over the whole run. The first decides unless the scenario or the user names another.
@@ -77,14 +78,17 @@ func parseVariant(text string) (variant, error) {
 	return v, nil
 }
 
+func (v variant) isReal() bool {
+	return v.name == cluster.RealKarpenter || v.name == cluster.ExternalAutoscaler
+}
+
 func (v variant) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	changed := *s
 	if err := changed.UseAutoscaler(v.name, v.changed...); err != nil {
 		return nil, fmt.Errorf("--autoscaler %s: %w", v.text, err)
 	}
-	if v.name != cluster.RealKarpenter { // Its program is only for that candidate.
-		isKarpenter := func(image string) bool { return image == planning.KarpenterImage }
-		changed.Spec.Controllers = slices.DeleteFunc(slices.Clone(s.Spec.Controllers), isKarpenter)
+	if !v.isReal() { // Karpenter's program is for another candidate.
+		changed.Spec.Controllers = slices.DeleteFunc(slices.Clone(s.Spec.Controllers), planning.IsKarpenterImage)
 	}
 	return &changed, planning.Check(&changed)
 }
@@ -119,6 +123,9 @@ func newAutoscalers(o Options) (Subject, error) {
 			}
 		}
 		s.variants, s.options.Schedulers = append(s.variants, v), append(s.options.Schedulers, v.label)
+	}
+	if slices.ContainsFunc(foreign.Images(), planning.IsKarpenterImage) && !slices.ContainsFunc(s.variants, variant.isReal) {
+		return nil, errors.New("no candidate runs the program of Karpenter: add --autoscaler real-karpenter, or leave out its --program")
 	}
 	return s, s.options.check()
 }

@@ -14,7 +14,7 @@ import (
 // judgeProbes marks the workloads with such probes as not judged, unless their real program has answered the probe.
 func (d *drill) judgeProbes(before []api.Object, c *cluster.Cluster) {
 	for _, probe := range lint.Between(before, lint.Stored(c.Store())).StrayProbes() {
-		if _, isBuilt := c.Containers().ProgramPorts(probe.Image); !isBuilt {
+		if _, started := c.Containers().ProgramPorts(probe.Image); !started {
 			d.doubtProbe(probe)
 		}
 	}

@@ -106,7 +106,7 @@ func (c *ProgramChaos) inject(i *injection) error {
 
 func (c *ProgramChaos) choose(i *injection) (containers.ProgramSelection, error) {
 	isMeant := func(n corev1.Container) bool {
-		return i.Cluster.Containers().IsBuilt(n.Image) && (len(c.ContainerNames) == 0 || slices.Contains(c.ContainerNames, n.Name))
+		return i.Cluster.Containers().HasProgram(n.Image) && (len(c.ContainerNames) == 0 || slices.Contains(c.ContainerNames, n.Name))
 	}
 	var keys []string
 	for _, pod := range c.Selector.pods(i.World, i.namespace) {

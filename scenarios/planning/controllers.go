@@ -73,7 +73,7 @@ func (p *Plan) compileReadyRule(i int) error {
 	return nil
 }
 
-// RequireControllers returns an error unless the program has registered the controllers that the scenario names. Their containers would
+// RequireControllers returns an error unless each controller that the scenario names has a program. Their containers would
 // otherwise run and do nothing, like those of any unknown image.
 func (p *Plan) RequireControllers(c *cluster.Cluster) error {
 	if p.Scenario.Spec.Cluster.Autoscaler == cluster.RealKarpenter && c.Containers().ControllerOf(KarpenterImage) == "" {

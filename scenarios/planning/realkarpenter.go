@@ -13,16 +13,19 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
-// KarpenterImage is the image of the autoscaler real-karpenter. Its program is scenarios/controllers/karpenter. The name is not that of a
-// real provider, so that manifests which have one keep getting the model.
+// KarpenterImage is the image of the autoscaler real-karpenter. Its program is scenarios/controllers/karpenter. It differs from the
+// images of real providers, so that manifests that deploy one of those keep getting the model.
 const KarpenterImage = "fauxkube/karpenter"
 
-// Autoscalers returns the names of the node autoscalers that can be compared.
-func Autoscalers() []string { return append(cluster.Autoscalers(), cluster.RealKarpenter) }
+// IsKarpenterImage reports whether a program that is registered under a name runs as the autoscaler real-karpenter.
+func IsKarpenterImage(name string) bool {
+	return containers.MatchImage(KarpenterImage, []string{name}) != ""
+}
 
 // expectRealKarpenter defines Karpenter's kinds, before the steps are read. The program adds their schemas when it starts.
 func (p *Plan) expectRealKarpenter() {

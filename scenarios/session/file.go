@@ -53,7 +53,7 @@ type Header struct {
 	Cluster     []byte `json:"cluster,omitempty"`
 	// Webhooks is nil in the recordings of builds that called no webhook.
 	Webhooks *Webhooks `json:"webhooks,omitempty"`
-	// Controllers are the images of the real controllers that the program had registered. A replay needs them all.
+	// Controllers are the images of the real controllers that had programs. A replay needs them all.
 	Controllers []string `json:"controllers,omitempty"`
 	// ControlPlane are the components whose models real programs had replaced. A replay needs the same.
 	ControlPlane []foreign.Component `json:"controlPlane,omitempty"`
@@ -183,10 +183,10 @@ func replacedComponents() []foreign.Component {
 // ScenarioOf returns the scenario of a recording, ready to be started with the options.
 func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error) {
 	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
-	for _, image := range r.Controllers {
-		if !slices.Contains(foreign.Images(), image) {
-			return nil, options, fmt.Errorf("the session was recorded with the controller %q: give its program with --program IMAGE=FILE", image)
-		}
+	hasProgram := func(image string) bool { return slices.Contains(foreign.Images(), image) }
+	if missing := slices.DeleteFunc(slices.Clone(r.Controllers), hasProgram); len(missing) > 0 {
+		return nil, options, fmt.Errorf("the session was recorded with the controllers %q: give each its program with --program IMAGE=FILE, "+
+			"or record the session again; `fauxkube build` and `make controllers` make such files", missing)
 	}
 	if !slices.Equal(r.ControlPlane, replacedComponents()) {
 		return nil, options, fmt.Errorf("the session was recorded with real programs for %v: give the same --control-plane", r.ControlPlane)

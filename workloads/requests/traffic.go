@@ -82,7 +82,7 @@ func (t *Traffic) Start(c *runtime.Server) (runtime.Application, time.Duration) 
 	pod := o.(*corev1.Pod)
 	name, image := c.Container()
 	i := slices.IndexFunc(t.applications, func(a *Application) bool { return a.selects(pod, name, image) })
-	built := t.cluster.Containers().IsBuilt(image)
+	built := t.cluster.Containers().HasProgram(image)
 	if i < 0 || !built && t.cluster.Containers().ControllerOf(image) != "" {
 		return nil, 0
 	}

@@ -61,7 +61,8 @@ func TestSelectionsEqualListsAndRarelyNeedThem(t *testing.T) {
 		got := selections.Next(service)
 		want.Replace(api.Items[*corev1.Pod](cache.List(service.Namespace, labels.SelectorFromSet(service.Spec.Selector))))
 		if !slices.Equal(got.Pods, want.Pods) || !slices.Equal(got.Changes, want.Changes) {
-			t.Fatalf("sync %d: %d pods and %d changes, want %d and %d", sync, len(got.Pods), len(got.Changes), len(want.Pods), len(want.Changes))
+			t.Fatalf("sync %d: %d pods and %d changes, want %d and %d",
+				sync, len(got.Pods), len(got.Changes), len(want.Pods), len(want.Changes))
 		}
 	}
 	if lists := cache.lists - syncs; lists > 20 {

@@ -39,8 +39,8 @@ func (g *toolchain) findMain(ctx context.Context, flags []string, pattern string
 	return &p, nil
 }
 
-// leaveModuleCache gives the main package of a required module a second folder, because an overlay cannot add a file to the module
-// cache. It returns the user's go.mod for the overlay, with one more line that leads to that folder. It leaves other packages as they are.
+// leaveModuleCache is for the main package of a required module, because an overlay cannot add a file to the module cache. It links
+// the module into a temporary folder, and returns a go.mod for the overlay that replaces the module with the link.
 func (g *toolchain) leaveModuleCache(ctx context.Context, flags []string, p *mainPackage, temporary string) (map[string]string, error) {
 	if !g.inModuleCache(p.Dir) {
 		return nil, nil

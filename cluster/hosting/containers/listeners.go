@@ -42,15 +42,15 @@ func (run *Runner) ListensOnLoopback(image string, port int32) bool {
 	})
 }
 
-// ProgramPorts returns the ports at which the containers of an image listened last, and whether they run a built program.
-func (run *Runner) ProgramPorts(image string) (ports []runtime.Port, built bool) {
+// ProgramPorts returns the ports at which the containers of an image listened last, and whether its program has started.
+func (run *Runner) ProgramPorts(image string) (ports []runtime.Port, started bool) {
 	name := run.ControllerOf(image)
 	for _, k := range run.starts {
 		if k.Controller != name {
 			continue
 		}
 		state := k.last
-		if built = true; k.gate != nil {
+		if started = true; k.gate != nil {
 			state = k.gate.State()
 		}
 		for _, text := range state.Ports {
@@ -59,7 +59,7 @@ func (run *Runner) ProgramPorts(image string) (ports []runtime.Port, built bool)
 			}
 		}
 	}
-	return ports, built
+	return ports, started
 }
 
 // ServeAt passes a request to the program.

@@ -33,9 +33,6 @@ type ProgramStart struct {
 // ProgramStarts lists the starts of built programs in pods, in their order.
 func (run *Runner) ProgramStarts() (all []ProgramStart) {
 	for _, k := range run.starts {
-		if k.sockets == nil {
-			continue
-		}
 		s := ProgramStart{
 			ControllerStart: k.ControllerStart, Object: k.pod, Node: k.pod.Spec.NodeName, ExitCode: k.exitCode,
 			Listens: k.sockets.Listened, IsClient: k.isClient(), IsController: k.activity.IsController(),

@@ -134,7 +134,7 @@ func (k *realController) followNetwork() {
 	}
 }
 
-// IsRegistered reports whether this program has a real controller for an image. It is for decisions before there is a cluster.
+// IsRegistered reports whether a program is registered for an image. It is for decisions before there is a cluster.
 func IsRegistered(image string) bool {
 	return MatchImage(image, foreign.Images()) != ""
 }

@@ -18,8 +18,8 @@ import (
 
 var errOfProgram = errors.New("the program failed the request")
 
-// IsBuilt reports whether the containers of an image run a built program.
-func (run *Runner) IsBuilt(image string) bool { return run.ControllerOf(image) != "" }
+// HasProgram reports whether the containers of an image run a built program.
+func (run *Runner) HasProgram(image string) bool { return run.ControllerOf(image) != "" }
 
 // visit passes the request of a simulated client to the program. The answer is a *runtime.HTTPAnswer without a body, or an error.
 func (k *realController) visit(port int32, r *podnetwork.HTTP, reply func(answer any, sizeBytes int)) {

@@ -25,7 +25,7 @@ type Header struct {
 	Build   string `json:"build"`
 	// Images are those of all real controllers.
 	Images []string `json:"images"`
-	// Programs are those of the images that had built programs. The others were compiled into an earlier release.
+	// Programs lists the Images that ran as built programs. Only older recordings have others.
 	Programs []string `json:"programs,omitempty"`
 	// ControlPlane has the real programs that took the place of models.
 	ControlPlane []Program `json:"controlPlane,omitempty"`

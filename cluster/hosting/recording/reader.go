@@ -50,6 +50,15 @@ func Open(path string) (*Reader, error) {
 	return r, nil
 }
 
+// CheckReplayable returns an error that says how to record the run again, if one of its controllers was not a built program.
+func (r *Reader) CheckReplayable() error {
+	if len(r.Programs) == len(r.Images) {
+		return nil
+	}
+	return r.Errorf("it was made with a compiled-in controller: build the controller (`fauxkube build`, or `make controllers` " +
+		"for Kueue, JobSet, Karpenter and the descheduler), and record again with `--program IMAGE=FILE --record FILE`")
+}
+
 func (r *Reader) check() error {
 	entries, err := r.rewind()
 	if err != nil {

@@ -28,7 +28,7 @@ func (p builtProgram) words() []string { return []string{"--program", p.image + 
 
 // isNamedBy reports whether a scenario has the image in spec.controllers, or needs it as its autoscaler.
 func (p builtProgram) isNamedBy(s *scenarios.Scenario) bool {
-	if p.image == planning.KarpenterImage && s.Spec.Cluster.Autoscaler == cluster.RealKarpenter {
+	if planning.IsKarpenterImage(p.image) && s.Spec.Cluster.Autoscaler == cluster.RealKarpenter {
 		return true
 	}
 	return slices.ContainsFunc(s.Spec.Controllers, func(image string) bool { return containers.MatchImage(image, []string{p.image}) != "" })

@@ -98,7 +98,8 @@ func (a *app) checkRecordings(folder string) error {
 // createRecording opens the file of run --record.
 func (a *app) createRecording(f *runFlags) (*output, error) {
 	if f.record != "" && !foreign.AnyRegistered() {
-		return nil, errors.New("--record records real controllers, and this program has none without --program: the seed alone repeats a run; see `fauxkube help repeating`")
+		return nil, errors.New("--record records real controllers, so it needs --program or --control-plane: " +
+			"the seed alone repeats any other run; see `fauxkube help repeating`")
 	}
 	return a.createPrivate("--record", f.record)
 }
@@ -140,6 +141,9 @@ func adviseRun(path string) error {
 	r, err := recording.Open(path)
 	if err == nil {
 		defer r.Close()
+		if err := r.CheckReplayable(); err != nil {
+			return fmt.Errorf("%w; --list prints it", err)
+		}
 		return fmt.Errorf("%s is a recording of controllers. --list prints it; a replay needs its scenario: %s %s",
 			path, layout.OneLine(r.Command), layout.Command("--replay", path))
 	}

@@ -127,6 +127,7 @@ func checkStoredInputs(t *testing.T, s programFolder) {
 func (r storedRelease) checkControllers(t *testing.T, s programFolder) {
 	s.expect(t, statusBadInput, "run sorted.yaml --replay controllers.recording", "it was made with a compiled-in controller",
 		"`fauxkube build`", "`make controllers`", "record again with `--program IMAGE=FILE --record FILE`")
+	s.expect(t, statusBadInput, "replay controllers.recording", "record again", "--list prints it")
 	s.expect(t, 0, "replay controllers.recording --list --bodies", "fauxkube run sorted.yaml --seed 1", r.build, r.recordedDigest,
 		`process 1 starts process 1 sends request 1: POST /api/v1/namespaces/default/configmaps {"metadata":{"name":"list"},"data":{"names":"0,1,10,`)
 	s.write(t, "cut", read(t, s.path("controllers.recording"))[:400])

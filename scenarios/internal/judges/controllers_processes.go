@@ -33,7 +33,7 @@ func (j *ControllersJudge) isPlain(image string) bool {
 			return !a.IsController()
 		}
 	}
-	return j.Cluster.Containers().IsBuilt(image)
+	return j.Cluster.Containers().HasProgram(image)
 }
 
 // CheckProcesses says what was not judged about the processes of built programs.

@@ -151,7 +151,7 @@ func (g *Facts) findControllers(c *Controllers, run *scenarios.Execution, report
 			w.IsController = w.IsController || run.Cluster().Containers().ControllerOf(container.Image) != ""
 		}
 		for _, container := range slices.Concat(api.PodSpecOf(o).InitContainers, api.PodSpecOf(o).Containers) {
-			w.HasRealData = w.HasRealData || run.Cluster().Containers().IsBuilt(container.Image)
+			w.HasRealData = w.HasRealData || run.Cluster().Containers().HasProgram(container.Image)
 		}
 	}
 	g.findBuiltServices(run, report)

@@ -106,7 +106,7 @@ func programAt(c *cluster.Cluster, pod *corev1.Pod, port int32) (image string, l
 			return container.Image, true
 		}
 	}
-	if image := containerAt(&pod.Spec, port).Image; c.Containers().IsBuilt(image) {
+	if image := containerAt(&pod.Spec, port).Image; c.Containers().HasProgram(image) {
 		return image, false
 	}
 	return "", false

@@ -6,11 +6,14 @@ import (
 	"flag"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 
@@ -47,10 +50,13 @@ func must(tb testing.TB, err error) {
 // load reads an example, and registers the programs that it needs.
 func load(tb testing.TB, file string) *scenarios.Scenario {
 	tb.Helper()
-	need(tb, planning.KarpenterImage)
+	need(tb) // Without the programs, the manifests are missing too.
 	all, err := scenarios.Load(file)
 	must(tb, err)
 	need(tb, all[0].Spec.Controllers...)
+	if all[0].Spec.Cluster.Autoscaler == cluster.RealKarpenter {
+		need(tb, planning.KarpenterImage)
+	}
 	return all[0]
 }
 
@@ -87,5 +93,28 @@ func TestExamplesHoldAndRepeat(t *testing.T) {
 				t.Errorf("two runs have the digests %s and %s", first.Digest, second.Digest)
 			}
 		})
+	}
+}
+
+func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
+	e, err := scenarios.Start(load(t, examples+"karpenter/initial.yaml"), scenarios.Options{Seed: 1})
+	must(t, err)
+	defer func() { must(t, e.Close()) }()
+	must(t, e.RunUntil(t.Context(), scenarios.End()))
+	if e.Cluster().Autoscaler() != nil {
+		t.Error("the cluster has a model of an autoscaler")
+	}
+}
+
+func TestAComparisonRefusesAKarpenterThatNoCandidateRuns(t *testing.T) {
+	need(t, planning.KarpenterImage)
+	o := compare.Options{Scenarios: []string{examples + "karpenter/hunt.yaml"}, Seeds: []uint64{1}}
+	o.Load = func(file string) ([]*scenarios.Scenario, error) { return scenarios.Load(file) }
+	o.Schedulers = []string{"karpenter", "real-karpenter"}
+	_, err := compare.Autoscalers.Subject(o)
+	must(t, err)
+	o.Schedulers = []string{"karpenter", "cluster-autoscaler"}
+	if _, err := compare.Autoscalers.Subject(o); err == nil || !strings.Contains(err.Error(), "no candidate runs") {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }
