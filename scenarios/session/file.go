@@ -185,7 +185,7 @@ func (r *Recording) ScenarioOf() (*scenarios.Scenario, scenarios.Options, error)
 	options := scenarios.Options{Seed: r.Seed, Mode: r.Mode, Bugs: r.Bugs}
 	hasProgram := func(image string) bool { return slices.Contains(foreign.Images(), image) }
 	if missing := slices.DeleteFunc(slices.Clone(r.Controllers), hasProgram); len(missing) > 0 {
-		return nil, options, fmt.Errorf("the session was recorded with the controllers %q: give each its program with --program IMAGE=FILE, "+
+		return nil, options, fmt.Errorf("the session was recorded with the controllers %q: give each a --program IMAGE=FILE, "+
 			"or record the session again; `fauxkube build` and `make controllers` make such files", missing)
 	}
 	if !slices.Equal(r.ControlPlane, replacedComponents()) {
