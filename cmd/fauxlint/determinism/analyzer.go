@@ -130,9 +130,10 @@ func (c *checker) checkSelector(n *ast.SelectorExpr) {
 	}
 }
 
-// checkTrueTime keeps the true virtual time from simulated programs.
+// checkTrueTime keeps the true virtual time from simulated programs. The root of cluster and package containers are no such programs:
+// they start programs, and record what those do in the time that reports show.
 func (c *checker) checkTrueTime(n *ast.SelectorExpr, pkg, name string) {
-	if pkg != module+"sim" || name != "Now" || !strings.HasPrefix(c.path, "cluster/") {
+	if pkg != module+"sim" || name != "Now" || !strings.HasPrefix(c.path, "cluster/") || c.path == "cluster/hosting/containers" {
 		return
 	}
 	c.report(n, "truetime", "the simulation's true time")
