@@ -10,7 +10,7 @@ import (
 )
 
 func TestASchedulerThatRejectsPodsIsNotCalledMissing(t *testing.T) {
-	s, cordon := load(t, examples+"coscheduling.yaml"), steps.Kubectl{}
+	s, cordon := load(t, "coscheduling.yaml"), steps.Kubectl{}
 	cordon.Commands = []string{"cordon node-2"}
 	s.Spec.Steps[len(s.Spec.Steps)-1].Do = cordon
 	findings := run(t, s, scenarios.Options{Seed: 1}).Findings()

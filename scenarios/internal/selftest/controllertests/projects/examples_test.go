@@ -4,6 +4,8 @@ package projects
 
 import (
 	"flag"
+	"log"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,14 +19,20 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 
-const examples = "../../../../controllers/examples/"
-
 var folder = flag.String("programs", "", "the `FOLDER` of make controllers")
 
 // programs has the name of each image's file.
 var programs = map[string]string{
 	"kueue/kueue": "kueue", "jobset/jobset": "jobset", planning.KarpenterImage: "karpenter", "descheduler/descheduler": "descheduler",
 	"scheduler-plugins/kube-scheduler": "scheduler-plugins",
+}
+
+// TestMain changes to the folder of the examples, because a scenario may read the files below the current folder.
+func TestMain(m *testing.M) {
+	if err := os.Chdir("../../../../controllers/examples"); err != nil {
+		log.Fatal(err)
+	}
+	m.Run()
 }
 
 // need registers the programs of some images.
@@ -70,7 +78,7 @@ func run(t *testing.T, s *scenarios.Scenario, o scenarios.Options) *reports.Repo
 // forEach runs a subtest for each file that a pattern matches.
 func forEach(t *testing.T, pattern string, test func(t *testing.T, file string)) {
 	t.Helper()
-	files, err := filepath.Glob(examples + pattern)
+	files, err := filepath.Glob(pattern)
 	if len(files) == 0 {
 		t.Fatalf("nothing matches %s: %v", pattern, err)
 	}
@@ -97,7 +105,7 @@ func TestExamplesHoldAndRepeat(t *testing.T) {
 }
 
 func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
-	e, err := scenarios.Start(load(t, examples+"karpenter/initial.yaml"), scenarios.Options{Seed: 1})
+	e, err := scenarios.Start(load(t, "karpenter/initial.yaml"), scenarios.Options{Seed: 1})
 	must(t, err)
 	defer func() { must(t, e.Close()) }()
 	must(t, e.RunUntil(t.Context(), scenarios.End()))
@@ -106,10 +114,23 @@ func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
 	}
 }
 
+const poolWithAutoscaling = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: pool}
+spec:
+  timeout: 5m
+  cluster:
+    autoscaler: karpenter
+    nodePools: [{name: worker, count: 0, autoscaling: {max: 3}}]
+  steps: [{kubectl: create deployment web --image=web}]
+`
+
 func TestAComparisonRefusesAKarpenterThatNoCandidateRuns(t *testing.T) {
 	need(t, planning.KarpenterImage)
-	o := compare.Options{Scenarios: []string{examples + "karpenter/hunt.yaml"}, Seeds: []uint64{1}}
-	o.Load = func(file string) ([]*scenarios.Scenario, error) { return scenarios.Load(file) }
+	o := compare.Options{Scenarios: []string{"pool.yaml"}, Seeds: []uint64{1}}
+	o.Load = func(string) ([]*scenarios.Scenario, error) {
+		return scenarios.Decode("pool.yaml", []byte(poolWithAutoscaling))
+	}
 	o.Schedulers = []string{"karpenter", "real-karpenter"}
 	_, err := compare.Autoscalers.Subject(o)
 	must(t, err)

@@ -13,7 +13,7 @@ import (
 
 // JobSet's own Service selects Jobs that are complete and have lost their pods. The other Service selects nothing.
 func TestOnlyAStrayServiceIsReportedBesideAJobSet(t *testing.T) {
-	s, more := load(t, examples+"jobset-restart.yaml"), steps.Kubectl{}
+	s, more := load(t, "jobset-restart.yaml"), steps.Kubectl{}
 	more.Commands = []string{
 		"wait --for=condition=Completed jobset/train --timeout=5m", "delete pods --all", "create service clusterip stray --tcp=80",
 	}

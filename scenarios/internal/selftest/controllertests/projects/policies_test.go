@@ -10,7 +10,7 @@ import (
 )
 
 func TestKueueAdmitsTheJobsOfATrace(t *testing.T) {
-	r := run(t, load(t, examples+"trace.yaml"), scenarios.Options{Seed: 1})
+	r := run(t, load(t, "trace.yaml"), scenarios.Options{Seed: 1})
 	if !r.Held() || r.Jobs[0].Metrics["waiting_seconds_mean"] < 60 {
 		t.Errorf("%v %+v", r.Jobs, r.Findings())
 	}
@@ -19,10 +19,10 @@ func TestKueueAdmitsTheJobsOfATrace(t *testing.T) {
 // These differences show with every seed. Those in waiting time are small beside what differs between two seeds, and take many seeds.
 func TestCompareTellsKueuesPoliciesApart(t *testing.T) {
 	need(t, "kueue/kueue")
-	o := compare.Options{Scenarios: []string{examples + "teams.yaml"}, Seeds: []uint64{1}}
+	o := compare.Options{Scenarios: []string{"teams.yaml"}, Seeds: []uint64{1}}
 	o.Load = func(file string) ([]*scenarios.Scenario, error) { return scenarios.Load(file) }
 	for _, name := range []string{"quotas", "borrowing", "preemption", "fair-sharing"} {
-		o.Schedulers = append(o.Schedulers, examples+"policies/"+name+".yaml")
+		o.Schedulers = append(o.Schedulers, "policies/"+name+".yaml")
 	}
 	subject, err := compare.Policies.Subject(o)
 	if err != nil {

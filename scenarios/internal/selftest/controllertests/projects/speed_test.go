@@ -17,7 +17,7 @@ func BenchmarkKueue(b *testing.B) {
 	own, children := used(b, syscall.RUSAGE_SELF), used(b, syscall.RUSAGE_CHILDREN)
 	var requests float64
 	for b.Loop() {
-		report, err := scenarios.Run(b.Context(), load(b, examples+"kueue-200-jobs.yaml"), scenarios.Options{Seed: 1})
+		report, err := scenarios.Run(b.Context(), load(b, "kueue-200-jobs.yaml"), scenarios.Options{Seed: 1})
 		must(b, err)
 		if !report.Held() {
 			b.Fatal(report.Findings())
