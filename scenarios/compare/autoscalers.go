@@ -124,10 +124,18 @@ func newAutoscalers(o Options) (Subject, error) {
 		}
 		s.variants, s.options.Schedulers = append(s.variants, v), append(s.options.Schedulers, v.label)
 	}
-	if slices.ContainsFunc(foreign.Images(), planning.IsKarpenterImage) && !slices.ContainsFunc(s.variants, variant.isReal) {
-		return nil, errors.New("no candidate runs the program of Karpenter: add --autoscaler real-karpenter, or leave out its --program")
+	return s, cmp.Or(checkKarpenterProgram(s.variants), s.options.check())
+}
+
+// checkKarpenterProgram refuses the real Karpenter without its program, and that program without a candidate that runs it.
+func checkKarpenterProgram(variants []variant) error {
+	switch hasProgram := slices.ContainsFunc(foreign.Images(), planning.IsKarpenterImage); {
+	case hasProgram && !slices.ContainsFunc(variants, variant.isReal):
+		return errors.New("no candidate runs the program of Karpenter: add --autoscaler real-karpenter, or leave out its --program")
+	case !hasProgram && slices.ContainsFunc(variants, func(v variant) bool { return v.name == cluster.RealKarpenter }):
+		return planning.ErrNoKarpenter
 	}
-	return s, s.options.check()
+	return nil
 }
 
 // window is how long each run lasts. Costs are only comparable over equal times.

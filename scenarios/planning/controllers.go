@@ -77,8 +77,7 @@ func (p *Plan) compileReadyRule(i int) error {
 // otherwise run and do nothing, like those of any unknown image.
 func (p *Plan) RequireControllers(c *cluster.Cluster) error {
 	if p.Scenario.Spec.Cluster.Autoscaler == cluster.RealKarpenter && c.Containers().ControllerOf(KarpenterImage) == "" {
-		return p.Problem(0, "spec.cluster.autoscaler", errors.New("real-karpenter has no program: run `make controllers` in Fauxkube's "+
-			"repository, and add --program "+KarpenterImage+"=bin/controllers/karpenter"))
+		return p.Problem(0, "spec.cluster.autoscaler", ErrNoKarpenter)
 	}
 	for i, image := range p.Scenario.Spec.Controllers {
 		if c.Containers().ControllerOf(image) != "" {

@@ -22,6 +22,10 @@ import (
 // images of real providers, so that manifests that deploy one of those keep getting the model.
 const KarpenterImage = "fauxkube/karpenter"
 
+// ErrNoKarpenter says how to get the program of the autoscaler real-karpenter.
+var ErrNoKarpenter = errors.New("real-karpenter has no program: run `make controllers` in Fauxkube's repository, " +
+	"and add --program " + KarpenterImage + "=bin/controllers/karpenter")
+
 // IsKarpenterImage reports whether a program that is registered under a name runs as the autoscaler real-karpenter.
 func IsKarpenterImage(name string) bool {
 	return containers.MatchImage(KarpenterImage, []string{name}) != ""

@@ -45,9 +45,10 @@ func TestSelectionsEqualListsAndRarelyNeedThem(t *testing.T) {
 	const syncs = 1000
 	for sync := range syncs {
 		events := random.IntN(5)
-		if sync%100 == 0 {
+		switch sync % 100 {
+		case 0:
 			events = 3 * keptEvents
-		} else if sync%100 == 50 {
+		case 50:
 			service.Spec.Selector = app()
 		}
 		for range events {

@@ -88,13 +88,18 @@ func (j *KarpenterJudge) reportKarpenter(found *Found) {
 // reportRealKarpenter names the fields that the model simulates, and the real Karpenter's provider does not.
 func (j *KarpenterJudge) reportRealKarpenter(found *Found) {
 	for _, m := range j.Manifests {
-		spec, _ := m.Object().(*api.Custom).Fields["spec"].(map[string]any)
-		ref := refs.To(m.Resource(), m.Object().GetName())
-		if !karpenter.IsNodePool(m.Resource()) && len(spec) > 0 {
+		object, ref := m.Object().(*api.Custom), refs.To(m.Resource(), m.Object().GetName())
+		skipped := func(field, message string) {
 			found.AddNote(reports.Note{
-				Kind: reports.Skipped, Code: codeKarpenterNotSimulated, Subject: ref.String() + " spec", Objects: []reports.Ref{ref},
-				Message: ref.String() + ": with real-karpenter, the spec of a node class has no effect",
+				Kind: reports.Skipped, Code: codeKarpenterNotSimulated, Subject: ref.String() + " " + field, Objects: []reports.Ref{ref},
+				Message: ref.String() + ": with real-karpenter, " + message,
 			})
+		}
+		if spec, _ := object.Fields["spec"].(map[string]any); !karpenter.IsNodePool(m.Resource()) && len(spec) > 0 {
+			skipped("spec", "the spec of a node class is not checked and has no effect, including its settings of the kubelet")
+		}
+		if taints, _ := object.FieldOf(".spec.template.spec.startupTaints").([]any); len(taints) > 0 {
+			skipped("spec.template.spec.startupTaints", "nodes do not get its startupTaints, so pods start sooner than they would")
 		}
 	}
 }
