@@ -115,15 +115,7 @@ func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
 }
 
 func TestStartupTaintsThatNodesDoNotGetAreNamed(t *testing.T) {
-	need(t, planning.KarpenterImage)
-	text, err := os.ReadFile("karpenter/spot.yaml")
-	must(t, err)
-	const class = "nodeClassRef:"
-	before, after, _ := strings.Cut(string(text), class)
-	indent := before[strings.LastIndexByte(before, '\n'):]
-	all, err := scenarios.Decode("spot.yaml", []byte(before+"startupTaints: [{key: agent, effect: NoSchedule}]"+indent+class+after))
-	must(t, err)
-	notes := run(t, all[0], scenarios.Options{Seed: 1}).Notes
+	notes := run(t, load(t, "karpenter/spot.yaml"), scenarios.Options{Seed: 1}).Notes
 	if !slices.ContainsFunc(notes, func(n reports.Note) bool { return strings.HasSuffix(n.Subject, ".startupTaints") }) {
 		t.Errorf("no note names the taints: %v", notes)
 	}
