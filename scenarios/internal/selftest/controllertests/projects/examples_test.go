@@ -115,7 +115,7 @@ func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
 }
 
 func TestStartupTaintsThatNodesDoNotGetAreNamed(t *testing.T) {
-	notes := run(t, load(t, "karpenter/spot.yaml"), scenarios.Options{Seed: 1}).Notes
+	notes := run(t, load(t, "karpenter/spot.yaml"), scenarios.Options{Seed: 1}).AllNotes()
 	if !slices.ContainsFunc(notes, func(n reports.Note) bool { return strings.HasSuffix(n.Subject, ".startupTaints") }) {
 		t.Errorf("no note names the taints: %v", notes)
 	}
