@@ -36,7 +36,7 @@ func karpenterPermissions() []api.Object {
 		&corev1.ServiceAccount{ObjectMeta: in(name)},
 		&rbacv1.ClusterRole{ObjectMeta: in(""), Rules: []rbacv1.PolicyRule{
 			rule(read+write, "karpenter.sh", "*"),
-			rule(read+" create", "karpenter.k8s.aws karpenter.azure.com karpenter.kwok.sh", "*"),
+			rule(read+" create patch", "karpenter.k8s.aws karpenter.azure.com karpenter.kwok.sh", "*"),
 			rule(read, "", "namespaces persistentvolumes persistentvolumeclaims replicationcontrollers"),
 			rule(read, "apps", "daemonsets deployments replicasets statefulsets"),
 			rule(read, "storage.k8s.io", "csinodes storageclasses volumeattachments"),

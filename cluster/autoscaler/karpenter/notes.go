@@ -20,6 +20,10 @@ type Note struct {
 	Message     string
 }
 
+// StartupTaintsAssumption is the message about a NodePool with startupTaints.
+const StartupTaintsAssumption = "its startupTaints are assumed to be removed " +
+	"when the node and its pods of DaemonSets that tolerate them are ready"
+
 // Topic is the kind of a Note.
 type Topic int
 
@@ -147,7 +151,7 @@ func (c *Controller) notePool(p *nodePool) {
 		note(Assumption, "zones", "its zones are %s, but the cluster's other nodes are in %s; all of them count for topology spread", strings.Join(zones, ", "), strings.Join(c.cloud.Zones, ", "))
 	}
 	if len(p.startupTaints) > 0 {
-		note(Assumption, "startupTaints", "its startupTaints are assumed to be removed when the node and its pods of DaemonSets that tolerate them are ready")
+		note(Assumption, "startupTaints", StartupTaintsAssumption)
 	}
 	if p.replicas != nil {
 		note(Assumption, "replicas", "it has replicas, so Karpenter's feature gate StaticCapacity is assumed to be on")

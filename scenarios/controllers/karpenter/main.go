@@ -5,6 +5,7 @@
 //	provider.go  launches and terminates machines through orders (see package provider)
 //	types.go     turns the cloud's catalogue into instance types
 //	orders.go    takes over the initial machines, and reacts to spot interruptions
+//	agents.go    removes startup taints
 //	classes.go   node classes, which are always ready
 package main
 
@@ -67,7 +68,7 @@ func run(untilSignal context.Context) error {
 	cluster := state.NewCluster(op.Clock, op.GetClient(), decorated)
 	all := controllers.NewControllers(
 		ctx, op.Manager, op.Clock, op.GetClient(), op.EventRecorder, decorated, cloud, cluster, op.InstanceTypeStore)
-	op.WithControllers(ctx, append(all, orders{cloud})...)
+	op.WithControllers(ctx, append(all, orders{cloud}, agents{cloud.client}, classes{cloud.client, cloud.classes()})...)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer context.AfterFunc(untilSignal, stop)()

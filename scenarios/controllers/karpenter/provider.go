@@ -62,14 +62,12 @@ func orderOf(claim *v1.NodeClaim) *corev1.ConfigMap {
 	}}
 }
 
-// Create implements cloudprovider.CloudProvider. The kubelet registers without the claim's startup taints, and Karpenter is told not to
-// add them, because no agent would remove them.
+// Create implements cloudprovider.CloudProvider.
 func (p *cloud) Create(ctx context.Context, claim *v1.NodeClaim) (*v1.NodeClaim, error) {
 	order := provider.Order{
 		Pool: claim.Labels[v1.NodePoolLabelKey], Offerings: p.offeringsFor(claim),
-		Labels: map[string]string{v1.NodeDoNotSyncTaintsLabelKey: "true"}, Taints: append(slices.Clone(claim.Spec.Taints), v1.UnregisteredNoExecuteTaint),
+		Labels: claim.Labels, Taints: slices.Concat(claim.Spec.Taints, claim.Spec.StartupTaints, []corev1.Taint{v1.UnregisteredNoExecuteTaint}),
 	}
-	maps.Copy(order.Labels, claim.Labels)
 	object := provider.With(orderOf(claim), order)
 	if err := p.client.Create(ctx, object); client.IgnoreAlreadyExists(err) != nil {
 		return nil, err

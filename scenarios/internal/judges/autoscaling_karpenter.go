@@ -85,21 +85,21 @@ func (j *KarpenterJudge) reportKarpenter(found *Found) {
 	}
 }
 
-// reportRealKarpenter names the fields that the model simulates, and the real Karpenter's provider does not.
+// reportRealKarpenter says what the provider of the real Karpenter assumes, and what it leaves out.
 func (j *KarpenterJudge) reportRealKarpenter(found *Found) {
 	for _, m := range j.Manifests {
 		object, ref := m.Object().(*api.Custom), refs.To(m.Resource(), m.Object().GetName())
-		skipped := func(field, message string) {
+		note := func(kind reports.NoteKind, code reports.Code, field, message string) {
 			found.AddNote(reports.Note{
-				Kind: reports.Skipped, Code: codeKarpenterNotSimulated, Subject: ref.String() + " " + field, Objects: []reports.Ref{ref},
-				Message: ref.String() + ": with real-karpenter, " + message,
+				Kind: kind, Code: code, Subject: ref.String() + " " + field, Objects: []reports.Ref{ref}, Message: ref.String() + ": " + message,
 			})
 		}
 		if spec, _ := object.Fields["spec"].(map[string]any); !karpenter.IsNodePool(m.Resource()) && len(spec) > 0 {
-			skipped("spec", "the spec of a node class is not checked and has no effect, including its settings of the kubelet")
+			note(reports.Skipped, codeKarpenterNotSimulated, "spec",
+				"with real-karpenter, the spec of a node class is not checked and has no effect, including its settings of the kubelet")
 		}
 		if taints, _ := object.FieldOf(".spec.template.spec.startupTaints").([]any); len(taints) > 0 {
-			skipped("spec.template.spec.startupTaints", "nodes do not get its startupTaints, so pods start sooner than they would")
+			note(reports.Assumed, codeKarpenterAssumed, "startupTaints", karpenter.StartupTaintsAssumption)
 		}
 	}
 }

@@ -114,10 +114,54 @@ func TestTheModelDoesNotRunBesideTheRealKarpenter(t *testing.T) {
 	}
 }
 
-func TestStartupTaintsThatNodesDoNotGetAreNamed(t *testing.T) {
-	notes := run(t, load(t, "karpenter/spot.yaml"), scenarios.Options{Seed: 1}).AllNotes()
-	if !slices.ContainsFunc(notes, func(n reports.Note) bool { return strings.HasSuffix(n.Subject, ".startupTaints") }) {
-		t.Errorf("no note names the taints: %v", notes)
+const slowAgent = `apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: slow-agent}
+spec:
+  cluster: {autoscaler: real-karpenter, nodePools: [{name: none, count: 0}]}
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: karpenter.k8s.aws/v1, kind: EC2NodeClass, metadata: {name: default}}
+      ---
+      apiVersion: karpenter.sh/v1
+      kind: NodePool
+      metadata: {name: web}
+      spec:
+        template:
+          spec:
+            nodeClassRef: {group: karpenter.k8s.aws, kind: EC2NodeClass, name: default}
+            startupTaints: [{key: agent, effect: NoSchedule}]
+            requirements: [{key: node.kubernetes.io/instance-type, operator: In, values: [m6i.large]}]
+      ---
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata: {name: agent}
+      spec:
+        selector: {matchLabels: {app: agent}}
+        template:
+          metadata: {labels: {app: agent}}
+          spec:
+            tolerations: [{key: agent}]
+            containers: [{name: agent, image: agent, readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 60}}]
+  - kubectl: [wait --for=condition=Ready ec2nodeclass/default, create deployment web --image=web, rollout status deployment web]
+  expect:
+  - name: no pod gets the node before the agent is ready
+    always: >-
+      list('Pod').all(p, !p.metadata.name.startsWith('web-') || !has(p.spec.nodeName)) ||
+      list('DaemonSet').exists(d, d.metadata.name == 'agent' && d.status.numberReady == 1)
+`
+
+func TestPodsWaitUntilStartupTaintsAreRemoved(t *testing.T) {
+	need(t, planning.KarpenterImage)
+	all, err := scenarios.Decode("slow-agent.yaml", []byte(slowAgent))
+	must(t, err)
+	report := run(t, all[0], scenarios.Options{Seed: 1})
+	if !report.Held() {
+		t.Error(report.Findings())
+	}
+	if notes := report.AllNotes(); !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == "nodepool/web startupTaints" }) {
+		t.Errorf("no note says when the taints are removed: %v", notes)
 	}
 }
 
