@@ -177,6 +177,9 @@ func (v *Verdict) decide(m *Metric) {
 	}
 }
 
+// isEqualSoFar reports whether there is no difference, but only on a single seed, which says nothing about the others.
+func (v *Verdict) isEqualSoFar() bool { return v.Decision == Equal && !v.Exact && v.Pairs == 1 }
+
 // nothing reports whether a difference is zero in the displayed decimals.
 func (m *Metric) nothing(difference float64) bool {
 	return strings.Trim(m.value(difference), "0.") == ""
