@@ -139,7 +139,7 @@ func newRun(p *planning.Plan, o Options) (*run, error) {
 		return nil, &format.Error{File: p.Scenario.File, Field: "spec.cluster", What: err.Error(), Cause: err}
 	}
 	r.namedSecrets = planning.SecretWriter{Cluster: r.cluster, Secrets: p.AddOnSecrets}
-	if err := p.RequireControllers(r.cluster); err != nil {
+	if err := planning.RequireControllers(p.Scenario, r.cluster.Containers().RegisteredControllers()); err != nil {
 		r.simulation.Close()
 		return nil, err
 	}

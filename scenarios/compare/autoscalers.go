@@ -90,7 +90,13 @@ func (v variant) apply(s *scenarios.Scenario) (*scenarios.Scenario, error) {
 	if !v.isReal() { // Karpenter's program is for another candidate.
 		changed.Spec.Controllers = slices.DeleteFunc(slices.Clone(s.Spec.Controllers), planning.IsKarpenterImage)
 	}
-	return &changed, planning.Check(&changed)
+	if err := planning.Check(&changed); err != nil {
+		if s.Spec.Cluster.Autoscaler != v.name {
+			return nil, fmt.Errorf("the scenario does not work with --autoscaler %s: %w", v.text, err)
+		}
+		return nil, err
+	}
+	return &changed, nil
 }
 
 func newAutoscalers(o Options) (Subject, error) {

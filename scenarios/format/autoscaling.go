@@ -19,7 +19,7 @@ type Autoscaling struct {
 }
 
 func (d *decoder) validateAutoscaling(c *ClusterSpec, n *yaml.Node) {
-	const missing = "requires spec.cluster.autoscaler: cluster-autoscaler, karpenter or none"
+	const missing = "requires spec.cluster.autoscaler: cluster-autoscaler, karpenter, real-karpenter, external or none"
 	scaled := false
 	for i := range c.NodePools {
 		p, field := &c.NodePools[i], fmt.Sprintf("spec.cluster.nodePools[%d].autoscaling", i)

@@ -5,7 +5,6 @@ import (
 	"embed"
 	"fmt"
 	"io/fs"
-	"path"
 	"strings"
 	"sync"
 
@@ -78,7 +77,6 @@ func Load(name string) (*scenarios.Scenario, error) {
 		return nil, err
 	}
 	s := all[0]
-	s.File = "" // It is known by its name.
-	s.Read = func(file string) ([]byte, error) { return readText(files, path.Clean(file)) }
+	s.File = "" // It is known by its name. Paths that flags add to it are relative to the current folder.
 	return s, nil
 }

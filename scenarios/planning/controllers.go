@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -73,21 +74,24 @@ func (p *Plan) compileReadyRule(i int) error {
 	return nil
 }
 
-// RequireControllers returns an error unless each controller that the scenario names has a program. Their containers would
-// otherwise run and do nothing, like those of any unknown image.
-func (p *Plan) RequireControllers(c *cluster.Cluster) error {
-	if p.Scenario.Spec.Cluster.Autoscaler == cluster.RealKarpenter && c.Containers().ControllerOf(KarpenterImage) == "" {
-		return p.Problem(0, "spec.cluster.autoscaler", ErrNoKarpenter)
+// RequireControllers returns an error unless each controller that a scenario names is among the images that have programs. Its containers
+// would otherwise run and do nothing, like those of any unknown image.
+func RequireControllers(s *format.Scenario, images []string) error {
+	refuse := func(field string, err error) error {
+		return &format.Error{File: s.File, Field: field, What: err.Error(), Cause: err}
 	}
-	for i, image := range p.Scenario.Spec.Controllers {
-		if c.Containers().ControllerOf(image) != "" {
+	if s.Spec.Cluster.Autoscaler == cluster.RealKarpenter && containers.MatchImage(KarpenterImage, images) == "" {
+		return refuse("spec.cluster.autoscaler", ErrNoKarpenter)
+	}
+	for i, image := range s.Spec.Controllers {
+		if containers.MatchImage(image, images) != "" {
 			continue
 		}
 		others := ""
-		if all := c.Containers().RegisteredControllers(); len(all) > 0 {
-			others = "; there are programs for " + strings.Join(all, ", ")
+		if len(images) > 0 {
+			others = "; there are programs for " + strings.Join(images, ", ")
 		}
-		return p.Problem(0, fmt.Sprintf("spec.controllers[%d]", i), fmt.Errorf(
+		return refuse(fmt.Sprintf("spec.controllers[%d]", i), fmt.Errorf(
 			"the image %q has no program: make one with `fauxkube build`, and give it with --program %s=FILE%s", image, image, others))
 	}
 	return nil

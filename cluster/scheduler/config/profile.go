@@ -126,7 +126,7 @@ func (e *entry) build(o Options, h *framework.Handle) (framework.Plugin, error) 
 	}
 	build := inTree[e.name]
 	if build == nil {
-		return nil, fmt.Errorf("plugin %q does not exist", e.name)
+		return nil, fmt.Errorf("plugin %q %w", e.name, runtime.ErrNoSuchPlugin)
 	}
 	var args apiruntime.Object
 	if e.args != nil {

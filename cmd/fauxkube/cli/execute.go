@@ -63,6 +63,9 @@ func (a *app) execute(ctx context.Context, j job) (*reports.Report, error) {
 // executeAll runs jobs as a batch, and calls done as execute would return. Only the first batch of a command is spread over shards.
 func (a *app) executeAll(ctx context.Context, o batch.Options, jobs []job, done func(i int, r *reports.Report, err error) error) ([]reports.Note, error) {
 	a.programs.requireInSuite(jobs)
+	if err := checkPrograms(jobs); err != nil {
+		return nil, err
+	}
 	if a.split != nil && !a.splitTaken {
 		o.Split, o.Name, a.splitTaken = a.split, "the scenarios", true
 		if err := a.beginSplit(jobs); err != nil {

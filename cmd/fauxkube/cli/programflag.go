@@ -140,3 +140,16 @@ func (all builtPrograms) requireInSuite(jobs []job) {
 		}
 	}
 }
+
+// checkPrograms returns an error if a job lacks a program, so that a suite does not find that out after it has run the others.
+func checkPrograms(jobs []job) error {
+	images := foreign.Images()
+	for i := range jobs {
+		if j := &jobs[i]; j.options.Replay == "" {
+			if err := planning.RequireControllers(j.scenario, images); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

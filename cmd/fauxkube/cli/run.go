@@ -273,7 +273,8 @@ func (a *app) runSources(f *runFlags, args []string) ([]source, error) {
 	case f.cluster != "" && len(args) == 0:
 		return a.clusterSource(f, leftAlone)
 	case len(args) != 1:
-		return nil, fmt.Errorf("run requires a SCENARIO or -f MANIFEST, got %d arguments; see `fauxkube run --help`", len(args))
+		return nil, fmt.Errorf("%s requires a SCENARIO or -f MANIFEST, got %d arguments; see `%s --help`",
+			a.command.Name(), len(args), a.command.CommandPath())
 	}
 	if err := f.onlyWithManifests(); err != nil {
 		return nil, err

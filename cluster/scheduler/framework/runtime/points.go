@@ -1,12 +1,16 @@
 package runtime
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
+
+// ErrNoSuchPlugin ends the message about a profile that enables an unknown plugin.
+var ErrNoSuchPlugin = errors.New("does not exist")
 
 // point is an extension point: which plugins have it, and how one is taken in.
 type point struct {
@@ -138,7 +142,7 @@ func (f *Framework) enableAt(p point, byName map[string]Enabled) error {
 		e, known := byName[name]
 		switch {
 		case !known:
-			return fmt.Errorf("%s plugin %q does not exist", p.name, name)
+			return fmt.Errorf("%s plugin %q %w", p.name, name, ErrNoSuchPlugin)
 		case slices.Contains(order[:i], name):
 			return fmt.Errorf("plugin %q already registered as %q", name, p.name+"Plugin")
 		case name == names.VolumeBinding && (p.name == "PreScore" || p.name == "Score"):

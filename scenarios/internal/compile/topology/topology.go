@@ -24,6 +24,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/extender"
+	schedulerruntime "github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -337,7 +338,11 @@ func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, erro
 		if err != nil {
 			return nil, err
 		}
-		return config.Load(given.Config, data, options)
+		loaded, err := config.Load(given.Config, data, options)
+		if errors.Is(err, schedulerruntime.ErrNoSuchPlugin) {
+			err = fmt.Errorf("%w in the built-in scheduler; --control-plane scheduler=FILE runs a kube-scheduler with other plugins", err)
+		}
+		return loaded, err
 	case given.Policy != "" || given.Ties != "" || len(b.schedulerGates) > 0 || len(arguments) > 0:
 		return config.Default(options)
 	}
