@@ -176,8 +176,8 @@ width:
 # deadcode does not see these callers, so the lines that match REACHED_OTHERWISE are no failure:
 # - Go compiles an example without output, but does not call it.
 REACHED_OTHERWISE = -e 'example_test\.go:.* func: Example'
-# - `fauxkube build` compiles these packages into other programs.
-REACHED_OTHERWISE += -e '^cluster/hosting/(guest|traceback|turns)/'
+# - `fauxkube build` compiles this code into other programs.
+REACHED_OTHERWISE += -e '^cluster/hosting/(guest/|traceback/|turns/|strict/strict\.go:)'
 # - The module cluster/oracle calls these.
 REACHED_OTHERWISE += -e '^cluster/internal/testcluster/volumes\.go:'
 deadcode:
