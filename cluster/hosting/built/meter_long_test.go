@@ -78,6 +78,11 @@ func TestMeterCounts(t *testing.T) {
 			}
 		}
 	})
+	t.Run("the same for each order of two addresses", func(t *testing.T) {
+		if up, down := more(t, "ascending"), more(t, "descending"); up != down {
+			t.Errorf("a million rounds count %+v, and with the other order %+v", up, down)
+		}
+	})
 	t.Run("a mutex that is held during a payment is no deadlock in the last turn", func(t *testing.T) {
 		start := &turns.Start{Controller: "metered", Seed: 1, Time: startTime, Args: strings.Fields("metered locked 1000000 3")}
 		process, err := child.Start(start, child.Options{Executable: string(p)})

@@ -3,11 +3,13 @@
 package main
 
 import (
+	"crypto/aes"
 	"encoding/json"
 	"fmt"
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -37,7 +39,9 @@ var kinds = map[string]func(rounds int){
 			kept = new([3]*int) // Go has a separate allocator for such small sizes.
 		}
 	},
-	"mixed": mixed,
+	"mixed":      mixed,
+	"ascending":  func(rounds int) { encrypt(rounds, buffers[0][:], buffers[1][:]) },
+	"descending": func(rounds int) { encrypt(rounds, buffers[1][:], buffers[0][:]) },
 }
 
 func compute(rounds int) {
@@ -46,6 +50,18 @@ func compute(rounds int) {
 		x = x*6364136223846793005 + 1442695040888963407
 	}
 	sum += x
+}
+
+var buffers [2][aes.BlockSize]byte
+
+// encrypt calls functions that compare the addresses of two slices, to find out whether they overlap.
+func encrypt(rounds int, to, from []byte) {
+	block, _ := aes.NewCipher(make([]byte, 16))
+	for range rounds {
+		block.Encrypt(to, from)
+		_ = slices.Replace(to, 0, len(to)/2, from[:len(to)/2]...)
+		_ = slices.Insert(to[:2], 1, from[:2]...)
+	}
 }
 
 type tree struct {
