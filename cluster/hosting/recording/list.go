@@ -63,7 +63,14 @@ func (l listing) line(format string, args ...any) {
 
 func (l listing) reply(who string, r *turns.Reply) {
 	for _, o := range r.Outputs {
-		switch {
+		switch payment, isPayment := turns.PaymentOf(&o); {
+		case isPayment:
+			l.line("%s works: %d instructions, and %d allocations of %d bytes", who, payment.Instructions, payment.Allocations, payment.Bytes)
+			continue // The body has only these numbers.
+		case o.Kind == turns.FromProcess:
+			l.line("%s reports an event of the kind %q", who, o.Method)
+		case o.Kind == turns.ToDisk:
+			l.line("%s uses a volume: %s %s", who, o.Method, o.URL)
 		case o.Kind == turns.Request:
 			l.line("%s sends request %d: %s %s", who, o.ID, o.Method, o.URL)
 		case o.Kind == turns.ToNetwork:

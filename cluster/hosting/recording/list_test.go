@@ -24,6 +24,8 @@ func TestAllOfAReplyIsListed(t *testing.T) {
 		Outputs: []turns.Output{
 			{ID: 1, Method: "PUT", URL: "/x", Body: body.Bytes()}, {Kind: turns.Cancel, ID: 1},
 			{Kind: turns.Response, ID: 2, Status: 200}, {Kind: turns.Response, ID: 3},
+			turns.Payment{ID: 4, Work: turns.Work{Instructions: 900, Allocations: 2, Bytes: 48}}.Output(),
+			turns.ProcessEvent{Kind: turns.TriedToStart}.Output(), {Kind: turns.ToDisk, ID: 5, Method: turns.DiskSync, URL: "/data"},
 		},
 		Outside: []string{"example.com"}, Breakdowns: []turns.Breakdown{{Message: "panicked", Stack: []string{"main.go:1"}}},
 		Exit: &turns.Exit{Code: 2, Message: "two\nlines"},
@@ -35,7 +37,10 @@ func TestAllOfAReplyIsListed(t *testing.T) {
 		if err := l.out.Flush(); err != nil || strings.Contains(text.String(), `"data":{"a":"b"}`) != bodies {
 			t.Errorf("bodies %v: %v\n%s", bodies, err, &text)
 		}
-		for _, want := range []string{"1: PUT /x", "cancels request 1", "call 2 with status 200", "panics in webhook call 3", "example.com", "p panicked\n    main.go:1", `two\nlines`} {
+		for _, want := range []string{
+			"1: PUT /x", "cancels request 1", "call 2 with status 200", "panics in webhook call 3", "example.com", "p panicked\n    main.go:1",
+			`two\nlines`, "900 instructions, and 2 allocations of 48 bytes\np reports an event of the kind \"exec\"", "a volume: sync /data",
+		} {
 			if !strings.Contains(text.String(), want) {
 				t.Errorf("%q is not in:\n%s", want, &text)
 			}

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
@@ -81,6 +82,13 @@ func title(o *turns.Output) string {
 		return o.Method + " " + path
 	case turns.ToNetwork:
 		return "the operation " + o.Socket().Event.String() + " of a socket"
+	case turns.ToDisk:
+		return "the operation " + o.Method + " of a volume"
+	case turns.FromProcess:
+		if _, isPayment := turns.PaymentOf(o); isPayment {
+			return "its metered work"
+		}
+		return "an event of the kind " + strconv.Quote(o.Method)
 	case turns.Ports:
 		return "the list of its ports"
 	case turns.Response:
@@ -104,6 +112,11 @@ func query(o *turns.Output) string {
 // contentDifference compares two outputs that have the same target.
 func contentDifference(a, b *turns.Output) *Difference {
 	d := &Difference{Request: title(a)}
+	if first, isPayment := turns.PaymentOf(a); isPayment {
+		second, _ := turns.PaymentOf(b)
+		d.First, d.Second = describeWork(first.Work), describeWork(second.Work)
+		return d
+	}
 	var x, y any
 	switch {
 	case a.Status != b.Status:
@@ -126,6 +139,10 @@ func contentDifference(a, b *turns.Output) *Difference {
 		d.First, d.Second = hidden, hidden
 	}
 	return d
+}
+
+func describeWork(w turns.Work) string {
+	return fmt.Sprintf("%d instructions with %d allocations of %d bytes", w.Instructions, w.Allocations, w.Bytes)
 }
 
 const hidden = "(not shown)"

@@ -126,3 +126,17 @@ func TestAPanicOfTheSecondRunIsPassedOn(t *testing.T) {
 		t.Errorf("reply: %+v", first[0])
 	}
 }
+
+func TestDifferentWorkIsShownAsCounts(t *testing.T) {
+	pays := func(instructions uint64) []turns.Reply {
+		p := turns.Payment{ID: 1, Work: turns.Work{Instructions: instructions, Allocations: 2, Bytes: 48}}
+		return []turns.Reply{{Outputs: []turns.Output{p.Output()}}}
+	}
+	want := Difference{
+		Controller: "operator", At: time.Minute, Request: "its metered work",
+		First: "900 instructions with 2 allocations of 48 bytes", Second: "949 instructions with 2 allocations of 48 bytes",
+	}
+	if got := check(t, pays(900), pays(949)).Difference; got == nil || *got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
