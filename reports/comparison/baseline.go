@@ -103,8 +103,6 @@ func (d prose) standingOf(scenario, candidate, baseline string) string {
 		return fmt.Sprintf("%s is better than %s in %s: %s.", candidate, baseline, m.Title, amount)
 	case word == "worse":
 		return fmt.Sprintf("%s is worse than %s in %s: %s.", candidate, baseline, m.Title, amount)
-	case v.isEqualSoFar():
-		return fmt.Sprintf("%s is equal to %s in %s, but only 1 seed was run.", candidate, baseline, m.Title)
 	case v.Decision == Equal:
 		return fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title)
 	}

@@ -353,7 +353,7 @@ func TestTheFirstLineNamesTheWinner(t *testing.T) {
 		"good is better than bad in fill at 50: 90.2 % against 88.1 %":                                 made(10, "bad", "good"),
 		"good is better than bad in fill at 50: 90.2 % against 88.1 %; it has no clear lead over twin": made(10, "bad", "good", "twin"),
 		"no winner: good and twin do not differ in fill at 50":                                         made(10, "good", "twin"),
-		"no winner: good and twin are equal in fill at 50, but only 1 seed was run":                    made(1, "good", "twin"),
+		"no winner: 1 seed can't tell good from twin in fill at 50":                                    made(1, "good", "twin"),
 		"no winner: 2 seeds can't tell good from bad in fill at 50":                                    made(2, "good", "bad"),
 		"good reaches 90.2 % of the cluster in fill at 50 (median; from 90 to 90.4)":                   made(10, "good"),
 	} {

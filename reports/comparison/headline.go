@@ -188,8 +188,6 @@ func (d prose) contest(scenario string, eligible []string) []string {
 		return []string{fmt.Sprintf("no winner: %s may lead %s in %s only because %s", leader, other, title, d.doubtAbout(leader, other))}
 	case v.isBlurred():
 		return []string{"no winner: " + v.whyBlurred(m)}
-	case v.isEqualSoFar():
-		return []string{fmt.Sprintf("no winner: %s and %s are equal in %s, but only 1 seed was run", leader, other, title)}
 	case v.Decision == Equal:
 		return []string{fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)}
 	}

@@ -105,11 +105,10 @@ func (d view) next() (small []sheet.Line) {
 		}
 		for _, rival := range d.rivals(x.Name) {
 			v := d.pair(x.Name, d.first(x.Name).Name, d.eligible(x.Name)[0], rival)
-			isOpen := v.Decision == Undecided || v.isEqualSoFar()
-			if d.samples[x.Name].exact || !isOpen || v.Excluded == reports.CodeRealProgram || v.isBlurred() {
+			if d.samples[x.Name].exact || v.Decision != Undecided || v.Excluded == reports.CodeRealProgram || v.isBlurred() {
 				continue
 			}
-			if m := d.first(x.Name); v.Decision == Undecided && m.isNegligible(&v) {
+			if m := d.first(x.Name); m.isNegligible(&v) {
 				small = append(small, sheet.Line{Text: d.prefix(x.Name) + m.tooSmall(&v)})
 				continue
 			}
@@ -127,7 +126,7 @@ func (d view) next() (small []sheet.Line) {
 func (d view) leadersAreEqual(scenario string) bool {
 	return slices.ContainsFunc(d.rivals(scenario), func(rival string) bool {
 		v := d.pair(scenario, d.first(scenario).Name, d.eligible(scenario)[0], rival)
-		return v.Even == v.Pairs && !v.isEqualSoFar()
+		return v.Decision == Equal && v.Even == v.Pairs
 	})
 }
 

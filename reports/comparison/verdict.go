@@ -168,6 +168,8 @@ func (v *Verdict) decide(m *Metric) {
 		significant = v.Ahead == v.Pairs // Seeds may still break ties differently.
 	}
 	switch {
+	case v.Pairs == 1 && !v.Exact: // Equal values with one seed say nothing about the others.
+		v.Decision = Undecided
 	case v.Even == v.Pairs, m.nothing(v.Low) && m.nothing(v.High), significant && m.nothing(v.Difference):
 		v.Decision = Equal
 	case significant:
@@ -176,9 +178,6 @@ func (v *Verdict) decide(m *Metric) {
 		v.Decision = Undecided
 	}
 }
-
-// isEqualSoFar reports whether there is no difference, but only on a single seed, which says nothing about the others.
-func (v *Verdict) isEqualSoFar() bool { return v.Decision == Equal && !v.Exact && v.Pairs == 1 }
 
 // nothing reports whether a difference is zero in the displayed decimals.
 func (m *Metric) nothing(difference float64) bool {
