@@ -266,6 +266,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	s.rank()
 	s.requireEqual(pairs)
 	s.noteChance(pairs)
+	s.noteNewMeters(pairs)
 }
 
 // describeFailed finds the clear changes in the seeds of which a run failed. They are only shown, because a run may stop when it fails.
