@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/demo"
 	"github.com/fauxkube/fauxkube/scenarios/examples"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/outfile"
@@ -89,35 +91,46 @@ func scenarioNotes(s *scenarios.Scenario, held, restart *reports.Report) []repor
 
 // WriteExamples writes the examples that are missing. It writes none if a file of the same name has other content.
 func WriteExamples() (*sheet.Sheet, error) {
-	entries, err := fs.ReadDir(examples.Files(), ".")
+	contents, err := exampleFiles()
 	if err != nil {
 		return nil, err
 	}
-	paths, contents := make([]string, len(entries)), make([][]byte, len(entries))
-	for i, entry := range entries {
-		paths[i] = filepath.Join(ExamplesFolder, entry.Name())
-		if contents[i], err = fs.ReadFile(examples.Files(), entry.Name()); err != nil {
-			return nil, err
-		}
-		if _, err := os.Lstat(paths[i]); err == nil && !hasContent(paths[i], contents[i]) {
-			return nil, fmt.Errorf("%s exists and differs from the example, and init overwrites nothing", paths[i])
+	paths := slices.Sorted(maps.Keys(contents))
+	for _, path := range paths {
+		if _, err := os.Lstat(path); err == nil && !hasContent(path, contents[path]) {
+			return nil, fmt.Errorf("%s exists and differs from the example, and init overwrites nothing", path)
 		}
 	}
 	var lines []string
-	for i, path := range paths {
+	for _, path := range paths {
 		did := "kept"
-		if !hasContent(path, contents[i]) {
-			if did, err = "wrote", outfile.WriteNew(path, contents[i]); err != nil {
+		if !hasContent(path, contents[path]) {
+			if did, err = "wrote", outfile.WriteNew(path, contents[path]); err != nil {
 				return nil, err
 			}
 		}
 		lines = append(lines, did+" "+path)
 	}
 	return &sheet.Sheet{
-		Status: sheet.Done, Subject: ExamplesFolder, Reason: "has the " + layout.Count(len(paths), "file") + " that the manual uses",
+		Status: sheet.Done, Subject: filepath.Dir(ExamplesFolder), Reason: "has the " + layout.Count(len(paths), "file") + " that the manual uses",
 		Sections: []sheet.Section{{Shown: sheet.Verbose, Lines: sheet.Lines(lines...)}},
 		Next:     []sheet.Fact{{Label: "run them with", Text: layout.Command("fauxkube", "test", ExamplesFolder), Command: true}},
 	}, nil
+}
+
+// exampleFiles returns the contents of the examples and of the demo by their paths.
+func exampleFiles() (map[string][]byte, error) {
+	entries, err := fs.ReadDir(examples.Files(), ".")
+	if err != nil {
+		return nil, err
+	}
+	contents := map[string][]byte{filepath.FromSlash(demo.Path): demo.Scenario}
+	for _, entry := range entries {
+		if contents[filepath.Join(ExamplesFolder, entry.Name())], err = fs.ReadFile(examples.Files(), entry.Name()); err != nil {
+			return nil, err
+		}
+	}
+	return contents, nil
 }
 
 // hasContent reports whether a path is a plain file with these bytes.

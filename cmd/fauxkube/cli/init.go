@@ -77,7 +77,7 @@ the scenario exists; 3 a bug of Fauxkube; 130 interrupted.`,
 		},
 	}
 	flags, ofRun := c.Flags(), pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.BoolVar(&f.examples, "examples", false, "write the files that the manual uses to "+project.ExamplesFolder)
+	flags.BoolVar(&f.examples, "examples", false, "write the files that the manual uses to scenarios/examples and scenarios/demo")
 	flags.StringVarP(&f.output, "output", "o", "scenario.yaml", "`FILE` to write the scenario to")
 	c.MarkFlagsMutuallyExclusive("examples", "output")
 	f.addManifests(ofRun)
