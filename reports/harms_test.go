@@ -39,7 +39,7 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"no API server answered for the last 40s; the run met its expectation": func(r *Report) {
 			r.APISilence = &Silence{From: 10, Seconds: 40, Lasts: true}
 		},
-		"the median latency of requests ranged from 23 ms to 4 s; the run met its expectation": func(r *Report) {
+		"the median latency of requests ranged from 23 ms to 4 s during the run; the run met its expectation": func(r *Report) {
 			r.Traffic = []Traffic{{Succeeded: 101}}
 			r.AnswerHistory = &History{Lines: []Line{
 				{Name: LineP50, High: Numbers{0, 23e3, 4e6, 9e6}}, {Name: LineSucceeded, High: Numbers{0, 50, 50, 1}},

@@ -133,6 +133,6 @@ func (r *Report) slowInterval() []sheet.Harm {
 	if worst < SlowSeconds || worst < MuchSlower*best {
 		return nil
 	}
-	text := fmt.Sprintf("the median latency of requests ranged from %s to %s", layout.Seconds(best), layout.Seconds(worst))
+	text := fmt.Sprintf("the median latency of requests ranged from %s to %s during the run", layout.Seconds(best), layout.Seconds(worst))
 	return []sheet.Harm{{Severity: sheet.Degradation, Size: worst, Text: text}}
 }

@@ -80,7 +80,8 @@ func parsePrograms(values []string) (all builtPrograms, _ error) {
 		case image == "" || file == "":
 			return nil, fmt.Errorf("--program %q: want IMAGE=FILE, such as controller=manager", value)
 		case slices.Contains(all.images(), image):
-			return nil, fmt.Errorf("--program: the image %s is given twice; all its tags run one program", image)
+			return nil, fmt.Errorf("--program: the image %s is given twice; all its tags run one program. "+
+				"To compare two programs, run test with one and --json FILE, and then with the other and --baseline FILE", image)
 		}
 		all = append(all, builtProgram{image, file})
 	}
