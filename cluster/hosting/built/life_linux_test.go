@@ -52,6 +52,11 @@ func (p program) testOrder(t *testing.T) {
 	if lowest != highest || !strings.Contains(lowest, "ab") {
 		t.Errorf("selects choose %s, and with other addresses %s", lowest, highest)
 	}
+	_, up := p.finish(t, "up", nil)
+	_, down := p.finish(t, "down", nil)
+	if up != down || !strings.Contains(up, "aa") {
+		t.Errorf("after DeepEqual, maps have the order %s, and with other addresses %s", up, down)
+	}
 }
 
 // testSlowEnd lets the program's time slice end while it waits for the simulation.

@@ -87,6 +87,8 @@ var edits = []edit{
 	first(algFile, "typehash", "if strict.on && strictIsPointer(t) { return strictHashPointer(p, h) }"),
 	{algFile, "typehash", "abi.TFlagRegularMemory != 0", "abi.TFlagRegularMemory != 0 && !(strict.on && t.Pointers())", 1},
 	{"runtime/mheap.go", "freeSpecial", "case _KindSpecialBubble:", "case _KindSpecialBubble, strictKindIdentity:", 1},
+	// DeepEqual would sort two pointers by their addresses before it hashes them, which decides the number that each of them gets.
+	{"reflect/deepequal.go", "deepValueEqual", "if uintptr(addr1) > uintptr(addr2)", "if false", 1},
 	hashes("map.go", 5),
 	hashes("table.go", 4),
 	hashes("table_debug.go", 1),

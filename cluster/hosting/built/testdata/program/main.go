@@ -50,6 +50,8 @@ var actions = map[string]func(){
 	"collect":  func() { keepsTurn(collect) },
 	"lowest":   func() { selectTwice(0) },
 	"highest":  func() { selectTwice(2) },
+	"up":       func() { rangeAfterDeepEqual(0) },
+	"down":     func() { rangeAfterDeepEqual(1) },
 	"spin":     func() { besideRunnable(spin) },
 	"stall":    func() { besideRunnable(stall) },
 	"deadlock": func() { mutex.Lock(); go func() { mutex.Lock() }() },

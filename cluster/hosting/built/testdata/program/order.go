@@ -54,3 +54,19 @@ func selectTwice(place int) {
 		}
 	}
 }
+
+// rangeAfterDeepEqual prints the order of maps whose keys are two pointers that were compared. first is the rank of the first one's address.
+func rangeAfterDeepEqual(first int) {
+	for range 32 {
+		pair := new([2]*int)
+		a, b := &pair[first], &pair[1-first]
+		reflect.DeepEqual(a, b)
+		names := map[**int]string{a: "a", b: "b"}
+		for range 8 { // The order of a smaller map does not depend on hashes.
+			names[new(*int)] = ""
+		}
+		for _, name := range names {
+			fmt.Print(name)
+		}
+	}
+}
