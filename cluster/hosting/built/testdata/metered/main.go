@@ -69,7 +69,8 @@ type tree struct {
 	Children []*tree
 }
 
-// mixed uses pools, type assertions, weak pointers, files and a map of addresses. Its number of collections depends on the host.
+// mixed uses pools, type assertions, weak pointers, files, a map of addresses and printed addresses.
+// Its number of collections depends on the host.
 func mixed(rounds int) {
 	for round := range rounds {
 		var first, second tree
@@ -82,6 +83,9 @@ func mixed(rounds int) {
 		}
 		if err := os.WriteFile("/tmp/tree", text, 0o600); err != nil {
 			panic(err)
+		}
+		for _, digit := range fmt.Sprintf("%p", first.Children[0]) {
+			compute(int(digit))
 		}
 		var host runtime.MemStats
 		runtime.ReadMemStats(&host)
