@@ -1,4 +1,4 @@
-# The scenario of `make demo`. Change it, and run it again with: bin/fauxkube run scenarios/demo/demo.yaml
+# The scenario of `make demo`. Change it, and run it again with: fauxkube run scenarios/demo/demo.yaml
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata:

@@ -54,10 +54,10 @@ var meterEdits = []edit{
 	first("runtime/mgc.go", "clearpools", "if strict.on { return }"),
 	first("runtime/mheap.go", "internal_weak_runtime_registerWeakPointer", "meterKept = append(meterKept, p)"),
 	{"runtime/iface.go", "", "if cheaprand()&", "if 0&", 4},
-	// The work of printing an address depends on its digits. Package fmt prints a number that repeats. Stack traces have the real
-	// address, whose length is then always the same.
+	// The work of printing an address depends on its digits. Package fmt prints a number that repeats.
 	importsRuntime("fmt/print.go", "fmt"),
 	{"fmt/print.go", "(p *pp) fmtPointer", "uintptr(value.UnsafePointer())", "runtime.FauxkubeIdentity(value.UnsafePointer())", 1},
+	// Stack traces have real addresses. A fixed start of the heap keeps their length the same.
 	{"runtime/malloc.go", "", "randomizeHeapBase = ", "randomizeHeapBase = false && ", 1},
 	first(mapsFile, "runtime_mapaccess2", uncounted),
 	first(mapsFile, "runtime_mapassign", uncounted),

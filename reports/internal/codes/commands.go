@@ -219,10 +219,7 @@ var baselines = []Row{
 	{Code: "figures-redefined",
 		Meaning: "the baseline's build defined these figures differently, so they are not compared. Write a new baseline"},
 	{Code: "convergence-not-compared", Meaning: "a figure is not compared in the seeds in which it is only a lower bound"},
-	{
-		Code:    "other-cost-table",
-		Meaning: "the baseline, or the previous report of a trend, has another cost table; or the baseline did not meter a program",
-	},
+	{Code: "other-cost-table", Meaning: "the baseline, or the previous report of a trend, has another cost table"},
 	{Code: "settings-differ", Level: Detail, Meaning: "the settings in which a scenario differs from the baseline"},
 	{Code: "version-speed-not-simulated",
 		Meaning: "times of several versions of Kubernetes are compared, but their differences in speed are not simulated"},

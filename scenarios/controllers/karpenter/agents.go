@@ -36,7 +36,7 @@ func (a agents) Reconcile(ctx context.Context, claim *v1.NodeClaim) (reconcile.R
 	if err := a.client.List(ctx, &pods, client.MatchingFields{"spec.nodeName": node.Name}); err != nil {
 		return reconcile.Result{}, err
 	}
-	if !hasDaemonPods(&node) || slices.ContainsFunc(pods.Items, isUnreadyDaemon) {
+	if !isReadyLongEnough(&node) || slices.ContainsFunc(pods.Items, isUnreadyDaemon) {
 		return reconcile.Result{RequeueAfter: time.Second}, nil
 	}
 	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool {
@@ -45,8 +45,8 @@ func (a agents) Reconcile(ctx context.Context, claim *v1.NodeClaim) (reconcile.R
 	return reconcile.Result{}, a.client.Update(ctx, &node)
 }
 
-// hasDaemonPods reports whether a node has been ready for long enough to get the pods of DaemonSets.
-func hasDaemonPods(node *corev1.Node) bool {
+// isReadyLongEnough reports whether a node has been ready for long enough to get the pods of DaemonSets.
+func isReadyLongEnough(node *corev1.Node) bool {
 	const delay = 2 * time.Second // The time of a condition is rounded down to a second.
 	ready := nodeutils.GetCondition(node, corev1.NodeReady)
 	return ready.Status == corev1.ConditionTrue && time.Since(ready.LastTransitionTime.Time) >= delay &&

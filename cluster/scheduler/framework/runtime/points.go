@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
-// ErrNoSuchPlugin ends the message about a profile that enables an unknown plugin.
+// ErrNoSuchPlugin is wrapped by the error for a profile that enables an unknown plugin.
 var ErrNoSuchPlugin = errors.New("does not exist")
 
 // point is an extension point: which plugins have it, and how one is taken in.
