@@ -31,7 +31,8 @@ func (s *Scenario) noteNewMeters(pairs []pair) {
 		}
 	}
 	if len(names) > 0 {
-		s.note(reports.Skipped, codeFiguresNotCompared, "needs a new baseline (--json): the baseline did not meter "+strings.Join(names, ", ")+
-			", so its counts are not compared, and metering itself makes latencies longer")
+		text := "needs a new baseline (--json): the baseline did not meter " + strings.Join(names, ", ") +
+			", so its counts are not compared, and metering itself makes latencies longer"
+		s.note(reports.Skipped, codeFiguresNotCompared, text)
 	}
 }

@@ -112,7 +112,8 @@ func WriteExamples() (*sheet.Sheet, error) {
 		lines = append(lines, did+" "+path)
 	}
 	return &sheet.Sheet{
-		Status: sheet.Done, Subject: filepath.Dir(ExamplesFolder), Reason: "has the " + layout.Count(len(paths), "file") + " that the manual uses",
+		Status: sheet.Done, Subject: filepath.Dir(ExamplesFolder),
+		Reason:   "has the " + layout.Count(len(paths), "file") + " that the manual uses",
 		Sections: []sheet.Section{{Shown: sheet.Verbose, Lines: sheet.Lines(lines...)}},
 		Next:     []sheet.Fact{{Label: "run them with", Text: layout.Command("fauxkube", "test", ExamplesFolder), Command: true}},
 	}, nil

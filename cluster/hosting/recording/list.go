@@ -63,9 +63,9 @@ func (l listing) line(format string, args ...any) {
 
 func (l listing) reply(who string, r *turns.Reply) {
 	for _, o := range r.Outputs {
-		switch payment, isPayment := turns.PaymentOf(&o); {
+		switch p, isPayment := turns.PaymentOf(&o); {
 		case isPayment:
-			l.line("%s works: %d instructions, and %d allocations of %d bytes", who, payment.Instructions, payment.Allocations, payment.Bytes)
+			l.line("%s works: %d instructions, and %d allocations of %d bytes", who, p.Instructions, p.Allocations, p.Bytes)
 			continue // The body has only these numbers.
 		case o.Kind == turns.FromProcess:
 			l.line("%s reports an event of the kind %q", who, o.Method)

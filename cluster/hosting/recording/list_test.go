@@ -38,8 +38,9 @@ func TestAllOfAReplyIsListed(t *testing.T) {
 			t.Errorf("bodies %v: %v\n%s", bodies, err, &text)
 		}
 		for _, want := range []string{
-			"1: PUT /x", "cancels request 1", "call 2 with status 200", "panics in webhook call 3", "example.com", "p panicked\n    main.go:1",
-			`two\nlines`, "900 instructions, and 2 allocations of 48 bytes\np reports an event of the kind \"exec\"", "a volume: sync /data",
+			"1: PUT /x", "cancels request 1", "call 2 with status 200", "panics in webhook call 3", "example.com",
+			"p panicked\n    main.go:1", `two\nlines`,
+			"900 instructions, and 2 allocations of 48 bytes\np reports an event of the kind \"exec\"", "a volume: sync /data",
 		} {
 			if !strings.Contains(text.String(), want) {
 				t.Errorf("%q is not in:\n%s", want, &text)

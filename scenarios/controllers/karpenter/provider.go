@@ -65,8 +65,8 @@ func orderOf(claim *v1.NodeClaim) *corev1.ConfigMap {
 // Create implements cloudprovider.CloudProvider.
 func (p *cloud) Create(ctx context.Context, claim *v1.NodeClaim) (*v1.NodeClaim, error) {
 	order := provider.Order{
-		Pool: claim.Labels[v1.NodePoolLabelKey], Offerings: p.offeringsFor(claim),
-		Labels: claim.Labels, Taints: slices.Concat(claim.Spec.Taints, claim.Spec.StartupTaints, []corev1.Taint{v1.UnregisteredNoExecuteTaint}),
+		Pool: claim.Labels[v1.NodePoolLabelKey], Offerings: p.offeringsFor(claim), Labels: claim.Labels,
+		Taints: slices.Concat(claim.Spec.Taints, claim.Spec.StartupTaints, []corev1.Taint{v1.UnregisteredNoExecuteTaint}),
 	}
 	object := provider.With(orderOf(claim), order)
 	if err := p.client.Create(ctx, object); client.IgnoreAlreadyExists(err) != nil {

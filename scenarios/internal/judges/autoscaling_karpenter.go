@@ -91,7 +91,8 @@ func (j *KarpenterJudge) reportRealKarpenter(found *Found) {
 		object, ref := m.Object().(*api.Custom), refs.To(m.Resource(), m.Object().GetName())
 		note := func(kind reports.NoteKind, code reports.Code, field, message string) {
 			found.AddNote(reports.Note{
-				Kind: kind, Code: code, Subject: ref.String() + " " + field, Objects: []reports.Ref{ref}, Message: ref.String() + ": " + message,
+				Kind: kind, Code: code, Subject: ref.String() + " " + field, Objects: []reports.Ref{ref},
+				Message: ref.String() + ": " + message,
 			})
 		}
 		if spec, _ := object.Fields["spec"].(map[string]any); !karpenter.IsNodePool(m.Resource()) && len(spec) > 0 {

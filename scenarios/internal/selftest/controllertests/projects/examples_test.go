@@ -160,7 +160,8 @@ func TestPodsWaitUntilStartupTaintsAreRemoved(t *testing.T) {
 	if !report.Held() {
 		t.Error(report.Findings())
 	}
-	if notes := report.AllNotes(); !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == "nodepool/web startupTaints" }) {
+	notes := report.AllNotes()
+	if !slices.ContainsFunc(notes, func(n reports.Note) bool { return n.Subject == "nodepool/web startupTaints" }) {
 		t.Errorf("no note says when the taints are removed: %v", notes)
 	}
 }
