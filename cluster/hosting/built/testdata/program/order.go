@@ -55,7 +55,8 @@ func selectTwice(place int) {
 	}
 }
 
-// rangeAfterDeepEqual prints the order of maps whose keys are two pointers that were compared. first is the rank of the first one's address.
+// rangeAfterDeepEqual prints the order of maps whose keys are two pointers that were compared.
+// first is the rank of the first pointer's address.
 func rangeAfterDeepEqual(first int) {
 	for range 32 {
 		pair := new([2]*int)
