@@ -12,6 +12,9 @@ func (d *draft) imported() {
 	pool := format.ImportedPool{Name: "imported"}
 	if d.oneIn(2) {
 		pool.Count, pool.InstanceType, pool.Price = new(d.number(1, 2)), "m6i.xlarge", 0.2
+		if c.InstanceTypes != nil { // That table replaces the built-in one, so only the type in the dump is known.
+			pool.InstanceType = "m6i.large"
+		}
 	}
 	if d.maybe() {
 		pool.Capacity = map[string]string{"cpu": "3"}
