@@ -84,7 +84,7 @@ var pages = []struct {
 		{0, "run scale-up --seeds 1-2 --json a.json"},
 		{1, "run scale-up --seeds 1-2 --set scheduler.kube-api-qps=5 --set scheduler.kube-api-burst=1 --json b.json"},
 		{1, "report diff a.json b.json --html PAGE"},
-	}, first: []string{`a\.json`, `b\.json`, `now fails with 2 seeds: the p99 scheduling latency was [\d.]+ s`}},
+	}, first: []string{`a\.json`, `b\.json`, `now fails with 2 seeds: the p99 time from the first scheduling attempt was [\d.]+ s`}},
 	{name: "diff-comparisons", commands: []command{
 		{0, "compare packing --scheduler default,bin-packing --seeds 6 --json c.json"},
 		{0, "report diff c.json c.json --html PAGE"},
