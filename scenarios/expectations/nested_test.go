@@ -128,6 +128,28 @@ func TestNestedLoopsAgreeWithEvaluatingFromScratchAtEachCommit(t *testing.T) {
 	})
 }
 
+func TestAMapLooksUpNothingAfterAnItemHasFailed(t *testing.T) {
+	const twin = `get('Pod', 'b/' + p.metadata.name).status.phase`
+	w, store := newWorld(t), &podStore{pods: map[string]api.Object{}}
+	for _, key := range []string{"a/x", "a/y"} {
+		store.set(key, "web", corev1.PodRunning)
+	}
+	for _, text := range []string{
+		`list('Pod', 'a').map(p, ` + twin + `).distinct().size() == 1`,
+		`list('Pod', 'a').map(p, ` + twin + `).exists(phase, phase == 'Failed')`,
+		`list('Pod', 'a').map(p, p.metadata.name != 'z', ` + twin + `).size() == 1`,
+	} {
+		program, err := expressions.Compile(text, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		value, err := program.Eval(&expressions.CountingView{View: New(w.sim, store).View()})
+		if got := fmt.Sprint(program.Found.Missed()); got != "[get('Pod', 'b/x')]" {
+			t.Errorf("%s is %t, %v, and has missed %s", text, value, err, got)
+		}
+	}
+}
+
 func TestANestedLoopDoesNotListAgainForAFieldThatItDoesNotRead(t *testing.T) {
 	const pods = 50
 	w, store := newWorld(t), &podStore{pods: map[string]api.Object{}}

@@ -23,6 +23,8 @@ type chain struct {
 	links []ast.Expr
 	// variables are those of the loops around it that it reads.
 	variables []string
+	// stopsAtFailure is true for a single map that reads the cluster. CEL computes no further item after one has failed.
+	stopsAtFailure bool
 }
 
 var (
@@ -72,7 +74,25 @@ func asChain(info *ast.SourceInfo, e ast.Expr) *chain {
 	if slices.ContainsFunc(e.AsCall().Args()[1:], varies) || slices.ContainsFunc(later, loopReadsCluster) {
 		return nil
 	}
+	// The value for one object does not say whether the item has failed, or a condition or a later loop.
+	first := c.links[len(later)]
+	c.stopsAtFailure = itemReadsCluster(info, first)
+	if c.stopsAtFailure && (len(later) > 0 || isCall(first.AsComprehension().LoopStep(), operators.Conditional)) {
+		return nil
+	}
 	return c
+}
+
+// itemReadsCluster reports whether e is a map that computes its items from the cluster. A condition of the map does not count.
+func itemReadsCluster(info *ast.SourceInfo, e ast.Expr) bool {
+	if macroName(info, e) != operators.Map {
+		return false
+	}
+	step := e.AsComprehension().LoopStep()
+	if isCall(step, operators.Conditional) {
+		step = step.AsCall().Args()[1]
+	}
+	return mentions(step, "view@")
 }
 
 // inputOf returns the list of a loop or of a call of size.

@@ -116,7 +116,8 @@ func (r *results) expire(changed inputs) {
 	r.logged, r.clock = len(r.log.keys), r.memory.clock
 }
 
-// refresh evaluates the marked results in order, and counts the outcomes. Like CEL, it stops at the object that decides all or exists.
+// refresh evaluates the marked results in order, and counts the outcomes. Like CEL, it stops at the object that decides all or exists,
+// or for which a map fails.
 func (r *results) refresh(frame *interpreter.ExecutionFrame) (counts [failed + 1]int) {
 	c := r.chain
 	stopsEarly := len(c.links) == 1 && (c.function == operators.All || c.function == operators.Exists)
@@ -132,6 +133,9 @@ func (r *results) refresh(frame *interpreter.ExecutionFrame) (counts [failed + 1
 		counts[x.outcome]++
 		if stopsEarly && x.outcome == yes {
 			counts[failed] = 0
+			break
+		}
+		if c.stopsAtFailure && x.outcome == failed {
 			break
 		}
 	}
