@@ -55,6 +55,8 @@ type User struct {
 	Candidate string
 	// Job is the user name of the component whose work a real program does with this user, if it does. Only observers read it.
 	Job string
+	// Step is the ID of the scenario's step that makes requests with this user, if one does. Only observers read it.
+	Step string
 	// UID and Extra are what the authenticator knows besides name and groups.
 	UID   string
 	Extra map[string][]string

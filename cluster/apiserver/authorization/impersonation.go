@@ -99,7 +99,7 @@ func (a *Authorizer) impersonateIn(mode string, request Question) (*api.User, er
 		groups = append(groups, everybody)
 	}
 	u := api.NewUser(wanted.Name, groups...)
-	u.UID, u.Extra, u.Restricted = wanted.UID, wanted.Extra, true
+	u.UID, u.Extra, u.Restricted, u.Step = wanted.UID, wanted.Extra, true, request.User.Step
 	return u, nil
 }
 
