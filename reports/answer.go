@@ -305,6 +305,8 @@ func (m *Measure) Title() string {
 	switch {
 	case f.Step != "" && f.Metric == catalogue.RepairConvergence:
 		return "the time to converge after the repair of step " + f.Step + f.ScopeSuffix()
+	case f.Step != "" && f.Metric == catalogue.StepTime:
+		return "the duration of step " + f.Step
 	case f.Step != "":
 		return "the time to converge after step " + f.Step + f.ScopeSuffix()
 	}

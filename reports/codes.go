@@ -48,6 +48,7 @@ const (
 const (
 	CodeMeasureOutOfBounds Code = "measure-out-of-bounds"
 	CodeMeasureIncomplete  Code = "measure-incomplete" // the value is only a lower bound
+	CodeMeasureUncertain   Code = "measure-uncertain"  // the verdict depends on an episode whose cause is uncertain
 	CodeMeasureMissing     Code = "measure-missing"    // there is no value
 )
 

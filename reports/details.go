@@ -101,17 +101,21 @@ func (t *tables) timeline(r *Report) {
 	for _, s := range r.Timeline {
 		rows = append(rows, []string{
 			s.description(), string(s.Verdict), at(s.Started), at(s.Ended),
-			exactOrAtLeast(s.Convergence, s.ConvergenceAtLeast), exactOrAtLeast(s.Repair, s.RepairAtLeast),
+			convergenceCell(s.Convergence, s.ConvergenceAtLeast, s.LastEpisode), convergenceCell(s.Repair, s.RepairAtLeast, s.LastRepairEpisode),
 		}[:len(header)])
 	}
 	t.folded("Steps", header, rows)
 }
 
-func exactOrAtLeast(exact, atLeast *float64) string {
+func convergenceCell(exact, atLeast *float64, last *Episode) string {
+	text := at(exact)
 	if atLeast != nil {
-		return "at least " + at(atLeast)
+		text = "at least " + at(atLeast)
 	}
-	return at(exact)
+	if last.IsUncertain() {
+		text += ", uncertain"
+	}
+	return text
 }
 
 func (t *tables) expectations(r *Report) {

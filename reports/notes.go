@@ -140,6 +140,8 @@ func (r *Report) AllNotes() []Note {
 	for i := range r.Measures {
 		if m := &r.Measures[i]; m.Verdict == Held && m.Remark != "" && !m.isUnbounded() {
 			all = append(all, Note{Kind: Remark, Code: codeMeasureRemark, Subject: m.ID, Message: m.Title() + " held, but " + m.Remark})
+		} else if m.Verdict == Held && m.Remark != "" && m.LastEpisode.IsUncertain() {
+			all = append(all, Note{Kind: Remark, Code: codeMeasureRemark, Subject: m.ID, Message: m.Title() + ": " + m.Remark})
 		}
 	}
 	list(Assumed, codeImagesAssumed,

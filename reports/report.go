@@ -202,15 +202,18 @@ type Step struct {
 	Verdict Verdict  `json:"verdict"`
 	Started *float64 `json:"startedSeconds,omitempty"`
 	Ended   *float64 `json:"endedSeconds,omitempty"`
-	// Convergence is the time from the step until the cluster reached the desired state and kept it. If the run ended
+	// Convergence is the time from the step's first change until all that it affects was in its desired state. If the run ended
 	// first, it is nil, and ConvergenceAtLeast has the time until then.
 	Convergence        *float64 `json:"convergenceSeconds,omitempty"`
 	ConvergenceAtLeast *float64 `json:"convergenceAtLeastSeconds,omitempty"`
 	// Repair and RepairAtLeast are the same from the end of the step's fault.
 	Repair        *float64 `json:"repairConvergenceSeconds,omitempty"`
 	RepairAtLeast *float64 `json:"repairConvergenceAtLeastSeconds,omitempty"`
-	Output        string   `json:"output,omitempty"`
-	Error         string   `json:"error,omitempty"`
+	// LastEpisode and LastRepairEpisode have ended these times. They are nil for a time of 0, and in reports of older versions.
+	LastEpisode       *Episode `json:"lastEpisode,omitempty"`
+	LastRepairEpisode *Episode `json:"lastRepairEpisode,omitempty"`
+	Output            string   `json:"output,omitempty"`
+	Error             string   `json:"error,omitempty"`
 	// Unit is the part of the scenario that fails by itself if the step fails, such as an Application of Argo CD.
 	Unit string `json:"unit,omitempty"`
 	// Waits says that the step only waits for an expression.
@@ -282,8 +285,10 @@ type Measure struct {
 	Bound   string  `json:"bound"`
 	Verdict Verdict `json:"verdict"`
 	Message string  `json:"message,omitempty"`
-	// Step is set for convergence. It is the step that the value is about, also if the measure names none.
+	// Step is set for a convergence and for the duration of a step. It is the step that the value is about, also if the measure names none.
 	Step string `json:"step,omitempty"`
+	// LastEpisode has ended a convergence.
+	LastEpisode *Episode `json:"lastEpisode,omitempty"`
 	// Unfinished counts the pods, jobs or API calls that never got as far as the measure asks. Remark says that in words.
 	Unfinished int64  `json:"unfinished,omitempty"`
 	Remark     string `json:"remark,omitempty"`

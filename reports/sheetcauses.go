@@ -41,10 +41,11 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 	if onlyCutOff(findings) >= 0 {
 		return []runCause{{r, findings}}
 	}
-	endedEarly := slices.ContainsFunc(findings, Finding.showsEarlyEnd)
+	hasEnded := func(f Finding) bool { return f.showsEarlyEnd() || f.Source == SourceExpectation && !f.Undecided }
+	endedEarly, failedEarly := slices.ContainsFunc(findings, Finding.showsEarlyEnd), slices.ContainsFunc(findings, hasEnded)
 	var unmeasured []Finding
 	for _, g := range GroupByCause(findings) {
-		if endedEarly && g.Findings[0].Code == CodeMeasureMissing {
+		if f := &g.Findings[0]; f.Code == CodeMeasureMissing && (endedEarly || failedEarly && f.Undecided) {
 			unmeasured = append(unmeasured, g.Findings...)
 			continue
 		}
@@ -56,7 +57,7 @@ func (r *Report) rankedCauses(findings []Finding) (all []runCause) {
 		}
 		all = append(all, runCause{r, g.Findings})
 	}
-	if i := slices.IndexFunc(all, func(c runCause) bool { return slices.ContainsFunc(c.findings, Finding.showsEarlyEnd) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(c runCause) bool { return slices.ContainsFunc(c.findings, hasEnded) }); i >= 0 {
 		all[i].findings = append(all[i].findings, unmeasured...)
 	}
 	slices.SortStableFunc(all, func(a, b runCause) int {

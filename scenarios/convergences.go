@@ -1,69 +1,65 @@
 package scenarios
 
 import (
-	"cmp"
+	"slices"
 
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
-	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
-// settling has the moments from which the convergences of a step count.
-type settling struct {
-	// end is nil until the step is done.
-	end *convergence.Start
-	// change is the beginning of the last kubectl command that changes something, or else of the first. It is nil for other steps.
-	change *convergence.Start
-	// loads is true if the step began to send requests while the cluster was in its desired state.
-	loads bool
-	// effects are the faults of the step and its changes of machines, as they have acted. repairs are the ends of the faults.
-	effects []effect
-	repairs []verdict.Disturbance
+// recordConvergence returns the recorder of a run's convergences.
+func recordConvergence(r *run, table *pods.Table) *episodes.Recorder {
+	recorder := episodes.NewRecorder(r.cluster, r.settling, table.WorkloadOf)
+	recorder.HasLifetime = r.work.HasLifetime
+	recorder.KeepsParts = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return m.Selector != "" })
+	return recorder
 }
 
-type effect struct {
-	verdict.Disturbance
-	// of is nil for a change of machines.
-	of *fault.Injected
+// Changes implements steps.Run.
+func (f stepRun) Changes() *episodes.Step {
+	if f.step == nil {
+		return f.run.records.Recorder.Step("")
+	}
+	return f.run.records.Recorder.Step(f.step.ID)
 }
 
-// beginSettling records that a step begins. Requests can make an autoscaler act or a container die, so they are a disturbance too.
-func beginSettling(r *run, s *step) {
-	_, sends := s.Operation.(steps.Sender)
-	s.settling.loads = sends && r.settling.Whole().Holds()
-	if sends || s.Disturbs() {
-		r.settling.Disturb()
-		r.records.Pods.StepBegan(s.ID)
+// Kubectl implements steps.Run.
+func (f stepRun) Kubectl() *client.Client {
+	shared := f.run.cluster.Kubectl()
+	if f.step == nil || shared == nil {
+		return shared
 	}
+	if f.step.kubectl == nil {
+		config := shared.Config()
+		config.User = new(*config.User)
+		config.User.Step = f.step.ID
+		f.step.kubectl = client.New(shared.Process(), config)
+	}
+	return f.step.kubectl
 }
 
-// endSettling records that a step is done.
-func endSettling(r *run, s *step) {
-	if s.ChangesMachines() {
-		f := r.settling.DisturbBy(s.Began, s.Ended.Sub(s.Began)+r.quiet(), false)
-		s.settling.effects = append(s.settling.effects, effect{Disturbance: verdict.Disturbance{Fault: f}})
+// describeSteps tells a result what has become of the steps. A store alone has no desired state, so none of its steps changes one.
+func describeSteps(r *run, end *verdict.Result) {
+	index := make(map[string]int, len(r.steps))
+	for i, s := range r.steps {
+		step := verdict.Step{ID: s.ID, Began: pods.Never, Ended: pods.Never, Changes: s.Disturbs() && r.store == nil, AwaitsRepair: s.holds > 0}
+		if s.HasBegan {
+			step.Began = s.Began
+		}
+		if s.HasEnded && s.Err == nil {
+			step.Ended = s.Ended
+		}
+		end.Steps, index[s.ID] = append(end.Steps, step), i
 	}
-	s.settling.end = new(r.settling.Start())
-	r.records.Pods.StepEnded(s.ID)
-}
-
-// settlingOf returns what the convergences of a step are derived from. A store alone has no desired state.
-func settlingOf(r *run, s *step) verdict.Step {
-	step := verdict.Step{IDs: []string{s.ID, s.EndsGroup}}
-	if r.store != nil {
-		return step
+	end.StepsOf = func(name string) (all []*verdict.Step) {
+		for _, planned := range r.plan.StepsOf(name) {
+			if i, runs := index[planned.ID]; runs {
+				all = append(all, &end.Steps[i])
+			}
+		}
+		return all
 	}
-	step.Changes, step.Loads, step.Repairs, step.AwaitsRepair = s.Disturbs(), s.settling.loads, s.settling.repairs, s.holds > 0
-	end := s.settling.end
-	if step.Unfinished = end == nil; step.Unfinished {
-		return step
-	}
-	for _, e := range s.settling.effects {
-		step.Acts = append(step.Acts, verdict.Disturbance{Start: e.Start.Later(*end), Fault: e.Fault})
-	}
-	if len(step.Acts) == 0 {
-		step.Acts = []verdict.Disturbance{{Start: *cmp.Or(s.settling.change, end), StepEnded: end.At}}
-	}
-	return step
 }

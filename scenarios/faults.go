@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -21,8 +20,9 @@ type act struct {
 	at   sim.Time
 	// stoppedReceivers is the value of judges.StoppedReceivers just before.
 	stoppedReceivers int
-	// fault is nil unless the step injects faults.
-	fault *fault.Injected
+	// fault and firing are nil unless the step injects faults.
+	fault  *fault.Injected
+	firing *episodes.Firing
 }
 
 func (r *run) newAct(s *step) act {
@@ -73,6 +73,7 @@ func (f stepRun) Fail(err error) {
 // Acts implements fault.Observer.
 func (f stepRun) Acts() func(*fault.Injected) {
 	a := f.run.newAct(f.step)
+	a.firing = f.Changes().Fires()
 	return func(done *fault.Injected) {
 		a.fault = done
 		f.step.acts, f.step.Touched = append(f.step.acts, a), append(f.step.Touched, done.Objects...)
@@ -81,25 +82,22 @@ func (f stepRun) Acts() func(*fault.Injected) {
 			f.run.disturbed.Begin(f.step.ID, f.step.Disturbance)
 			f.run.disturbed.End(f.step.ID)
 		}
-		tracker := f.run.settling
-		detection := tracker.Detection(done.Objects, done.Lasts())
-		acted := tracker.DisturbBy(a.at, detection, done.Lasts())
-		f.step.settling.effects = append(f.step.settling.effects, effect{verdict.Disturbance{Start: tracker.Start(), Fault: acted}, done})
+		detection := f.run.settling.Detection(done.Objects, done.Lasts())
+		targets := slices.Clone(done.Objects)
+		for _, name := range done.Harm().Machines {
+			targets = append(targets, refs.To(api.Nodes, name))
+		}
+		a.firing.Acted(targets, detection, done.Lasts())
 		f.run.judge.FaultActed(done.Objects, detection)
 	}
 }
 
 // Lifts implements fault.Observer.
 func (f stepRun) Lifts(done *fault.Injected) {
-	s, tracker := &f.step.settling, f.run.settling
-	var repair *convergence.Fault
-	for _, e := range s.effects {
-		if e.of == done {
-			repair = tracker.Repair(e.Fault)
+	for _, a := range f.step.acts { // A fault that has only waited for its moment has none, and needs no repair.
+		if a.fault == done {
+			a.firing.Lifts()
 		}
-	}
-	if repair != nil { // A fault that has only waited for its moment has done nothing that needs a repair.
-		s.repairs = append(s.repairs, verdict.Disturbance{Start: tracker.Start(), Fault: repair})
 	}
 }
 

@@ -90,6 +90,11 @@ func (q questions) traceMeasure(f *reports.Finding) *origins.Result {
 		if s := r.byID[row.Step]; s != nil {
 			since = max(s.Began, since)
 		}
+		if e := row.LastEpisode; e != nil && e.To == nil && e.Workload == (reports.Ref{}) {
+			return t.Objects([]reports.Ref{e.Subject})
+		} else if e != nil && e.To == nil {
+			return t.Shortfall(e.Workload.Namespace, e.Workload.Name, since)
+		}
 		return t.Shortfall(m.Labels["namespace"], m.Labels["workload"], since)
 	case f.Value != nil && f.Value.Operator == "<=" && m.Metric == catalogue.Unavailability:
 		return t.Shortfall(m.Labels["namespace"], m.Labels["workload"], 0)

@@ -100,9 +100,7 @@ func (r *run) result() *verdict.Result {
 		Records: r.records, Stored: r.stored(), At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, CutOff: isCutOff(r),
 		EndedEarly: r.ending.Broken || r.options.Duration > 0 || hasFailed || r.work.Recording() != nil, Replay: replayOf(r),
 	}
-	for _, s := range r.steps {
-		end.Steps = append(end.Steps, settlingOf(r, s))
-	}
+	describeSteps(r, end)
 	if r.work.Jobs != nil && len(r.plan.Scenario.Spec.Measure) > 0 {
 		end.Jobs = r.work.Jobs.Outcome(r.simulation.Now())
 	}

@@ -237,8 +237,7 @@ func (r *run) observe() error {
 	if from := r.plan.Imported; from != nil {
 		r.settling.BeginWith(from.Baseline)
 	}
-	r.settling.HasLifetime = r.work.HasLifetime
-	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Tracker: r.settling}
+	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Recorder: recordConvergence(r, table)}
 	r.records.Follow(r.plan.Scenario.Spec.Measure)
 	keepExamples(r)
 	r.panel = newPanel(r)
@@ -287,6 +286,7 @@ func (r *run) commit(c cluster.Commit) {
 	r.phases.Commit(&c)
 	r.history.Commit(&c)
 	r.settling.Commit(&c)
+	r.records.Recorder.Commit(&c)
 	r.panel.show(&c)
 	r.namedSecrets.Commit(&c)
 	r.enforceReplicaLimit(&c)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
@@ -32,8 +33,9 @@ type step struct {
 	// faultEnded is when the last of the step's faults ended.
 	faultEnded *float64
 	// later is what the faults did after the step had ended.
-	later    []string
-	settling settling
+	later []string
+	// kubectl is nil until the step needs a client.
+	kubectl *client.Client
 	// acts are the times at which the step has disturbed the cluster.
 	acts []act
 	// holds counts the faults of the step that keep the run going, and undoneBy are the steps that undo it.
@@ -61,6 +63,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 	if err == nil && s.GoTest == format.GoTestSettle {
 		err = awaitRecovery(r, t)
 	}
+	stepRun{r, s}.Changes().End()
 	s.output = refs.Reword(output)
 	if err != nil && (s.tolerates(err) || s.disturbedSince(s.Began)) {
 		s.allowed, err = err.Error(), nil
@@ -137,13 +140,16 @@ func (r *run) stepBegins(s *step) {
 		r.records.StepBegan(s.BeginsGroup)
 		r.judge.StepBegan(s.BeginsGroup)
 	}
-	beginSettling(r, s) // The scopes that last until this step are closed by now, and so leave it out.
+	s.BeginChanges(stepRun{r, s}.Changes()) // The scopes that last until this step are closed by now, and so leave it out.
+	if _, sends := s.Operation.(steps.Sender); sends || s.Disturbs() {
+		r.records.Pods.StepBegan(s.ID)
+	}
 }
 
 func (r *run) stepEnds(s *step) {
 	s.Ended, s.HasEnded = r.simulation.Now(), true
 	r.logStep(s, sim.LogEntry{Text: "is done"})
-	endSettling(r, s)
+	r.records.Pods.StepEnded(s.ID)
 	r.endDisturbance(s)
 	r.judge.StepEnded(s.ID)
 	r.records.StepEnded(s.ID)
@@ -196,12 +202,7 @@ func (f stepRun) BeforeChange() { f.run.review.BeforeChange() }
 func (f stepRun) Sends(c *requests.Client) { f.run.disturbed.Sends(f.step.ID, c) }
 
 func (f stepRun) Faults() *fault.World {
-	return &fault.World{Simulation: f.run.simulation, Cluster: f.run.cluster, Run: f, Observer: f}
-}
-
-func (f stepRun) SettleFrom(began sim.Time) {
-	f.step.settling.change = new(f.run.settling.Start())
-	f.step.settling.change.At = began
+	return &fault.World{Simulation: f.run.simulation, Cluster: f.run.cluster, Run: f, Observer: f, Kubectl: f.Kubectl()}
 }
 
 func (f stepRun) Prolong(d time.Duration) {

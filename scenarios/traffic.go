@@ -50,6 +50,7 @@ func newTrafficJudge(r *run) *judges.TrafficJudge {
 		return j
 	}
 	end := &verdict.Result{Records: r.records}
+	describeSteps(r, end)
 	for _, a := range r.disturbances(0) {
 		s := a.step
 		described := judges.TrafficAct{
@@ -57,7 +58,7 @@ func newTrafficJudge(r *run) *judges.TrafficJudge {
 			Exempt: s.MayFail || r.plan.IsExpected(s.ID) || a.fault != nil && a.fault.ChangedNothing(),
 		}
 		if isLast := s.acts[len(s.acts)-1].at == a.at; isLast {
-			if after, _ := end.Convergences(new(settlingOf(r, s))); after != nil && !after.AtLeast {
+			if after, _ := end.Convergences(&end.Steps[slices.Index(r.steps, s)]); after != nil && !after.AtLeast {
 				described.Convergence = after.To.Sub(a.at)
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 const codeRedefined reports.Code = "figures-redefined"
@@ -27,7 +28,11 @@ var ofEdition2 = regexp.MustCompile(`^((repair_)?convergence_seconds|SchedulingT
 
 // editionsOf returns the editions after the first in which the definition of a metric of the catalogue has changed.
 func editionsOf(id string) []int {
-	if ofEdition2.MatchString(id) {
+	f, _ := catalogue.ParseFigure(id)
+	switch isOfEdition2 := ofEdition2.MatchString(id); {
+	case f.IsConvergence(), isOfEdition2 && f.From != "":
+		return []int{2, 3}
+	case isOfEdition2:
 		return []int{2}
 	}
 	return nil

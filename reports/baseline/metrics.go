@@ -98,7 +98,7 @@ func metricOf(f catalogue.Figure) Metric {
 	row := catalogue.Get(f.Metric)
 	return Metric{
 		Name: f.String(), title: f.Title(), Unit: row.ShortUnit(), Better: Better(row.Better), least: row.Least,
-		editions: editionsOf(f.Metric),
+		editions: editionsOf(f.String()),
 	}
 }
 

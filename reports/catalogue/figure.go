@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -12,7 +13,7 @@ import (
 // Figure is one number of a metric.
 type Figure struct {
 	Metric string
-	// Step is the step after which convergence is measured. Without one, the longest convergence is meant.
+	// Step is the step whose convergence or duration is measured. Without one, the longest convergence is meant.
 	Step string
 	// Labels select series.
 	Labels map[string]string
@@ -81,7 +82,7 @@ func (f *Figure) readSelection(text string) bool {
 			delete(pairs, name)
 		}
 	}
-	if f.IsConvergence() {
+	if f.TakesStep() {
 		take("step", &f.Step)
 		take("fault", &f.Step)
 	}
@@ -96,6 +97,9 @@ func (f *Figure) readSelection(text string) bool {
 
 // IsConvergence reports whether the figure is the convergence after a step or a repair.
 func (f Figure) IsConvergence() bool { return f.Metric == Convergence || f.Metric == RepairConvergence }
+
+// TakesStep reports whether the figure can be about one step.
+func (f Figure) TakesStep() bool { return f.IsConvergence() || f.Metric == StepTime }
 
 func unquoted(text string) string {
 	if plain, err := strconv.Unquote(text); err == nil {
@@ -145,6 +149,8 @@ func (f Figure) Title() string {
 		return f.String()
 	case f.Step != "" && f.Metric == RepairConvergence:
 		m.Title = "convergence after the repair of " + f.Step
+	case f.Metric == StepTime:
+		m.Title += " of " + cmp.Or(f.Step, "a step")
 	case f.Step != "":
 		m.Title += " after " + f.Step
 	case f.IsConvergence():

@@ -4,6 +4,7 @@ package catalogue
 const (
 	Convergence       = "convergence_seconds"
 	RepairConvergence = "repair_convergence_seconds"
+	StepTime          = "step_seconds"
 	Shortfall         = "shortfall_seconds"
 	Throughput        = "SchedulingThroughput"
 	Unavailability    = "unavailability_seconds"
@@ -45,9 +46,12 @@ const ofWorkloads = "kind namespace workload"
 
 var ofRuns = []Metric{
 	amount(Convergence, "convergence", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
-		means("time from a step (fault: STEP) until all objects stay in their desired state; without a step, the longest"),
+		means("time from the first change of a step (fault: STEP) until all that it affects is in its desired state; " +
+			"without a step, the longest"),
 	amount(RepairConvergence, "convergence after a repair", Seconds, 2).by(ofWorkloads).matters(LeastConvergence).
 		means("the same from the end of a step's fault (fault: STEP); without a step, the longest"),
+	amount(StepTime, "duration", Seconds, 2).matters(LeastConvergence).
+		means("how long a step or a group of steps (fault: STEP) takes, with its retries and waits"),
 	amount(Throughput, "scheduling throughput", "pods/s", 1).by(ofWorkloads).better(Higher).
 		means("pods bound per second, as scheduler_perf counts them; without a percentile, the average"),
 	latency(CreateToSchedule, "scheduling latency").by(ofWorkloads).means("time from a pod's creation until it is bound"),

@@ -35,15 +35,6 @@ func (t *Tracker) customReason(o api.Object) judges.Cause {
 	return why
 }
 
-// refreshKind looks at the objects of a kind again, after a controller has begun to handle it.
-func (t *Tracker) refreshKind(r *api.Resource) {
-	before := len(t.unsettled)
-	for _, o := range t.cluster.Store().List(r, "", nil) {
-		t.note(objectKey{r, api.KeyOf(o)}, o, false)
-	}
-	t.compare(before)
-}
-
 // lastExit says why a container has ended last, if it runs a real controller.
 func lastExit(c *cluster.Cluster, pod *corev1.Pod, container string) string {
 	for _, s := range slices.Backward(c.Containers().ControllerStarts()) {

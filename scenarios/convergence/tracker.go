@@ -33,8 +33,6 @@ import (
 type Tracker struct {
 	// FindsOrphans says that the run reports Orphans, and must therefore wait for the garbage collector.
 	FindsOrphans bool
-	// HasLifetime reports whether the scenario is going to delete a new object when its lifetime is over. It may be nil.
-	HasLifetime func(api.Object) bool
 
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
@@ -68,20 +66,8 @@ type Tracker struct {
 	baseline *baseline.Baseline
 	// readiness judges custom objects.
 	readiness judges.Readiness
-
-	// timelines begins with that of the whole cluster. disturbances and faults are the times at which the scenario has acted, in order.
-	timelines            []*Timeline
-	disturbances, faults []sim.Time
-	// expiring has the objects with a lifetime, and what they control.
-	expiring map[types.UID]bool
-	// dependents counts the pods and workloads of each controller that have not ended and are not being deleted.
-	dependents map[types.UID]int
-	// succeeded counts the pods of each Job that have succeeded, without waiting for its controller.
-	succeeded map[types.UID]int32
-	// booted has the keys of the mirror pods that have been ready.
-	booted map[string]bool
-	// evicting has the nodes with taints that evict pods, by name. The values have only these taints.
-	evicting map[string]*corev1.Node
+	// refreshed is told of the objects that were judged again without a commit. It may be nil.
+	refreshed func([]api.Object)
 }
 
 type objectKey struct {
@@ -96,14 +82,9 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 		turnover: map[types.UID]*shortLived{}, cronClaims: map[string]bool{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.mounts = mounts{}
-	t.expiring, t.dependents, t.evicting = map[types.UID]bool{}, map[types.UID]int{}, map[string]*corev1.Node{}
-	t.succeeded, t.booted = map[types.UID]int32{}, map[string]bool{}
-	t.countDependents()
-	t.Follow(nil)
-	t.health.OnChange(t.followReplicas)
 	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
-	c.Containers().OnHandled(t.refreshKind)
+	c.Containers().OnHandled(func(r *api.Resource) { t.refreshKinds(r) })
 	return t
 }
 
@@ -132,24 +113,15 @@ func (t *Tracker) Since() (sim.Time, bool) { return t.since, len(t.unsettled) ==
 // Commit takes over a commit.
 func (t *Tracker) Commit(c *cluster.Commit) {
 	before := len(t.unsettled)
-	if c.IsByAdministrator() {
-		t.Disturb()
-	}
 	for i := range c.Changes {
 		change := &c.Changes[i]
 		t.followTurnover(change)
-		t.followOwners(change)
-		t.followMirrors(change)
 		k := objectKey{change.Resource, change.Key}
 		if change.Resource.ReadyWhen != "" || change.Resource.Custom || change.New != nil && change.New.GetDeletionTimestamp() != nil || t.isUnsettled(k) {
-			t.note(k, change.New, change.Old == nil)
+			t.note(k, change.New)
 		}
 		if change.Resource.HasPodTemplate() {
 			t.workloadChanged = c.At
-		}
-		if change.Resource == api.Nodes {
-			node, _ := change.New.(*corev1.Node)
-			t.followTaints(change.Key, node)
 		}
 		t.follow(change)
 		t.collection.follow(change, c.At)
@@ -185,10 +157,19 @@ func (t *Tracker) isUnsettled(k objectKey) bool {
 	return is
 }
 
-func (t *Tracker) note(k objectKey, o api.Object, isNew bool) {
-	desired := o == nil || t.Desired(o)
-	t.setLagging(k, o, o != nil && t.lags(k, o, desired), isLoss(o, isNew))
-	if !desired {
+// IsDesired reports whether an object was as desired when it was last judged.
+func (t *Tracker) IsDesired(r *api.Resource, key string) bool {
+	return !t.isUnsettled(objectKey{r, key})
+}
+
+// IsOfCronJob reports whether an object exists because of a CronJob.
+func (t *Tracker) IsOfCronJob(uid types.UID) bool { return t.turnover[uid] != nil }
+
+// OnRefresh calls f with the objects that were judged again without a commit.
+func (t *Tracker) OnRefresh(f func([]api.Object)) { t.refreshed = f }
+
+func (t *Tracker) note(k objectKey, o api.Object) {
+	if o != nil && !t.Desired(o) {
 		t.unsettled[k] = t.turnover[o.GetUID()] != nil
 	} else if ofTurnover, was := t.unsettled[k]; was {
 		if delete(t.unsettled, k); !ofTurnover {
@@ -198,7 +179,6 @@ func (t *Tracker) note(k objectKey, o api.Object, isNew bool) {
 }
 
 func (t *Tracker) compare(before int) {
-	t.advanceTimelines()
 	now := len(t.unsettled)
 	if (before == 0) != (now == 0) {
 		t.since = t.simulation.Now()
@@ -209,12 +189,20 @@ func (t *Tracker) compare(before int) {
 }
 
 // Refresh looks at all nodes, pods and DaemonSets again, after power has come or gone.
-func (t *Tracker) Refresh() {
+func (t *Tracker) Refresh() { t.refreshKinds(api.Nodes, api.Pods, api.DaemonSets) }
+
+// refreshKinds judges the objects of some kinds again.
+func (t *Tracker) refreshKinds(kinds ...*api.Resource) {
 	before := len(t.unsettled)
-	for _, r := range []*api.Resource{api.Nodes, api.Pods, api.DaemonSets} {
+	var all []api.Object
+	for _, r := range kinds {
 		for _, o := range t.cluster.Store().List(r, "", nil) {
-			t.note(objectKey{r, api.KeyOf(o)}, o, false)
+			t.note(objectKey{r, api.KeyOf(o)}, o)
+			all = append(all, o)
 		}
+	}
+	if t.refreshed != nil {
+		t.refreshed(all)
 	}
 	t.compare(before)
 }

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/podnetwork"
 	"github.com/fauxkube/fauxkube/reports"
@@ -28,7 +30,11 @@ type World struct {
 	Run Run
 	// Observer may be nil.
 	Observer Observer
+	// Kubectl, if not nil, replaces the cluster's client for the writes of faults.
+	Kubectl *client.Client
 }
+
+func (w *World) kubectl() *client.Client { return cmp.Or(w.Kubectl, w.Cluster.Kubectl()) }
 
 // Observer learns when faults act. For a Schedule, a Workflow or a fault with afterWrites, that is later than Inject.
 type Observer interface {

@@ -67,7 +67,7 @@ func (p *PodChaos) inject(i *injection) error {
 	grace := int64(p.GracePeriod)
 	for _, pod := range pods {
 		options := &metav1.DeleteOptions{GracePeriodSeconds: &grace, Preconditions: &metav1.Preconditions{UID: &pod.UID}}
-		err := client.Delete(i.task, i.Cluster.Kubectl(), api.Pods, pod.Namespace, pod.Name, options)
+		err := client.Delete(i.task, i.kubectl(), api.Pods, pod.Namespace, pod.Name, options)
 		if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 			continue // It is gone.
 		}

@@ -87,6 +87,6 @@ func (i *injection) patchImages(t *sim.Task, pod *corev1.Pod, change func(c *cor
 		}
 		return next, nil
 	})
-	_, err := client.Patch[*corev1.Pod](t, i.Cluster.Kubectl(), api.Pods, pod.Namespace, pod.Name, body, "")
+	_, err := client.Patch[*corev1.Pod](t, i.kubectl(), api.Pods, pod.Namespace, pod.Name, body, "")
 	return err
 }

@@ -60,7 +60,7 @@ type Measure struct {
 	From       After             `json:"from,omitempty" jsonschema_description:"Start measuring when this step ends. A pod counts if it is created between from and until. Default: the start of the run."`
 	Until      After             `json:"until,omitempty" jsonschema_description:"Stop measuring when this step begins. Default: the end of the run."`
 	Percentile float64           `json:"percentile,omitempty" jsonschema:"minimum=0,maximum=100" jsonschema_description:"For a histogram: the percentile to limit, such as 99."`
-	Fault      string            `json:"fault,omitempty" jsonschema_description:"With convergence_seconds: the step from which the time is measured. It need not be a fault. With repair_convergence_seconds: the step whose fault is repaired. Without it, the longest convergence counts."`
+	Fault      string            `json:"fault,omitempty" jsonschema_description:"With convergence_seconds: the step or group from whose first change the time is measured. It need not be a fault, but must change something. With repair_convergence_seconds: the step whose fault is repaired. Without it, the longest convergence counts. With step_seconds: the step or group whose duration is measured."`
 	Max        Bound             `json:"max,omitempty" jsonschema_description:"The highest value that is allowed: a duration or a number. Without max and min, the value is only shown."`
 	Min        Bound             `json:"min,omitempty" jsonschema_description:"The lowest value that is allowed: a duration or a number."`
 

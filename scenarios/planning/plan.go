@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
@@ -116,11 +117,24 @@ func CompileFor(s *format.Scenario, programs foreign.ControlPlane, v variation.V
 		}
 	}
 	for i := range s.Spec.Measure {
-		if err := verdict.CheckMeasure(&s.Spec.Measure[i]); err != nil {
-			problems = append(problems, p.Problem(s.Spec.Measure[i].Line, fmt.Sprintf("spec.measure[%d]", i), err))
+		m := &s.Spec.Measure[i]
+		if err := verdict.CheckMeasure(m); err != nil {
+			problems = append(problems, p.Problem(m.Line, fmt.Sprintf("spec.measure[%d]", i), err))
+		} else if err := p.checkMeasuredStep(m); err != nil {
+			problems = append(problems, p.Problem(m.Line, fmt.Sprintf("spec.measure[%d].fault", i), err))
 		}
 	}
 	return p, p.Redacted(errors.Join(problems...))
+}
+
+// checkMeasuredStep refuses a convergence that would always be 0.
+func (p *Plan) checkMeasuredStep(m *format.Measure) error {
+	all := p.StepsOf(m.Fault)
+	if len(all) == 0 || !verdict.FigureOf(m).IsConvergence() || slices.ContainsFunc(all, func(s *steps.Planned) bool { return !s.OnlyLooks() }) {
+		return nil
+	}
+	return fmt.Errorf("step %s only reads or waits, so it has no convergence: name the step that makes the change, "+
+		"or measure the wait with %s", m.Fault, catalogue.StepTime)
 }
 
 // checkBugsAndRareEvents refuses unknown names in spec.bugs and spec.rare.

@@ -121,12 +121,14 @@ func (d demand) Perform(r Run, _ *sim.Task, _ *Step) (string, error) {
 			r.Cluster().SetMetric(load.Value{Namespace: d.Namespace, Object: d.Object, Labels: d.Labels, Metric: name,
 				Amount: metrics[name]})
 		}
+		d.recordLoad(r, nil)
 		return "", nil
 	}
 	selector, err := labels.Parse(d.Pods)
 	if err != nil {
 		return "", err
 	}
+	d.recordLoad(r, selector)
 	r.Cluster().SetLoad(load.Load{Namespace: d.Namespace, Pods: selector, CPU: amounts.Course(d.CPU), Metrics: metrics})
 	return "", nil
 }

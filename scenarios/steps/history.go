@@ -87,13 +87,15 @@ func (h historyRun) Announce(in time.Duration) {
 }
 
 func (h historyRun) Changes() {
-	h.run.Tracker().Disturb()
 	if traffic := h.run.Work().Traffic; traffic != nil {
 		traffic.Disturb()
 	}
 }
 
+func (h historyRun) Starts(node string) { h.run.Changes().ChangesMachines(node) }
+
 func (h historyRun) Stops(node string) {
+	h.run.Changes().ChangesMachines(node)
 	h.run.Judge().FaultActed([]reports.Ref{refs.To(api.Nodes, node)}, h.run.Tracker().Quiet())
 }
 

@@ -139,7 +139,7 @@ func (all Commands) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	var outputs []string
 	run := func() error {
 		for i, c := range all {
-			failed, began := failedWebhookCalls(r.Cluster()), r.Simulation().Now()
+			failed := failedWebhookCalls(r.Cluster())
 			output, err := RunCommand(r, t, c, &s.Progress)
 			isTransient := func() bool {
 				webhookFailed := apierrors.IsInternalError(err) && failedWebhookCalls(r.Cluster()) > failed
@@ -147,7 +147,7 @@ func (all Commands) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 			}
 			for s.Retry && isTransient() && t.Err() == nil {
 				t.Sleep(retryPause)
-				failed, began = failedWebhookCalls(r.Cluster()), r.Simulation().Now()
+				failed = failedWebhookCalls(r.Cluster())
 				before := err
 				output, err = RunCommand(r, t, c, &s.Progress)
 				err = errors.Join(slices.DeleteFunc(Leaves(err), c.AlreadyDone)...)
@@ -156,9 +156,6 @@ func (all Commands) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 				}
 			}
 			s.recordCommand(i)
-			if i == 0 || !c.OnlyLooks() {
-				r.SettleFrom(began)
-			}
 			addQuotesOfCommand(freetext.QuotesOf(r.Simulation()), output, err)
 			if output != "" {
 				outputs = append(outputs, output)

@@ -164,9 +164,19 @@ func (a addition) String() string { return fmt.Sprintf("add %d nodes to %s", a.C
 func (addition) Disturbs() bool { return true }
 
 func (a addition) Perform(r Run, _ *sim.Task, _ *Step) (string, error) {
+	before := r.Cluster().Nodes()
 	if err := r.Cluster().AddPool(a.NodePool); err != nil {
 		return "", err
 	}
+	var added []string
+	for _, n := range r.Cluster().Nodes() { // Both lists are sorted.
+		if len(before) > 0 && before[0] == n {
+			before = before[1:]
+		} else {
+			added = append(added, n.Name)
+		}
+	}
+	r.Changes().ChangesMachines(added...)
 	r.Tracker().WatchMachines()
 	return "", nil
 }
@@ -190,6 +200,7 @@ func (p nodeAction) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	if slices.Contains([]string{"delete", "terminate", "crash", "reboot", "pause"}, p.verb) {
 		r.Judge().FaultActed(s.Touched, r.Tracker().Quiet())
 	}
+	r.Changes().ChangesMachines(names...)
 	if p.verb == "reboot" {
 		return p.verb + " " + strings.Join(names, ", "), reboot(r, t, s, names)
 	}
@@ -232,7 +243,7 @@ func actOnNode(r Run, t *sim.Task, action, name string) error {
 	switch action {
 	case "delete":
 		r.Cluster().DeleteNode(name)
-		if err := client.Delete(t, r.Cluster().Kubectl(), api.Nodes, "", name, nil); err != nil && !apierrors.IsNotFound(err) {
+		if err := client.Delete(t, r.Kubectl(), api.Nodes, "", name, nil); err != nil && !apierrors.IsNotFound(err) {
 			return err
 		}
 	case "interrupt":
@@ -284,15 +295,6 @@ func matching(r Run, p nodeAction) ([]string, error) {
 	}
 	slices.Sort(names)
 	return names, nil
-}
-
-// ChangesMachines reports whether a step adds machines, or removes, stops or starts some.
-func (s *Planned) ChangesMachines() bool {
-	switch s.Operation.(type) {
-	case nodeAction, addition:
-		return true
-	}
-	return false
 }
 
 // importedMachines returns the names of all machines that a run of a dump ever has, or nil if it can get others than those of the dump.

@@ -232,6 +232,7 @@ func (s Sender) Perform(r Run, t *sim.Task, of *Step) (string, error) {
 	c := r.Work().Traffic.Send(s.Config, r.Judge().RequestsChanged, done.Set)
 	r.Work().Clients = append(r.Work().Clients, SendingStep{of.ID, c})
 	r.Sends(c)
+	s.recordTraffic(r, c)
 	if s.Count == 0 {
 		return "", nil
 	}

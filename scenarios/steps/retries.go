@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -71,10 +72,13 @@ func RunCommand(r Run, t *sim.Task, c *kubectl.Command, p *kubectl.Progress) (st
 	if c.ChangesObjects() {
 		r.BeforeChange()
 	}
+	if !c.OnlyLooks() {
+		r.Changes().Begin(convergence.Write)
+	}
 	var failing sim.Time
 	unclear := false // An earlier try may have taken effect.
 	for tries := 1; ; tries++ {
-		k := r.Cluster().Kubectl()
+		k := r.Kubectl()
 		if r.Work().plan.managedFields {
 			k = k.WithFieldManager(c.FieldManager())
 		}

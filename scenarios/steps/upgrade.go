@@ -63,7 +63,11 @@ func (u poolUpgrade) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 			return "", fmt.Errorf("the node %s cannot be replaced: it hosts the control plane, or KWOK simulates it", name)
 		}
 	}
-	work := &upgrade.Upgrade{Cluster: r.Cluster(), Pool: u.Pool, Surge: u.Surge, BudgetsOnly: true, Added: r.Tracker().WatchMachines}
+	work := &upgrade.Upgrade{Cluster: r.Cluster(), Pool: u.Pool, Surge: u.Surge, BudgetsOnly: true}
+	work.Added = func(names []string) {
+		r.Changes().ChangesMachines(names...)
+		r.Tracker().WatchMachines()
+	}
 	var err error
 	if run := func() { err = work.Run(t) }; s.Within == 0 {
 		run()

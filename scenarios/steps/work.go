@@ -5,6 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
@@ -13,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/playback"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/replay"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/objects"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -35,8 +37,9 @@ type Run interface {
 	IsDefined(kind *api.Resource) bool
 	// BeforeChange must be called before a command changes objects.
 	BeforeChange()
-	// SettleFrom says when a command began. The time for which it and later commands wait belongs to the step's convergence.
-	SettleFrom(began sim.Time)
+	// Changes records what the step changes, for its convergence. Kubectl returns a client whose writes count as the step's.
+	Changes() *episodes.Step
+	Kubectl() *client.Client
 	// Sends says that the step has started a client.
 	Sends(c *requests.Client)
 	// Prolong adds time to the scenario's timeout, unless the user has set that.

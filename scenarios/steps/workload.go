@@ -222,7 +222,7 @@ func (a arrivals) Perform(r Run, t *sim.Task, _ *Step) (string, error) {
 		a = arrivals{&config}
 	}
 	var done sim.Signal
-	load := objects.Start(a.Config, r.Cluster().Kubectl(), r.Simulation(), done.Set)
+	load := objects.Start(a.Config, r.Kubectl(), r.Simulation(), done.Set)
 	r.Work().Loads = append(r.Work().Loads, load)
 	t.Wait(sim.Forever, &done)
 	if load.Created == 0 && load.Failed > 0 {

@@ -139,7 +139,7 @@ func TestConvergenceAfterChanges(t *testing.T) {
 		}, figures: []expectedFigure{
 			{measure: "metric: convergence_seconds, fault: up, max: 30s", low: 60, high: 80, verdict: reports.Failed},
 			{measure: "metric: convergence_seconds, fault: delete", low: 60, high: 80},
-			{measure: "metric: convergence_seconds, fault: back", low: 35, high: 60},
+			{measure: "metric: step_seconds, fault: back, max: 10s", low: 35, high: 60, verdict: reports.Failed},
 		}},
 		{name: "a step while the pods of the boot start", steps: []string{"{name: cordon, kubectl: cordon node-1}", webStep},
 			figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: cordon"}}},

@@ -43,6 +43,7 @@ func (p *Player) changeNode(t *sim.Task, c *history.Change) error {
 	case c.Verb == history.Recover && node.Up():
 		return obstacle("had not stopped")
 	case c.Verb == history.Recover:
+		p.listener.Starts(name)
 		fault.SwitchOf(p.cluster, name).Boot()
 	default:
 		return p.removeNode(t, name)
@@ -61,6 +62,7 @@ func (p *Player) addNode(t *sim.Task, recorded *corev1.Node) error {
 	if err := p.cluster.AddRecordedNode(node, pool, price); err != nil {
 		return obstacle("this run had already")
 	}
+	p.listener.Starts(node.Name)
 	for pause := firstPause; p.cluster.Node(node.Name) != nil; pause = min(2*pause, longestPause) {
 		if _, registered := p.cluster.Store().Get(api.Nodes, node.Name); registered {
 			break

@@ -49,8 +49,9 @@ type Listener interface {
 	// Announce says when the next change is due, and Changes that one is made now.
 	Announce(in time.Duration)
 	Changes()
-	// Stops says that the machine of a node loses its power.
+	// Stops says that the machine of a node loses its power, and Starts that it gets it.
 	Stops(node string)
+	Starts(node string)
 }
 
 // Player plays a history once.

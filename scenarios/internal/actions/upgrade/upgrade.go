@@ -60,7 +60,7 @@ type Upgrade struct {
 	// Draining, if not nil, is called just before the first cordon.
 	Draining func()
 	// Added, if not nil, is called when machines have been added.
-	Added func()
+	Added func(names []string)
 
 	// Replaced lists the old nodes that are gone or, with InPlace, done.
 	Replaced []string
@@ -150,7 +150,7 @@ func (u *Upgrade) replaceAll(t *sim.Task, batches iter.Seq[[]string]) error {
 			}
 		}
 		if u.Added != nil {
-			u.Added()
+			u.Added(added)
 		}
 		if err := u.replace(t, batch, added); err != nil {
 			return err

@@ -28,7 +28,8 @@ type Record struct {
 	progress             sim.Time
 	listeners            []func(*Workload, *Replica)
 	// ending has the namespaces that are being deleted.
-	ending map[string]bool
+	ending   map[string]bool
+	inCommit bool
 }
 
 // New returns a record that knows only what is passed to Commit.
@@ -131,8 +132,13 @@ func (r *Record) Serving(o api.Object) (n int) {
 // OnChange calls f after a replica has begun or ceased to serve, and with a nil replica after Desired has changed.
 func (r *Record) OnChange(f func(*Workload, *Replica)) { r.listeners = append(r.listeners, f) }
 
+// InCommit reports whether a commit is the reason for the present call of a function of OnChange.
+func (r *Record) InCommit() bool { return r.inCommit }
+
 // Commit records a commit. A restore lists objects in any order, so owners are taken first.
 func (r *Record) Commit(c *cluster.Commit) {
+	r.inCommit = true
+	defer func() { r.inCommit = false }()
 	for i := range c.Changes {
 		switch change := &c.Changes[i]; {
 		case !change.Resource.HasPodTemplate():

@@ -29,18 +29,22 @@ func (t *Table) StepEnded(id string) {
 	t.steps.running = slices.DeleteFunc(t.steps.running, func(other string) bool { return other == id })
 }
 
-// writer returns the step to which a write of the administrator belongs.
-func (s *steps) writer() string {
-	if len(s.running) > 0 {
-		return s.running[len(s.running)-1]
+// writer returns the step that has made a commit, or false if the cluster's own programs have.
+func (s *steps) writer(c *cluster.Commit) (string, bool) {
+	switch {
+	case c.Author != nil && c.Author.User != nil && c.Author.User.Step != "":
+		return c.Author.User.Step, true
+	case len(s.running) > 0:
+		return s.running[len(s.running)-1], c.IsByAdministrator()
 	}
-	return s.latest
+	return s.latest, c.IsByAdministrator()
 }
 
 func (s *steps) workloadChanged(change *cluster.Change, c *cluster.Commit, ownerOf func(api.Object) reports.Ref) {
+	step, isOfStep := s.writer(c)
 	switch o := change.New; {
-	case o != nil && c.IsByAdministrator():
-		s.writers[ownerOf(o)] = s.writer()
+	case o != nil && isOfStep:
+		s.writers[ownerOf(o)] = step
 	case len(s.writers) == 0:
 	case o == nil && api.ControllerOf(api.Meta(change.Old)) == nil:
 		delete(s.writers, ownerOf(change.Old))
@@ -50,8 +54,8 @@ func (s *steps) workloadChanged(change *cluster.Change, c *cluster.Commit, owner
 }
 
 func (s *steps) causeOf(workload reports.Ref, c *cluster.Commit) string {
-	if c.IsByAdministrator() {
-		return s.writer()
+	if step, isOfStep := s.writer(c); isOfStep {
+		return step
 	}
 	if step, found := s.writers[workload]; found {
 		return step

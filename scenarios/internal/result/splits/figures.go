@@ -44,10 +44,10 @@ func (f *Figures) AddTo(report *reports.Report) {
 		step := &f.End.Steps[i]
 		after, repair := f.End.Convergences(step)
 		if after != nil && !after.AtLeast {
-			add(metrics.Example{Interval: after.Interval}, reports.Split{Metric: catalogue.Convergence, Step: step.IDs[0]})
+			add(metrics.Example{Interval: after.Interval}, reports.Split{Metric: catalogue.Convergence, Step: step.ID})
 		}
 		if repair != nil && !repair.AtLeast {
-			add(metrics.Example{Interval: repair.Interval}, reports.Split{Metric: catalogue.RepairConvergence, Step: step.IDs[0]})
+			add(metrics.Example{Interval: repair.Interval}, reports.Split{Metric: catalogue.RepairConvergence, Step: step.ID})
 		}
 	}
 	for _, l := range report.Latencies {

@@ -32,9 +32,11 @@ func checkMetric(m *format.Measure) error {
 		return err
 	}
 	switch row := catalogue.Get(m.Metric); {
-	case m.Fault != "" && !FigureOf(m).IsConvergence():
-		return fmt.Errorf("fault is only valid with %s and %s: from and until limit other measures to a part of the run",
-			catalogue.Convergence, catalogue.RepairConvergence)
+	case m.Fault != "" && !FigureOf(m).TakesStep():
+		return fmt.Errorf("fault is only valid with %s, %s and %s: from and until limit other measures to a part of the run",
+			catalogue.Convergence, catalogue.RepairConvergence, catalogue.StepTime)
+	case m.Fault == "" && m.Metric == catalogue.StepTime:
+		return fmt.Errorf("%s requires fault, which names the step", m.Metric)
 	case row.Kind == catalogue.Distribution && m.Percentile == 0 && (row.Source == catalogue.Run || !hasBound(m)):
 		return fmt.Errorf("%s requires a percentile", m.Metric)
 	case m.Percentile > 0 && m.Percentile < 1:

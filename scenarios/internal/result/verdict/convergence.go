@@ -1,168 +1,243 @@
 package verdict
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Disturbance is a moment from which a convergence counts.
-type Disturbance struct {
-	Start convergence.Start
-	// StepEnded is later than Start if the step has waited for the effects of its change.
-	StepEnded sim.Time
-	// Fault is nil if the disturbance shows in the objects at once.
-	Fault *convergence.Fault
-}
-
-// Step is what the convergences of a step are derived from.
+// Step is what has become of a step.
 type Step struct {
-	// IDs has the step's ID, and then that of a group of steps which it ends.
-	IDs []string
-	// Changes is true if the step changes the cluster. Loads is true if it began to send requests while the cluster was in its desired
-	// state. Such a step has a convergence only if objects leave that state.
-	Changes, Loads bool
-	// Unfinished is true if the step has begun, and has failed or not ended.
-	Unfinished bool
-	// Acts has the step's change, and each later time at which one of its faults acted. Repairs are the ends of its faults.
-	Acts, Repairs []Disturbance
+	ID string
+	// Began and Ended are pods.Never until they have come. A step that has failed has not ended.
+	Began, Ended sim.Time
+	// Changes is true if the step changes the cluster. Any other has a convergence only if an episode counts for it.
+	Changes bool
 	// AwaitsRepair is true if the run has ended before the duration of a fault.
 	AwaitsRepair bool
 }
 
-// longest returns the longest convergence after the disturbances in a scope, or nil if there are none. It includes the rest of each
-// convergence that goes on when the scope begins.
-func (r *Result) longest(s *scope, all []Disturbance) (longest *convergence.Time) {
-	for _, d := range all {
-		ended := d.Start
-		if ended.At = max(ended.At, d.StepEnded); s.until != pods.Never && ended.IsAfter(s.closed) {
-			continue
+// figures returns the convergences of the chosen workloads of a scope, or without one, those of the whole cluster.
+func (r *Result) figures(s *scope) *convergence.Figures {
+	if r.scoped == nil {
+		r.scoped = map[string]*convergence.Figures{"": r.Recorder.Figures(r.EndedEarly)}
+	}
+	if s == nil || s.workloads.IsAll() {
+		return r.scoped[""]
+	}
+	key := FigureOf(s.measure).Selection() + " " + s.measure.Selector
+	if w := s.workloads; r.scoped[key] == nil {
+		r.scoped[key] = r.scoped[""].Within(convergence.Scope{Name: w.Labels["workload"], Covers: w.Covers, ReadsLabels: w.Selector != nil})
+	}
+	return r.scoped[key]
+}
+
+// changesOf returns the changes of some steps, or their repairs.
+func changesOf(f *convergence.Figures, repairs bool, steps ...*Step) (all []*convergence.Change) {
+	for _, step := range steps {
+		for _, c := range f.ChangesOf(step.ID) {
+			if (c.Kind == convergence.Repair) == repairs {
+				all = append(all, c)
+			}
 		}
-		if t := s.timeline.After(d.Start, d.Fault, r.EndedEarly); s.from <= ended.At || s.from < t.To {
-			t.From, t.To = max(t.From, s.from), max(t.To, s.from)
-			longest = longer(longest, t)
+	}
+	return all
+}
+
+// longest returns the longest convergence after the changes or the repairs of a step, or nil if there are none. A scope, which may be
+// nil, has those that are made in its time, and the rest of each one that goes on when it begins.
+func (r *Result) longest(s *scope, step *Step, repairs bool) (longest *convergence.Time) {
+	f := r.figures(s)
+	for _, c := range changesOf(f, repairs, step) {
+		t := f.After(c)
+		if s != nil {
+			if c.Start.Order > s.closed.Order || s.from > max(t.To-1, t.From) && (repairs || s.from > step.Ended) {
+				continue
+			}
+			t = t.Since(s.from)
 		}
+		longest = convergence.Longer(longest, t)
 	}
 	return longest
 }
 
-// longer returns a if it is not shorter. The result is a lower bound if one of the two is. Both may be nil.
-func longer(a, b *convergence.Time) *convergence.Time {
-	if a == nil || b == nil {
-		return cmp.Or(a, b)
+// afterChanges returns nil for a step that has not ended, or has not changed the cluster.
+func (r *Result) afterChanges(s *scope, step *Step) *convergence.Time {
+	t := r.longest(s, step, false)
+	if t == nil && step.Changes && (s == nil || !HasPeriod(s.measure)) {
+		t = harmless(step.ID)
 	}
-	result := *a
-	if b.Seconds() > a.Seconds() {
-		result = *b
-	}
-	result.AtLeast = a.AtLeast || b.AtLeast
-	return &result
-}
-
-// Convergences returns the convergence of the whole cluster after a step and after its repair. Each is nil if the step has none.
-func (r *Result) Convergences(step *Step) (after, repair *convergence.Time) {
-	whole := &scope{until: pods.Never, timeline: r.Tracker.Whole()}
-	return r.afterChange(whole, step), r.longest(whole, step.Repairs)
-}
-
-// afterChange returns nil for a step that has not changed the cluster.
-func (r *Result) afterChange(s *scope, step *Step) *convergence.Time {
-	if !step.Changes && !step.Loads {
-		return nil
-	}
-	t := r.longest(s, step.Acts)
-	if t == nil || !step.Changes && t.Seconds() == 0 {
+	if step.Ended == pods.Never || t == nil || !step.Changes && t.Seconds() == 0 {
 		return nil
 	}
 	return t
 }
 
+// harmless is the time of a step that has never acted, such as a fault whose moment did not come.
+func harmless(step string) *convergence.Time {
+	return &convergence.Time{Change: &convergence.Change{Step: step}}
+}
+
+// Convergences returns the convergence of the whole cluster after a step and after its repair. Each is nil if the step has none.
+func (r *Result) Convergences(step *Step) (after, repair *convergence.Time) {
+	return r.afterChanges(nil, step), r.longest(nil, step, true)
+}
+
 // SetConvergences writes the convergences of a step into its row.
 func (r *Result) SetConvergences(row *reports.Step, step *Step) {
-	split := func(t *convergence.Time) (exact, atLeast *float64) {
-		switch {
-		case t == nil:
-			return nil, nil
-		case t.AtLeast:
-			return nil, new(t.Seconds())
+	describe := func(t *convergence.Time) (exact, atLeast *float64, last *reports.Episode) {
+		if t == nil {
+			return nil, nil, nil
 		}
-		return new(t.Seconds()), nil
+		if last = r.lastEpisode(t, step); t.AtLeast {
+			return nil, new(t.Seconds()), last
+		}
+		return new(t.Seconds()), nil, last
 	}
 	after, repair := r.Convergences(step)
-	row.Convergence, row.ConvergenceAtLeast = split(after)
-	row.Repair, row.RepairAtLeast = split(repair)
+	row.Convergence, row.ConvergenceAtLeast, row.LastEpisode = describe(after)
+	row.Repair, row.RepairAtLeast, row.LastRepairEpisode = describe(repair)
+}
+
+func (r *Result) lastEpisode(t *convergence.Time, of ...*Step) *reports.Episode {
+	return r.figures(nil).LastEpisode(t, r.origin, func(id string) bool { return hasStep(of, id) })
+}
+
+func hasStep(all []*Step, id string) bool {
+	return slices.ContainsFunc(all, func(s *Step) bool { return s.ID == id })
 }
 
 // convergence reads a measure of a convergence.
 func (r *Result) convergence(s *scope) (reading, error) {
-	if s.timeline.IsEmpty() {
-		return reading{}, errors.New("no pod or workload matches" + FigureOf(s.measure).ScopeSuffix())
-	}
-	find := r.longestOfAll
-	if s.measure.Fault != "" {
-		find = r.convergenceOfStep
-	}
-	t, step, err := find(s)
-	if err != nil {
-		return reading{step: s.measure.Fault}, err
-	}
-	x := exactly(t.Seconds())
-	x.step, x.example.Interval, x.hasExample = step, t.Interval, true
-	if t.AtLeast {
-		x.example.Interval = sim.Interval{}
-		x.most, x.remark = math.Inf(1), "the run ended before the cluster had converged"
-	}
 	q := r.AllPods()
 	q.Selects = func(p *pods.Pod) bool { return s.workloads.Covers(p.Workload, p.Labels) }
-	x.slowest = func() []pods.Wait { return q.LastReady(t.From, t.To, namedPods) }
+	if !s.workloads.IsAll() && r.figures(s).IsEmpty() && !slices.ContainsFunc(r.Pods.All(), q.Selects) &&
+		!s.workloads.Missing(health.Of(r.Cluster)).Found {
+		return reading{}, errors.New("no pod or workload matches" + FigureOf(s.measure).ScopeSuffix())
+	}
+	find, id := r.longestOfAll, s.measure.Fault
+	if id != "" {
+		find = r.convergenceOfStep
+	}
+	t, err := find(s)
+	if err != nil {
+		return reading{step: id}, err
+	}
+	own := r.StepsOf(id)
+	if id == "" {
+		id = t.Change.Step
+		own = r.StepsOf(id)
+	}
+	x := timeReading(t.Seconds(), t.AtLeast)
+	if x.step, x.episode, x.hasExample = id, r.lastEpisode(t, own...), true; t.IsUncertain() {
+		x.certain = new(r.certainPart(s, t, own))
+	}
+	switch {
+	case !t.AtLeast:
+		x.example.Interval = t.Interval
+	case x.episode == nil || x.episode.To != nil:
+		x.remark = "the run ended before all effects could show"
+	}
+	if e := x.episode; e != nil && e.Workload != (reports.Ref{}) {
+		isPod := e.Workload.Kind == api.Pods.Kind
+		q.Selects = func(p *pods.Pod) bool { // Pods without a controller are taken together.
+			isOfEpisode := p.Workload == e.Workload && p.Ready.Sub(r.origin).Seconds() >= e.From
+			return (isOfEpisode || isPod && p.Workload.Kind == api.Pods.Kind) && s.workloads.Covers(p.Workload, p.Labels)
+		}
+		x.slowest = func() []pods.Wait { return q.LastReady(t.From, t.To, namedPods) }
+	}
 	return x, nil
 }
 
-func (r *Result) convergenceOfStep(s *scope) (*convergence.Time, string, error) {
-	id := s.measure.Fault
-	i := slices.IndexFunc(r.Steps, func(step Step) bool { return slices.Contains(step.IDs, id) })
-	switch {
-	case i < 0 || len(r.Steps[i].Acts) == 0:
-		return nil, id, fmt.Errorf("step %s was not done, so there is no convergence after it", id)
-	case s.measure.Metric == catalogue.Convergence:
-		return r.longest(s, r.Steps[i].Acts), id, nil
-	case r.Steps[i].AwaitsRepair:
-		return nil, id, fmt.Errorf("the run ended before the fault of step %s", id)
-	case len(r.Steps[i].Repairs) == 0:
-		return nil, id, fmt.Errorf("step %s has no fault that was repaired: all faults on its target need a duration for that", id)
+func timeReading(seconds float64, atLeast bool) reading {
+	if atLeast {
+		return reading{value: seconds, most: math.Inf(1)}
 	}
-	return r.longest(s, r.Steps[i].Repairs), id, nil
+	return exactly(seconds)
+}
+
+// certainPart returns what an uncertain time is in any case. If the measure is about all candidates, it is one of theirs.
+func (r *Result) certainPart(s *scope, t *convergence.Time, own []*Step) reading {
+	x, candidates := timeReading(t.Certain.Seconds(), t.CertainAtLeast), r.figures(nil).Candidates(t)
+	isOther := func(c *convergence.Change) bool { return !hasStep(own, c.Step) }
+	switch {
+	case len(candidates) < 2:
+	case s.measure.Fault == "" && s.measure.Metric == catalogue.Convergence && s.until == pods.Never:
+		x = timeReading(max(x.value, t.To.Sub(max(candidates[len(candidates)-1].Start.At, t.From)).Seconds()), t.AtLeast)
+	case s.measure.Metric == catalogue.Convergence && !slices.ContainsFunc(candidates, isOther):
+		x = timeReading(t.Seconds(), t.AtLeast)
+	}
+	return x
+}
+
+// convergenceOfStep counts a group from its first change.
+func (r *Result) convergenceOfStep(s *scope) (t *convergence.Time, err error) {
+	id, repairs := s.measure.Fault, s.measure.Metric == catalogue.RepairConvergence
+	all := r.StepsOf(id)
+	switch {
+	case len(all) == 0 || slices.ContainsFunc(all, func(step *Step) bool { return step.Ended == pods.Never }):
+		return nil, fmt.Errorf("step %s was not done, so there is no convergence after it", id)
+	case repairs && slices.ContainsFunc(all, func(step *Step) bool { return step.AwaitsRepair }):
+		return nil, fmt.Errorf("the run ended before the fault of step %s", id)
+	}
+	if changes := changesOf(r.figures(s), false, all...); len(all) > 1 && len(changes) > 0 && !repairs {
+		return r.figures(s).After(changes...), nil
+	}
+	for _, step := range all {
+		t = convergence.Longer(t, r.longest(s, step, repairs))
+	}
+	switch {
+	case t != nil:
+		return t, nil
+	case repairs:
+		return nil, fmt.Errorf("step %s has no fault that was repaired: all faults on its target need a duration for that", id)
+	}
+	return harmless(id), nil
 }
 
 // longestOfAll includes the repairs. It is a lower bound if the run has ended before a step or a repair that belongs to the scope.
-func (r *Result) longestOfAll(s *scope) (longest *convergence.Time, id string, err error) {
+func (r *Result) longestOfAll(s *scope) (longest *convergence.Time, err error) {
 	incomplete, onlyRepairs := false, s.measure.Metric == catalogue.RepairConvergence
 	for i := range r.Steps {
 		step := &r.Steps[i]
-		t := r.longest(s, step.Repairs)
 		if !onlyRepairs {
-			t = longer(r.afterChange(s, step), t)
+			longest = convergence.Longer(longest, r.afterChanges(s, step))
 		}
-		if t != nil && (longest == nil || t.Seconds() > longest.Seconds()) {
-			id = step.IDs[0]
-		}
-		longest = longer(longest, t)
-		incomplete = incomplete || s.until == pods.Never && (step.AwaitsRepair || step.Changes && step.Unfinished && !onlyRepairs)
+		longest = convergence.Longer(longest, r.longest(s, step, true))
+		isUnfinished := step.Changes && step.Ended == pods.Never && !onlyRepairs
+		incomplete = incomplete || s.until == pods.Never && step.AwaitsRepair || isUnfinished && (s.until == pods.Never || step.Began < s.until)
 	}
 	switch {
 	case longest == nil && onlyRepairs:
-		return nil, "", errors.New("no fault was repaired, so there is no convergence after a repair")
+		return nil, errors.New("no fault was repaired, so there is no convergence after a repair")
 	case longest == nil:
-		return nil, "", errors.New("no step has changed the cluster, so there is no convergence")
+		return nil, errors.New("no step has changed the cluster, so there is no convergence")
 	}
-	longest.AtLeast = longest.AtLeast || incomplete
-	return longest, id, nil
+	longest.AtLeast, longest.CertainAtLeast = longest.AtLeast || incomplete, longest.CertainAtLeast || incomplete
+	return longest, nil
+}
+
+// stepTime reads the duration of a step or a group.
+func (r *Result) stepTime(id string) (reading, error) {
+	began, ended := pods.Never, sim.Time(0)
+	for _, step := range r.StepsOf(id) {
+		began, ended = min(began, step.Began), max(ended, step.Ended)
+	}
+	if began == pods.Never {
+		return reading{step: id}, fmt.Errorf("step %s has not begun", id)
+	}
+	x := timeReading(min(ended, r.Cluster.Simulation().Now()).Sub(began).Seconds(), ended == pods.Never)
+	if x.step = id; ended == pods.Never {
+		x.remark = "the step was not done when the run ended"
+	}
+	return x, nil
 }

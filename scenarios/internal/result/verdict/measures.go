@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
@@ -29,8 +30,11 @@ type reading struct {
 	// unfinished counts the pods, jobs or calls that never got there, and remark says so.
 	unfinished int64
 	remark     string
-	// step is the step after which a convergence counts.
-	step string
+	// step is the step that a convergence or a duration is about, and episode has ended that convergence.
+	step    string
+	episode *reports.Episode
+	// certain is the value without the episodes whose cause is uncertain. It is nil if there are none.
+	certain *reading
 	// limit is the bound of an objective.
 	limit format.Bound
 	// slowest is nil if the value is not about pods.
@@ -65,7 +69,33 @@ func (r *Result) Measure(asked *format.Measure) reports.Measure {
 		r.examples[m.ID] = x.example
 	}
 	r.judge(&row, &m, &x)
+	if row.LastEpisode = x.episode; x.episode != nil && (row.Verdict != reports.Held || row.AtLeast || x.episode.IsUncertain()) {
+		row.Remark = remarkOf(&x)
+	}
 	return row
+}
+
+func remarkOf(x *reading) string {
+	if x.episode == nil {
+		return x.remark
+	}
+	return strings.TrimSuffix(x.episode.String()+"; "+x.remark, "; ")
+}
+
+// meets reports whether every value that a measure may still get is within its bounds, and misses whether none is.
+func (x *reading) meets(m *format.Measure) (meets, misses bool) {
+	return (!m.Max.Set || x.most <= m.Max.Value) && (!m.Min.Set || x.value >= m.Min.Value),
+		m.Max.Set && x.value > m.Max.Value || m.Min.Set && x.most < m.Min.Value
+}
+
+// dependsOnGuess reports whether the verdict would be another without the episodes whose cause is uncertain.
+func (x *reading) dependsOnGuess(m *format.Measure) bool {
+	if x.certain == nil {
+		return false
+	}
+	meets, misses := x.meets(m)
+	certainlyMeets, certainlyMisses := x.certain.meets(m)
+	return meets != certainlyMeets || misses != certainlyMisses && x.certain.most == x.certain.value
 }
 
 func (r *Result) judgeMissing(row *reports.Measure, m *format.Measure, why error) {
@@ -87,6 +117,9 @@ func (r *Result) judge(row *reports.Measure, m *format.Measure, x *reading) {
 		seen = fmt.Sprintf("%s is at least %.4g", row.Metric, x.value)
 	}
 	switch {
+	case x.dependsOnGuess(m):
+		row.Verdict, row.Problem = reports.NotSeen, r.problem(reports.CodeMeasureUncertain)
+		row.Message = fmt.Sprintf("%s, and %.4g without what has an uncertain cause; %s was wanted", seen, x.certain.value, row.Bound)
 	case m.Max.Set && x.value > m.Max.Value:
 		row.Verdict, row.Message = reports.Failed, seen+", more than "+m.Max.Text
 		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), x.value, "<=", m.Max.Value)
@@ -102,8 +135,8 @@ func (r *Result) judge(row *reports.Measure, m *format.Measure, x *reading) {
 	default:
 		return
 	}
-	if x.remark != "" {
-		row.Message += ": " + x.remark
+	if remark := remarkOf(x); remark != "" {
+		row.Message += ": " + remark
 	}
 	if x.slowest != nil && m.Max.Set && x.most > m.Max.Value {
 		for i, w := range x.slowest() {

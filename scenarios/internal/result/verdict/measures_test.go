@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
@@ -29,9 +30,9 @@ func newResult(t *testing.T, objects ...api.Object) *Result {
 	table.Begin(0)
 	records := &Records{
 		Cluster: c, Ledger: NewLedger(s, c), Pods: table,
-		Tracker: convergence.NewTracker(s, c, nil),
+		Recorder: episodes.NewRecorder(c, convergence.NewTracker(s, c, nil), table.WorkloadOf),
 	}
-	return &Result{Records: records, At: new(60.0)}
+	return &Result{Records: records, At: new(60.0), StepsOf: func(string) []*Step { return nil }}
 }
 
 func bound(value float64) format.Bound {

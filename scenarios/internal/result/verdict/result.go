@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 )
 
@@ -16,6 +17,8 @@ type Result struct {
 	Stored []*api.Resource
 	// Steps are in the order of the scenario.
 	Steps []Step
+	// StepsOf returns the steps that a name stands for.
+	StepsOf func(name string) []*Step
 	// Values has the metrics of catalogue.Placement and catalogue.Jobs, lost requests and churn, as far as they were measured.
 	Values map[string]float64
 	// Jobs is nil unless the run has followed its jobs.
@@ -34,6 +37,8 @@ type Result struct {
 
 	// examples has the critical path of each measure that Measure has judged, by its ID.
 	examples map[string]metrics.Example
+	// scoped has the convergences that were computed, by their labels and selector.
+	scoped map[string]*convergence.Figures
 }
 
 // problem returns a problem that is found at the end.

@@ -4,15 +4,14 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
@@ -22,10 +21,10 @@ import (
 // Records are what the figures of a run are read from. A run calls Follow before its cluster boots, and then Begin, StepBegan and
 // StepEnded.
 type Records struct {
-	Cluster *cluster.Cluster
-	Ledger  *Ledger
-	Pods    *pods.Table
-	Tracker *convergence.Tracker
+	Cluster  *cluster.Cluster
+	Ledger   *Ledger
+	Pods     *pods.Table
+	Recorder *episodes.Recorder
 	// origin is when the steps began.
 	origin sim.Time
 	scopes []*scope
@@ -37,10 +36,8 @@ type scope struct {
 	workloads measures.Workloads
 	// from and until are pods.Never until they have come.
 	from, until sim.Time
-	// closed is until, with its place among the disturbances of that instant.
-	closed convergence.Start
-	// timeline is that of the workloads, for a convergence.
-	timeline *convergence.Timeline
+	// closed is until, with its place among the changes of that instant.
+	closed convergence.Moment
 	// histograms has the values between from and until, for a histogram of a component. It is nil if the scope is the whole run.
 	histograms  *metrics.Registry
 	stopCopying func()
@@ -54,16 +51,12 @@ func HasPeriod(m *format.Measure) bool { return m.From.Step != "" || m.Until.Ste
 // Follow prepares the scopes of the scenario's measures, which must have passed CheckMeasure.
 func (r *Records) Follow(all []format.Measure) {
 	for i := range all {
-		s := r.newScope(&all[i])
-		if FigureOf(s.measure).IsConvergence() && !s.workloads.IsAll() {
-			s.timeline = r.Tracker.Follow(func(o api.Object) bool { return r.covers(s.workloads, o) })
-		}
-		r.scopes = append(r.scopes, s)
+		r.scopes = append(r.scopes, r.newScope(&all[i]))
 	}
 }
 
 func (r *Records) newScope(m *format.Measure) *scope {
-	s := &scope{measure: m, from: pods.Never, until: pods.Never, timeline: r.Tracker.Whole()}
+	s := &scope{measure: m, from: pods.Never, until: pods.Never, closed: convergence.Never}
 	if m.From.Step == "" {
 		s.from = 0
 	}
@@ -74,19 +67,6 @@ func (r *Records) newScope(m *format.Measure) *scope {
 		s.workloads.Selector, _ = labels.Parse(m.Selector)
 	}
 	return s
-}
-
-// covers reports whether an object is one of the chosen workloads, one of their pods, or a controller between them.
-func (r *Records) covers(w measures.Workloads, o api.Object) bool {
-	var podLabels map[string]string
-	if pod, isPod := o.(*corev1.Pod); isPod {
-		podLabels = pod.Labels
-	} else if template := api.PodTemplate(o); template != nil {
-		podLabels = template.Labels
-	} else {
-		return false
-	}
-	return w.Covers(r.Pods.WorkloadOf(o), podLabels)
 }
 
 func (r *Records) scopeOf(m *format.Measure) *scope {
@@ -153,7 +133,7 @@ func (r *Records) open(s *scope) {
 }
 
 func (r *Records) close(s *scope) {
-	s.until, s.closed = r.Cluster.Simulation().Now(), r.Tracker.Start()
+	s.until, s.closed = r.Cluster.Simulation().Now(), r.Recorder.Now()
 	s.totalAtUntil, _ = r.total(s)
 	if s.stopCopying != nil {
 		s.stopCopying()
@@ -229,12 +209,18 @@ func (s *scope) check() error {
 	return fmt.Errorf("the run ended before from: %v, so nothing was measured", s.measure.From)
 }
 
-// pods returns the pods of the chosen workloads that were created in the scope's time.
-func (r *Records) pods(s *scope) pods.Query {
-	q := r.AllPods()
+// pods returns the pods of the chosen workloads that were created in the scope's time. After a step that changes the cluster, that
+// begins with its first change, unless there is a pause. A component's histogram has only what was recorded after the step.
+func (r *Result) pods(s *scope) pods.Query {
+	q, from := r.AllPods(), s.from
+	if m := s.measure; m.From.Step != "" && m.From.Pause == 0 && HistogramOf(m) == "" {
+		for _, c := range changesOf(r.figures(nil), false, r.StepsOf(m.From.Step)...) {
+			from = min(from, c.Start.At)
+		}
+	}
 	if HasPeriod(s.measure) || !s.workloads.IsAll() {
 		q.Selects = func(p *pods.Pod) bool {
-			return s.from <= p.Created && p.Created < s.until && s.workloads.Covers(p.Workload, p.Labels)
+			return from <= p.Created && p.Created < s.until && s.workloads.Covers(p.Workload, p.Labels)
 		}
 	}
 	return q

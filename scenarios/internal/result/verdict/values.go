@@ -45,6 +45,8 @@ func (r *Result) read(s *scope) (reading, error) {
 	switch row, listed := catalogue.Find(m.Metric); {
 	case FigureOf(m).IsConvergence():
 		return r.convergence(s)
+	case m.Metric == catalogue.StepTime:
+		return r.stepTime(m.Fault)
 	case pods.LatencyNamed(m.Metric) != nil:
 		return r.podLatency(s, pods.LatencyNamed(m.Metric), m.Percentile)
 	case m.Metric == catalogue.Throughput:

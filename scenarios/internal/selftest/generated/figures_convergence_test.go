@@ -1,233 +1,145 @@
 package generated_test
 
-// This file has the part of the second calculation that is about convergence.
+// This file has the properties that follow from the definition of convergence.
 
 import (
-	"maps"
+	"context"
+	"fmt"
+	"math"
 	"slices"
+	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
-// isDesired reports whether an object is in its desired state.
-func (h *history) isDesired(s *snapshot, o metav1.Object) bool {
-	if o != nil && kindOf(o) != "Pod" && o.GetDeletionTimestamp() != nil {
-		return o.GetLabels()[lifetimeLabel] != ""
+func isUncertain(s reports.Step) bool {
+	return s.LastEpisode.IsUncertain() || s.LastRepairEpisode.IsUncertain()
+}
+
+func convergenceOf(s reports.Step) figure { return figureOf(s.Convergence, s.ConvergenceAtLeast) }
+
+// checkEveryEpisodeHasAStep looks for a write after which the cluster is not in its desired state, and no step's time goes on.
+func checkEveryEpisodeHasAStep(t rapid.TB, r recorded) {
+	t.Helper()
+	covers := func(at time.Duration, s reports.Step) bool {
+		within := func(from *float64, until float64, f figure) bool {
+			return f.Exists && from != nil && duration(*from) <= at && (f.AtLeast || at <= duration(until+f.Seconds)+time.Microsecond)
+		}
+		began := *s.Started
+		if r.arrivals[s.ID] { // Each arrival has its own time.
+			began = *s.Ended
+		}
+		return within(s.Started, began, convergenceOf(s)) ||
+			s.FaultEnded != nil && within(s.FaultEnded, *s.FaultEnded, figureOf(s.Repair, s.RepairAtLeast))
 	}
-	switch o := o.(type) {
-	case *corev1.Node:
-		return isReady(o) != s.down[o.Name]
-	case *corev1.Pod:
-		return h.isPodDesired(s, o)
-	case *appsv1.Deployment:
-		n, has := *o.Spec.Replicas, o.Status
-		return has.ObservedGeneration == o.Generation && has.Replicas == n && has.UpdatedReplicas == n && has.AvailableReplicas == n
-	case *appsv1.ReplicaSet:
-		isOrphan := s.objects[h.workloadOf(o).GetUID()] == nil && o.Labels[lifetimeLabel] == ""
-		return !isOrphan && o.Status.ObservedGeneration == o.Generation && o.Status.AvailableReplicas == *o.Spec.Replicas
-	case *appsv1.StatefulSet:
-		has := o.Status
-		return has.ObservedGeneration == o.Generation && has.ReadyReplicas == *o.Spec.Replicas && has.UpdatedReplicas == *o.Spec.Replicas
-	case *batchv1.Job:
-		running, succeeded := int32(0), int32(0)
-		for _, pod := range h.podsOf(s, o) {
-			if !hasFinished(pod) && pod.DeletionTimestamp == nil {
-				running++
+	for i, desired := range r.desired(&format.Measure{}) {
+		at := r.snapshots[i].at
+		isLast := i+1 == len(r.snapshots) || r.snapshots[i+1].at > at
+		if !desired && at > 0 && isLast && !slices.ContainsFunc(r.report.Timeline[1:], func(s reports.Step) bool { return covers(at, s) }) {
+			t.Fatalf("at %v the cluster is not in its desired state, but the time of each step has ended", at)
+		}
+	}
+}
+
+func TestFiguresOfOneChangeEndWhenTheClusterLastConverges(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		s := drawDeployments(t)
+		s.alive, s.names = []string{"deployment/w0"}, []string{"w0", "w1", "w2"}
+		change := s.drawChange
+		if rapid.Bool().Draw(t, "is a fault") {
+			change = func(t *rapid.T) string { return oneOf(t, "fault", crash("node-0", 0), killPod("w0")) }
+		}
+		text := s.then(3*time.Minute, change(t)).measure(usualMeasures...).String()
+		t.Logf("%s", text)
+		r := record(t, decode(t, text), rapid.Uint64Range(1, 8).Draw(t, "seed"))
+		step := r.report.Timeline[len(r.report.Timeline)-1]
+		if r.arrivals[step.ID] {
+			t.Skip("arrivals are several changes")
+		}
+		desired, want := r.desired(&format.Measure{}), figure{Exists: true}
+		for i := range desired {
+			if end := r.end; !desired[i] {
+				if want.AtLeast = i+1 == len(desired); !want.AtLeast {
+					end = r.snapshots[i+1].at
+				}
+				want.Seconds = max(end.Seconds()-*step.Started, 0)
 			}
 		}
-		for _, job := range s.succeeded {
-			if job == o.UID {
-				succeeded++
+		if got := convergenceOf(step); got.AtLeast != want.AtLeast || math.Abs(got.Seconds-want.Seconds) > 1e-6 || isUncertain(step) {
+			t.Errorf("the convergence is %+v and ends with %+v, but the writes give %+v", got, step.LastEpisode, want)
+		}
+	})
+}
+
+// Two runs are equal until one of them has a further step.
+func TestFiguresThatAreCompleteIgnoreLaterSteps(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		whole, seed := drawStory(t), rapid.Uint64Range(1, 8).Draw(t, "seed")
+		whole.measures = nil
+		whole.measure(usualMeasures...)
+		first, n := whole.clone(), rapid.IntRange(1, len(whole.steps)-1).Draw(t, "steps")
+		first.steps = first.steps[:n]
+		t.Logf("%s", whole)
+		alone, all := record(t, decode(t, first.String()), seed).report.Timeline, record(t, decode(t, whole.String()), seed).report.Timeline
+		for i, s := range alone {
+			next, want := *all[n+1].Started, convergenceOf(s)
+			isRepaired := !s.FaultLasts && (s.FaultEnded == nil || *s.FaultEnded < next)
+			if e := s.LastEpisode; e == nil || e.To == nil || *e.To > next || !isRepaired || isUncertain(all[i]) {
+				continue
+			}
+			if got := convergenceOf(all[i]); got != want {
+				t.Errorf("%s has %+v alone, and %+v with the steps from s%d on; it ends with %+v", s.ID, want, got, n, all[i].LastEpisode)
 			}
 		}
-		return running >= min(*o.Spec.Parallelism, *o.Spec.Completions-succeeded)
-	}
-	return true
+	})
 }
 
-func (h *history) isPodDesired(s *snapshot, pod *corev1.Pod) bool {
-	hasLifetime, isDown := pod.Labels[lifetimeLabel] != "", s.down[pod.Spec.NodeName]
-	switch {
-	case hasFinished(pod) && h.finished[pod.UID]:
-		return true
-	case pod.DeletionTimestamp != nil:
-		return hasLifetime || isDown
-	case s.objects[h.workloadOf(pod).GetUID()] == nil && !hasLifetime:
-		return false
-	}
-	for _, o := range s.objects {
-		evicts := func(t corev1.Taint) bool { return t.Key == evictingTaint }
-		if node, ok := o.(*corev1.Node); ok && node.Name == pod.Spec.NodeName && slices.ContainsFunc(node.Spec.Taints, evicts) {
-			return false
-		}
-	}
-	hasExited := func(c corev1.ContainerStatus) bool {
-		return c.State.Terminated != nil && c.State.Terminated.ExitCode == 0
-	}
-	return isReady(pod) && !isDown || slices.ContainsFunc(pod.Status.ContainerStatuses, hasExited)
-}
-
-// desired says for each snapshot whether all objects that a measure chooses are in their desired state.
-func (h *history) desired(m *format.Measure) []bool {
-	all := slices.Repeat([]bool{true}, len(h.snapshots))
-	for uid, last := range h.seen {
-		if !h.chooses(m, last) {
-			continue
-		}
-		for i, missing := range h.missing(uid) {
-			s := h.snapshots[i]
-			all[i] = all[i] && missing == 0 && h.isDesired(s, s.objects[uid])
-		}
-	}
-	return all
-}
-
-// disturbances returns the times at which a convergence can be complete, in order. That is just before a write, the beginning and
-// the end of a step with a fault, and a repair, and at the end of the run. Another kind of step takes time to act, so it finds the cluster
-// as it is when the step begins.
-func (h *history) disturbances() []time.Duration {
-	all := []time.Duration{h.end}
-	for _, at := range h.byStep {
-		all = append(all, at-1)
-	}
-	for _, s := range h.steps {
-		switch {
-		case s.Fault:
-			all = append(all, duration(*s.Started)-1, duration(*s.Ended)-1)
-		case !s.Waits:
-			all = append(all, duration(*s.Started))
-		}
-		if isRepaired(&s) {
-			all = append(all, duration(*s.FaultEnded)-1)
-		}
-	}
-	slices.Sort(all)
-	return all
-}
-
-// faultsAndRepairs leaves out the steps that found nothing to hit.
-func (h *history) faultsAndRepairs() (all []time.Duration) {
-	for _, s := range h.steps {
-		if s.Fault && s.Tolerated == "" {
-			all = append(all, duration(*s.Started))
-		}
-		if isRepaired(&s) {
-			all = append(all, duration(*s.FaultEnded))
-		}
-	}
-	return all
-}
-
-func isRepaired(s *reports.Step) bool {
-	return s.FaultEnded != nil && !s.FaultLasts && *s.FaultEnded > *s.Ended
-}
-
-// convergence is the time from since until the cluster last reached its desired state before the first disturbance that finds it there.
-// Disturbances before notBefore don't count.
-func (h *history) convergence(desired []bool, since, notBefore time.Duration) figure {
-	for _, at := range h.disturbances() {
-		reached := never
-		for i, s := range h.snapshots {
-			if s.at <= at && !desired[i] {
-				reached = never
-			} else if s.at <= at {
-				reached = min(reached, s.at)
+// The further steps shift the random times of the others by a little. The tolerance covers that, and is far below the times of the steps.
+func TestFiguresIgnoreStepsThatChangeNothingOrSomethingElse(t *testing.T) {
+	const tolerance = 10
+	web := workload{kind: "Deployment", name: "web", image: "slow", cpu: "1500m", replicas: 3}
+	other := workload{kind: "Deployment", name: "other", image: "slow", cpu: "10m", replicas: 2, node: "node-2"}
+	rapid.Check(t, func(t *rapid.T) {
+		const rollOut = "set image deployment/web main=slow:2, rollout status deployment/web"
+		change := oneOf(t, "change", "kubectl: ["+rollOut+"%s]", "kubectl: [drain node-0 --ignore-daemonsets, uncordon node-0%s]",
+			"kubectl: [scale deployment/web --replicas=5%s]", crash("node-0", 0)+"%.0s", partition("node-0", 2*time.Minute)+"%.0s")
+		last := oneOf(t, "last command", "", ", get pods", ", label --overwrite node node-1 kubernetes.io/os=linux", ", create configmap c")
+		later := oneOf(t, "later step", "wait: 'true'", "kubectl: get pods", "kubectl: create configmap note", other.apply(),
+			"load: {pods: app=other, cpu: 10m}", "kubectl: annotate node node-1 a=b")
+		pause, seed := oneOf(t, "pause", 0, time.Second, 20*time.Second, 2*time.Minute), rapid.Uint64Range(1, 8).Draw(t, "seed")
+		start := new(story).then(0, web.apply()).measure("convergence_seconds, fault: s0", "convergence_seconds, fault: s1")
+		plain := measured(t, start.clone().then(time.Minute, fmt.Sprintf(change, "")), seed)
+		noisy := measured(t, start.clone().then(time.Minute, fmt.Sprintf(change, last)).then(pause, later), seed)
+		for i, m := range noisy {
+			if math.Abs(*m.Value-*plain[i].Value) > tolerance || *m.Value < 15 || m.AtLeast || m.LastEpisode.IsUncertain() {
+				t.Errorf("%s was %v, and is %v with further steps; it ends with %+v", m.Metric, *plain[i].Value, *m.Value, m.LastEpisode)
 			}
 		}
-		if at >= notBefore && reached != never {
-			return figure{true, false, max(reached-since, 0).Seconds()}
-		}
-	}
-	return figure{true, true, (h.end - since).Seconds()}
+	})
 }
 
-// shown returns when the fault of a step first showed as a node or a pod that lost its readiness. Without one, it is the end of the step.
-func (h *history) shown(m *format.Measure, step *reports.Step) time.Duration {
-	began, ended := duration(*step.Started), duration(*step.Ended)
-	if step.FaultEnded == nil && !step.FaultLasts {
-		return ended
-	}
-	until := never
-	if !step.FaultLasts {
-		until = duration(*step.FaultEnded) + 5*time.Second
-	}
-	for _, at := range h.faultsAndRepairs() {
-		if at > began {
-			until = min(until, max(at, began+time.Minute))
+// A later step can still hit what a cut has left exact, so the runs are cut after their last step.
+func TestFiguresOfARunThatIsCutOffAreRightOrLowerBounds(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		text, seed := drawStory(t).String(), rapid.Uint64Range(1, 8).Draw(t, "seed")
+		t.Logf("%s", text)
+		whole := record(t, decode(t, text), seed).report.Timeline
+		cut := duration(*whole[len(whole)-1].Ended) + oneOf(t, "cut", time.Millisecond, 3*time.Second, 30*time.Second, 2*time.Minute)
+		r, err := scenarios.Run(context.Background(), decode(t, text), scenarios.Options{Seed: seed, Duration: cut, NoExperiments: true})
+		if err != nil {
+			t.Fatalf("%v", err)
 		}
-	}
-	for i, s := range h.snapshots[1:] {
-		isOtherCrash := s.written == nil && s.at != began
-		if s.at >= began && s.at <= until && !isOtherCrash && h.losesReadiness(m, h.snapshots[i], s) {
-			return max(s.at, ended)
+		for i, s := range r.Timeline {
+			got, want := convergenceOf(s), convergenceOf(whole[i])
+			isRight := got == want || got.AtLeast && (want.AtLeast || got.Seconds <= want.Seconds)
+			if !isRight && !isUncertain(whole[i]) {
+				t.Errorf("%s has %+v, and %+v if the run is cut off at %v; it ends with %+v", s.ID, want, got, cut, whole[i].LastEpisode)
+			}
 		}
-	}
-	return ended
-}
-
-// losesReadiness reports whether a node or a pod that a measure chooses leaves its desired state by its status or its power.
-func (h *history) losesReadiness(m *format.Measure, before, after *snapshot) bool {
-	for uid, o := range after.objects {
-		isCandidate := (kindOf(o) == "Node" || kindOf(o) == "Pod") && o.GetDeletionTimestamp() == nil && before.objects[uid] != nil
-		isHit := after.written == nil || after.written == o
-		if isCandidate && isHit && h.isDesired(before, before.objects[uid]) && !h.isDesired(after, o) && h.chooses(m, o) {
-			return true
-		}
-	}
-	return false
-}
-
-// lastWrite returns when a kubectl step has made its change. Without one, it is just after the step's beginning.
-func (h *history) lastWrite(began, ended time.Duration) time.Duration {
-	for _, at := range slices.Backward(h.byStep) {
-		if at > began && at <= ended {
-			return at
-		}
-	}
-	return began + 1
-}
-
-// longestConvergence is about the steps and repairs that a measure chooses.
-func (h *history) longestConvergence(m *format.Measure) (longest figure) {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(h.seen)), func(o metav1.Object) bool { return h.chooses(m, o) }) {
-		return figure{}
-	}
-	desired := h.desired(m)
-	from, until := h.window(m)
-	add := func(since, ended, notBefore time.Duration) {
-		f := h.convergence(desired, max(since, from), notBefore)
-		if (ended >= from || f.Seconds > 0) && ended <= until && from <= until {
-			longest = figure{true, longest.AtLeast || f.AtLeast, max(longest.Seconds, f.Seconds)}
-		}
-	}
-	onlyRepairs := m.Metric == "repair_convergence_seconds"
-	for _, s := range h.steps {
-		if s.Waits || m.Fault != "" && m.Fault != s.ID {
-			continue
-		}
-		began, ended := duration(*s.Started), duration(*s.Ended)
-		switch {
-		case onlyRepairs || s.ID == m.Until.Step:
-		case s.Fault:
-			add(ended, ended, h.shown(m, &s))
-		case h.commands[s.ID] > 1:
-			add(began, ended, h.lastWrite(began, ended))
-		case h.commands[s.ID] == 1:
-			add(began, ended, ended-1)
-		default:
-			add(ended, ended, ended-1)
-		}
-		if isRepaired(&s) && (onlyRepairs || m.Fault == "") {
-			at := duration(*s.FaultEnded)
-			add(at, at, at)
-		}
-	}
-	return longest
+	})
 }

@@ -52,11 +52,11 @@ type history struct {
 	seen map[types.UID]metav1.Object
 	// finished has the pods that finished before their deletion began.
 	finished map[types.UID]bool
-	// byStep has the times of the writes that steps have made.
-	byStep []time.Duration
-	steps  []reports.Step
-	// commands has the number of commands of each kubectl step. In these tests, only the first one changes something.
-	commands map[string]int
+	// firstWrite has the time of the first write of each step.
+	firstWrite map[string]time.Duration
+	steps      []reports.Step
+	// arrivals has the steps with a workload. Their first change is their first write, and that of other steps is their beginning.
+	arrivals map[string]bool
 	end      time.Duration
 }
 
@@ -66,7 +66,7 @@ func follow(c *cluster.Cluster) *history {
 		succeeded: map[types.UID]types.UID{},
 	}
 	h := &history{simulation: c.Simulation(), snapshots: []*snapshot{first}, seen: map[types.UID]metav1.Object{}}
-	h.finished = map[types.UID]bool{}
+	h.finished, h.firstWrite = map[types.UID]bool{}, map[string]time.Duration{}
 	c.Store().OnCommit(h.write)
 	for _, machine := range host.FleetOf(c.Simulation()).All() {
 		machine.Observe(h)
@@ -85,8 +85,8 @@ func (h *history) next(at sim.Time) *snapshot {
 }
 
 func (h *history) write(commit cluster.Commit) {
-	if commit.IsByAdministrator() {
-		h.byStep = append(h.byStep, commit.At.Duration())
+	if commit.IsByAdministrator() && h.firstWrite[commit.Author.User.Step] == 0 {
+		h.firstWrite[commit.Author.User.Step] = commit.At.Duration()
 	}
 	for _, change := range commit.Changes {
 		var o metav1.Object = change.New
@@ -137,18 +137,16 @@ func (h *history) ProcessResumed(*host.Process) {}
 
 // finish takes the times of the boot, the steps and the repairs from a report, and no figure.
 func (h *history) finish(s *scenarios.Scenario, r *reports.Report) {
-	h.commands = map[string]int{}
+	h.arrivals = map[string]bool{}
 	for _, step := range s.Spec.Steps {
-		if k, ok := step.Do.(steps.Kubectl); ok {
-			h.commands[step.Name] = len(k.Commands)
-		}
+		_, h.arrivals[step.Name] = step.Do.(steps.Workload)
 	}
 	boot := duration(r.Boot.Seconds)
 	for _, s := range h.snapshots {
 		s.at -= boot
 	}
-	for i := range h.byStep {
-		h.byStep[i] -= boot
+	for step := range h.firstWrite {
+		h.firstWrite[step] -= boot
 	}
 	h.end = h.simulation.Now().Duration() - boot
 	for _, s := range r.Timeline[1:] {
@@ -266,8 +264,6 @@ func (h *history) figure(m *format.Measure) figure {
 		return mean(h.waits(m))
 	case "unavailability_seconds":
 		return h.unavailability(m)
-	case "convergence_seconds", "repair_convergence_seconds":
-		return h.longestConvergence(m)
 	}
 	panic("the second calculation lacks " + m.Metric)
 }
@@ -280,6 +276,13 @@ type wait struct {
 
 func (h *history) waits(m *format.Measure) (all []wait) {
 	from, until := h.window(m)
+	for _, s := range h.steps {
+		if s.ID == m.From.Step && m.From.Pause == 0 && from <= until {
+			if from = duration(*s.Started); h.arrivals[s.ID] {
+				from = h.firstWrite[s.ID]
+			}
+		}
+	}
 	for uid, o := range h.seen {
 		if kindOf(o) != "Pod" || kindOf(h.workloadOf(o)) == "Node" || !h.chooses(m, o) {
 			continue

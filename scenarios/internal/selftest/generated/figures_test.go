@@ -76,6 +76,23 @@ func (f figure) equals(other figure, m *format.Measure) bool {
 	return f.Exists == other.Exists && f.AtLeast == other.AtLeast && math.Abs(f.Seconds-other.Seconds) <= tolerance(m)
 }
 
+// figure returns the value of the second calculation. That has no convergence, for which other commands must agree with the run.
+func (r recorded) figure(m *format.Measure) figure {
+	if !strings.Contains(m.Metric, "convergence") {
+		return r.history.figure(m)
+	}
+	if i := slices.IndexFunc(r.report.Measures, func(row reports.Measure) bool { return row.ID == m.ID }); i >= 0 {
+		f := figureOf(r.report.Measures[i].Value, nil)
+		f.AtLeast = r.report.Measures[i].AtLeast
+		return f
+	}
+	s := r.report.Timeline[slices.IndexFunc(r.report.Timeline, func(s reports.Step) bool { return s.ID == m.Fault })]
+	if m.Metric == "convergence_seconds" {
+		return figureOf(s.Convergence, s.ConvergenceAtLeast)
+	}
+	return figureOf(s.Repair, s.RepairAtLeast)
+}
+
 // expect compares a figure with that of the second calculation.
 func (r recorded) expect(t rapid.TB, what string, got figure, m *format.Measure) {
 	t.Helper()
@@ -105,12 +122,7 @@ func countUnfinished(waits []wait) (n int64) {
 
 func checkReport(t rapid.TB, r recorded) {
 	t.Helper()
-	for _, s := range r.report.Timeline {
-		r.expect(t, "the convergence of "+s.ID, figureOf(s.Convergence, s.ConvergenceAtLeast),
-			&format.Measure{Metric: "convergence_seconds", Fault: s.ID})
-		r.expect(t, "the convergence after the repair of "+s.ID, figureOf(s.Repair, s.RepairAtLeast),
-			&format.Measure{Metric: "repair_convergence_seconds", Fault: s.ID})
-	}
+	checkEveryEpisodeHasAStep(t, r)
 	for _, name := range []string{"create_to_schedule", "pod_startup"} {
 		waits := r.waits(&format.Measure{Metric: name})
 		var got reports.Latency
@@ -238,13 +250,14 @@ func checkComparison(t rapid.TB, r recorded, text string) {
 	}
 }
 
-// bound gives each measure of a scenario the narrowest bounds that the second calculation allows. It drops those without a value.
+// bound gives each measure of a scenario the narrowest bounds that the second calculation allows. It drops those without a value,
+// and convergences that may be uncertain.
 func (r recorded) bound(s *scenarios.Scenario) {
 	all := s.Spec.Measure
 	s.Spec.Measure = nil
 	for _, m := range all {
 		want := r.figure(&m)
-		if !want.Exists {
+		if !want.Exists || slices.ContainsFunc(r.report.Timeline, isUncertain) && strings.Contains(m.Metric, "convergence") {
 			continue
 		}
 		m.Min = format.Bound{Set: true, Value: max(want.Seconds-tolerance(&m), 0)}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
 // judgement draws expectations and measures. Whether they hold does not matter.
@@ -86,7 +87,11 @@ func (d *draft) measure() format.Measure {
 	}
 	m := pick(d, format.Measure{Max: bound(10)}, format.Measure{Min: bound(1)}, format.Measure{Max: bound(.5), Min: bound(0)})
 	if len(d.names) > 0 && d.oneIn(2) {
-		m.Metric, m.Fault = "convergence_seconds", pick(d, d.names...)
+		step := pick(d, d.spec.Steps...)
+		if m.Metric, m.Fault = "step_seconds", step.Name; !changesCluster(step) {
+			return m
+		}
+		m.Metric = "convergence_seconds"
 		if d.oneIn(4) {
 			m.From, m.Until = format.After{Step: d.names[0]}, format.After{Step: m.Fault, Pause: seconds(5)}
 			m.Fault, m.Selector = "", "app"
@@ -101,6 +106,15 @@ func (d *draft) measure() format.Measure {
 		m.Labels = map[string]string{"member": "cp-0"}
 	}
 	return m
+}
+
+// changesCluster is false for the kinds of steps that may only read or wait, and so have no convergence.
+func changesCluster(s format.Step) bool {
+	switch s.Do.(type) {
+	case steps.Chaos, steps.Nodes, steps.Workload, steps.Demand, steps.ReplacePods:
+		return true
+	}
+	return s.Name == "up"
 }
 
 func bound(value float64) format.Bound { return format.Bound{Value: value, Set: true} }
