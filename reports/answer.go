@@ -260,6 +260,17 @@ func (m *Measure) remarkSuffix() string {
 	return " (" + m.Remark + ")"
 }
 
+// cell is the value in a table. A finding or a warning says how a convergence has ended.
+func (m *Measure) cell() string {
+	switch {
+	case m.LastEpisode.IsUncertain():
+		return m.amount() + ", uncertain"
+	case m.LastEpisode != nil:
+		return m.amount()
+	}
+	return m.amount() + m.remarkSuffix()
+}
+
 // unit returns what follows the measure's value, or says that the value is a time.
 func (m *Measure) unit() (suffix string, isTime bool) {
 	f, listed := catalogue.ParseFigure(m.Metric)

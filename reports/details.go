@@ -129,7 +129,7 @@ func (t *tables) expectations(r *Report) {
 func (t *tables) measures(r *Report) {
 	var rows [][]string
 	for _, m := range r.Measures {
-		rows = append(rows, []string{r.NameSteps(m.Metric), string(m.Verdict), m.amount() + m.remarkSuffix(), m.Bound})
+		rows = append(rows, []string{r.NameSteps(m.Metric), string(m.Verdict), m.cell(), m.Bound})
 	}
 	t.folded("Measures", []string{"metric", "verdict", "value", "bound"}, rows)
 }

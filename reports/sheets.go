@@ -107,7 +107,7 @@ func (t *tables) whatHeld(r *Report) {
 	}
 	for i := range r.Measures {
 		if m := &r.Measures[i]; m.Verdict == Held && m.isUnbounded() && !r.isInPhases(m) {
-			measured = append(measured, []string{r.labelOf(m), m.amount() + m.remarkSuffix()})
+			measured = append(measured, []string{r.labelOf(m), m.cell()})
 		} else if m.Verdict == Held && !m.isUnbounded() {
 			rows = append(rows, []string{r.checkOf(m), m.amount() + r.basisOfMeasure(m)})
 		}

@@ -29,8 +29,8 @@
 //
 // # Convergence
 //
-// The convergence of a step is the time from the step until the cluster is in its desired state and stays there until the next
-// disturbance. Package convergence defines the desired state, and cmd/fauxkube/docs/figures.md has the rules.
+// The convergence of a step is the time from its first change until everything that it affects is in its desired state. Package
+// convergence has the rules.
 //
 // # IDs
 //

@@ -269,6 +269,13 @@ func (a *attribution) hadEffect(x Touch, e *attributed) bool {
 func (a *attribution) loadsBehind(e *attributed, t *Trigger) []*Change {
 	loads := slices.SortedStableFunc(slices.Values(t.Candidates), func(x, y Touch) int { return cmp.Compare(x.At, y.At) })
 	all := a.last(loads, e, t)
+	if previous := a.recent(e.subjectKey(), t, 2*CloseTogether); len(all) > 0 && all[0].Kind == Write && len(previous) > 0 {
+		for _, c := range previous[0].causes { // A write of the autoscaler does not replace the load that it is still following.
+			if (c.Kind == Load || c.Kind == Traffic) && previous[0].latest == t.Kind {
+				all = append(all, c.Change)
+			}
+		}
+	}
 	for i, x := range loads {
 		isPending := t.At.Sub(x.At) <= LoadReaction && !a.hadEffect(x, e)
 		if isPending && t.Kind == reports.ScaledDown {

@@ -184,6 +184,11 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 			s.episode(web, 30, 60, scaled(reports.ScaledUp, peak))
 			s.episode(web, 400, 410, scaled(reports.ScaledDown, peak, s.change("calm", Load, 100)))
 		}},
+		{name: "a write of the autoscaler does not end a load's reaction", want: "more=50(0) peak=70(20)", log: func(s *script) {
+			peak := s.change("peak", Load, 0)
+			s.episode(web, 15, 20, scaled(reports.ScaledUp, peak))
+			s.episode(web, 60, 70, scaled(reports.ScaledUp, peak, s.change("more", Write, 20)))
+		}},
 		{name: "any load within the window may be why it scales down", want: "calm=310(0) tune=110(0)", log: func(s *script) {
 			s.episode(web, 300, 310, scaled(reports.ScaledDown, s.change("calm", Load, 0), s.change("tune", Write, 200)))
 		}},

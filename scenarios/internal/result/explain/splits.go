@@ -2,17 +2,23 @@ package explain
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // CauseInSplit returns the waits of a time that was too long. It returns false if the finding is about something else, or if most
 // of the time has no name. r may be nil.
 func CauseInSplit(r *reports.Report, f *reports.Finding) (reports.RootCause, bool) {
 	s := r.SplitOfFinding(f)
-	if s == nil || f.Source == reports.SourceMeasure && !isTooSlow(f, s) || !s.IsNamed() {
+	if s == nil || f.Source == reports.SourceMeasure && !isTooSlow(f, s) {
 		return reports.RootCause{}, false
+	}
+	if !s.IsNamed() {
+		return lateScaling(r, f)
 	}
 	longest := s.Parts[0]
 	cause := reports.RootCause{Kind: reports.CauseWait, Subject: cmp.Or(longest.Setting, longest.Name), Text: s.String()}
@@ -23,6 +29,18 @@ func CauseInSplit(r *reports.Report, f *reports.Finding) (reports.RootCause, boo
 		cause.Origin = &reports.Origin{Kind: reports.OriginFault, Links: []string{cause.Text}}
 	}
 	return cause, true
+}
+
+// lateScaling returns the cause of a convergence that has ended with the decision of an autoscaler.
+func lateScaling(r *reports.Report, f *reports.Finding) (reports.RootCause, bool) {
+	for i := range r.Measures {
+		e := r.Measures[i].LastEpisode
+		if r.Measures[i].ID == f.Subject && e != nil && (e.Trigger == reports.ScaledUp || e.Trigger == reports.ScaledDown) {
+			text := fmt.Sprintf("an autoscaler still changed the replicas of %s at %s", refs.Title(e.Workload), layout.Moment(e.From))
+			return reports.RootCause{Kind: reports.CauseLimit, Object: e.Workload, Text: text, Basis: reports.ByCriticalPath}, true
+		}
+	}
+	return reports.RootCause{}, false
 }
 
 // isTooSlow is false for a time that is below its lower bound, and for a throughput that is above its upper one.

@@ -147,7 +147,7 @@ func (r *Result) convergence(s *scope) (reading, error) {
 	case x.episode == nil || x.episode.To != nil:
 		x.remark = "the run ended before all effects could show"
 	}
-	if e := x.episode; e != nil && e.Workload != (reports.Ref{}) {
+	if e := x.episode; e != nil && e.Workload == e.Subject {
 		isPod := e.Workload.Kind == api.Pods.Kind
 		q.Selects = func(p *pods.Pod) bool { // Pods without a controller are taken together.
 			isOfEpisode := p.Workload == e.Workload && p.Ready.Sub(r.origin).Seconds() >= e.From
