@@ -201,7 +201,7 @@ RELEASE ?= next
 api-append: api
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
-# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release e5638024, and fails if a row is too slow.
+# Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release cc1bcd9c, and fails if a row is too slow.
 # The release is built from the git history, unless RELEASE_PROGRAM is a build of it.
 bench: build
 	GO=$(GO) $(GO) run ./cmd/internal/speed -release '$(RELEASE_PROGRAM)' $(ROWS)

@@ -1,5 +1,5 @@
 // Command speed measures the rows that README.md lists. It runs the scenarios in scenarios/speed with a build of Fauxkube and with
-// the release e5638024, and compares their processor time. `make bench` runs it in the root of the repository.
+// the release cc1bcd9c, and compares their processor time. `make bench` runs it in the root of the repository.
 // With -growth, it compares the build's time and memory for two sizes of each shape instead.
 //
 //	speed [-program FILE] [-release FILE] [ROW...]

@@ -91,8 +91,6 @@ func (r row) compare(program, release string) (a attempt, err error) {
 	base := r.work
 	if r.plain != nil {
 		base, release = r.plain, program
-	} else if r.ofRelease != nil {
-		base = r.ofRelease
 	}
 	for range 1 + r.repeats {
 		if err := r.work.improve(&a.program, program); err != nil {

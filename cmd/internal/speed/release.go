@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	releaseName   = "e5638024"
-	releaseCommit = "e56380245faed8ea8546a0966057c2650f26bc39"
+	releaseName   = "cc1bcd9c"
+	releaseCommit = "cc1bcd9c9d410cd7ca7252413cad167d39518451"
 	// releaseFile keeps the build for later calls.
 	releaseFile = "bin/tools/fauxkube-" + releaseName
 )

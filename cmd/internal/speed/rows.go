@@ -22,8 +22,6 @@ type row struct {
 	onRequest bool
 	// plain, if not nil, is what the same program does in place of the release.
 	plain work
-	// ofRelease, if not nil, is what the release does because it lacks a feature.
-	ofRelease work
 	// limit, if not 0, takes the place of maxRatio. mostBytes, if not 0, limits the peak resident memory.
 	limit     float64
 	mostBytes int64
@@ -33,7 +31,7 @@ var rows = []row{
 	{name: "version", work: holds("version"), repeats: 19},
 	{name: "idle-hour", work: holds("run", inputs+"idle-hour.yaml"), repeats: 4},
 	{name: "idle-nodes", work: holds("run", inputs+"idle-nodes.yaml")},
-	{name: "idle-hours", work: afterBoot("idle-hours.yaml"), repeats: 1, limit: .15},
+	{name: "idle-hours", work: afterBoot("idle-hours.yaml"), repeats: 1},
 	{name: "services", work: holds("run", "-f", inputs+"services-400.yaml"), repeats: 2},
 	{name: "pods-3k", work: withStages("pods-3k.yaml"), repeats: 4},
 	{name: "hunt", work: hunt},
@@ -48,8 +46,8 @@ var rows = []row{
 	{name: "explain", work: question(explainedRun).run},
 	{name: "hunt-manifests", work: question(huntOfManifests).run},
 	{name: "perfetto", work: perfettoTrace, repeats: 1},
-	{name: "day", work: dayAsScenario, limit: .85, mostBytes: 1.6 * gigabyte, onRequest: true},
-	{name: "day-history", work: dayAsHistory, ofRelease: dayAsScenario, limit: .8, onRequest: true},
+	{name: "day", work: dayAsScenario, mostBytes: 1.6 * gigabyte, onRequest: true},
+	{name: "day-history", work: dayAsHistory, onRequest: true},
 	{name: "pods-30k", work: withStages("pods-30k.yaml"), onRequest: true},
 	{name: "pods-150k", work: withStages("pods-150k.yaml"), onRequest: true},
 	{name: "nodes-65k", work: withStages("nodes-65k.yaml"), onRequest: true},
