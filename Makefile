@@ -196,9 +196,10 @@ api:
 	$(GO) test -vet=off ./cmd/fauxkube/docs
 	$(GO) test -vet=off ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$'
 
-# Adds the new commands, flags and routes to the lists, as files RELEASE.txt. They must stay from then on.
+# Adds the new commands, flags and routes, and the manual's Go code, to the lists, as files RELEASE.txt. They must stay from then on.
 RELEASE ?= next
 api-append: api
+	$(GO) test -vet=off -count 1 ./cmd/fauxkube/docs -run '^TestReleasedGoCodeCompiles$$' -append-released $(RELEASE).txt
 	$(GO) test -vet=off -count 1 ./cmd/fauxkube/cli -run '^TestReleased(Commands|Routes)$$' -append-released $(RELEASE).txt
 
 # Compares the default rows of cmd/internal/speed/README.md, or ROWS, with the release cc1bcd9c, and fails if a row is too slow.

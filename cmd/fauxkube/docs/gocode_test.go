@@ -66,12 +66,22 @@ type checker struct {
 // checkPages returns the problems of the Go in some pages, each with its page and line.
 func checkPages(t *testing.T, pages map[string]string) []string {
 	t.Helper()
-	c := &checker{files: token.NewFileSet(), paths: map[string]string{}, checked: map[string]bool{}}
-	var all []shown
+	c, all := readPages(pages)
+	return c.checkAll(t, all)
+}
+
+// readPages returns the Go of some pages, and a checker that knows the paths of packages that they show.
+func readPages(pages map[string]string) (c *checker, all []shown) {
+	c = &checker{files: token.NewFileSet(), paths: map[string]string{}, checked: map[string]bool{}}
 	for _, page := range slices.Sorted(maps.Keys(pages)) {
 		all = append(all, shownIn(page, pages[page])...)
 		c.learnShownPaths(pages[page])
 	}
+	return c, all
+}
+
+func (c *checker) checkAll(t *testing.T, all []shown) []string {
+	t.Helper()
 	c.packages = compilePackages(t, c.files, c.learnImports(all))
 	slices.SortStableFunc(all, func(a, b shown) int { return int(a.form - b.form) }) // A bare name refers to the other forms.
 	for _, s := range all {

@@ -1,8 +1,6 @@
 package docs
 
 import (
-	"go/token"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -31,12 +29,7 @@ func supportedPackages(t *testing.T) (folders []string) {
 
 // namedPackages returns the folders of our packages that the Go of some pages imports or takes a name from.
 func namedPackages(pages map[string]string) []string {
-	c := &checker{files: token.NewFileSet(), paths: map[string]string{}}
-	var all []shown
-	for _, page := range slices.Sorted(maps.Keys(pages)) {
-		all = append(all, shownIn(page, pages[page])...)
-		c.learnShownPaths(pages[page])
-	}
+	c, all := readPages(pages)
 	var folders []string
 	for _, imported := range c.learnImports(all) {
 		if folder, isOurs := strings.CutPrefix(imported, module); isOurs {
