@@ -97,11 +97,12 @@ func TestFilesOfAReleaseAreReplacedByTheirOwnKindOnly(t *testing.T) {
 	for pattern, want := range map[string][]Kind{
 		"*/accepted.yaml": nil, "*/init.yaml": nil, "*/table.csv": nil, "*/cluster.json*": {Import}, "*/controllers.recording": {Recording},
 		"*/costs.yaml": {CostTable}, "*/found.yaml": {Found}, "*/nodes.yaml": {Nodes}, "*/parts/run-1.part": {Part},
-		"*/report.json*": {JSON, Report}, "*/part1.json*": {JSON, Report}, "[1def]*/drill.json*": {JSON, Report}, "8*/drill.json": {JSON},
+		"*/report.json*": {JSON, Report}, "*/part1.json*": {JSON, Report}, "[1cdef]*/drill.json*": {JSON, Report}, "8*/drill.json": {JSON},
 		"*/calibration.json": {JSON}, "*/fit-*.json": {JSON}, "*/sweep.json*": {JSON}, "*/trend.json*": {JSON}, "*/tuning.json*": {JSON},
 		"*/findings.json*": {JSON, Findings}, "*/report.csv*": {CSV}, "*/drill.csv": {CSV}, "*/jobs.csv": {JobRows},
 		"*/report.xml": {JUnit}, "*/*/drill.sarif": {SARIF}, "*/run.trace*": {Trace}, "*/session.jsonl": {Session},
 		"*/*.runs*": {Journal}, "*/hunt/*.journal": {Journal}, "*/store.db*": {Snapshot},
+		"*/pods.csv": {PodRows}, "*/compared.csv*": {CSV}, "*/baseline.json*": {JSON, Report}, "*/watched.json*": {Import},
 	} {
 		paths, _ := filepath.Glob("../../cmd/fauxkube/cli/testdata/stored/" + pattern)
 		if len(paths) == 0 {

@@ -34,7 +34,7 @@ func TestStoredFilesOfTheSixthRelease(t *testing.T) {
 		{name: "inputs", check: checkInputsOfTheSixthRelease},
 		{name: "parts", check: sixthRelease.checkParts},
 		{name: "comparison", check: func(t *testing.T, s programFolder) { checkStoredComparison(t, s, "f0e52e3d2ad1d421") }},
-		{name: "measures", check: checkStoredMeasures},
+		{name: "measures", check: func(t *testing.T, s programFolder) { checkStoredMeasures(t, s, 1, 5) }},
 		{name: "comparison with measures", check: checkStoredComparisonWithMeasures},
 		{name: "controllers", check: withListers.checkControllers},
 		{name: "summary of a snapshot", check: checkStoredSnapshotSummary},
@@ -58,18 +58,18 @@ func checkInputsOfTheSixthRelease(t *testing.T, s programFolder) {
 }
 
 // The stored figures keep their values and their edition. A new run may have other values, but has the same keys and IDs.
-func checkStoredMeasures(t *testing.T, s programFolder) {
+func checkStoredMeasures(t *testing.T, s programFolder, edition, count int) {
 	decodesWhole[reports.Report](t, read(t, s.path("measured.json")))
 	s.expect(t, 0, "report diff measured.json measured.json", "are equal")
-	storedOutput{file: "measured.json", line: "run measured.yaml --json"}.check(t, s)
+	storedOutput{file: "measured.json", line: "run measured.yaml --pods-csv new-pods.csv --json"}.check(t, s)
 	var stored, now reports.Report
 	for name, report := range map[string]*reports.Report{"measured.json": &stored, "new-measured.json": &now} {
 		if err := json.Unmarshal(read(t, s.path(name)), report); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if stored.Definitions != 1 || len(stored.Measures) != 5 {
-		t.Fatalf("want five measures of edition 1, got edition %d with %+v", stored.Definitions, stored.Measures)
+	if stored.Definitions != edition || len(stored.Measures) != count {
+		t.Fatalf("want %d measures of edition %d, got edition %d with %+v", count, edition, stored.Definitions, stored.Measures)
 	}
 	for i, m := range stored.Measures {
 		if i >= len(now.Measures) || now.Measures[i].ID != m.ID {

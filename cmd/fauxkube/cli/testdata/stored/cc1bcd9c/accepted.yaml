@@ -1,0 +1,2 @@
+accept:
+- {workload: "*", trial: ZoneLoss, harm: down, reason: a test cluster}

@@ -1,0 +1,16 @@
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      serviceAccountName: web
+      containers:
+      - name: web
+        image: web:0
+        env:
+        - {name: USER, valueFrom: {secretKeyRef: {name: database, key: user}}}
+        - {name: MODE, valueFrom: {configMapKeyRef: {name: settings, key: mode}}}

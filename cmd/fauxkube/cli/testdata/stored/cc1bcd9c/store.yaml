@@ -1,0 +1,5 @@
+apiVersion: fauxkube.dev/v1alpha1
+kind: Scenario
+metadata: {name: store}
+spec:
+  store: {duration: 5s}
