@@ -34,7 +34,7 @@ func runAutoscale(e *execution) error {
 	if err != nil {
 		return err
 	}
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		if !t.resource.HasScale() {
 			return fmt.Errorf("cannot autoscale a %s", t.resource.Kind)
 		}

@@ -126,6 +126,8 @@ type verb struct {
 	run   func(*execution) error
 	// looks says that the verb reads objects through the execution's reader, and does nothing else.
 	looks bool
+	// isEdit, if not nil, recognises the arguments that follow the names, such as KEY=VALUE.
+	isEdit func(arg string) bool
 }
 
 // execution is one command on its way.
@@ -276,6 +278,9 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	} else if selectsNodes := v.usage == nodesUsage && c.options.hasSelector(); len(c.args) < v.least && !selectsNodes {
 		return nil, fmt.Errorf("kubectl %s: want kubectl %s %s", line, v.name, v.usage)
 	}
+	if err := c.checkEdits(); err != nil {
+		return nil, fmt.Errorf("kubectl %s: %w", line, err)
+	}
 	if err := c.checkSelection(); err != nil {
 		return c, fmt.Errorf("kubectl %s: %w", line, err)
 	}
@@ -302,15 +307,13 @@ func (c *Command) checkResources() error {
 	if !strings.HasPrefix(c.verb.usage, "TYPE") {
 		return nil
 	}
-	for i, arg := range c.args {
+	names, _ := c.splitArguments()
+	for i, arg := range names {
 		name, _, pair := strings.Cut(arg, "/")
 		if !pair && i > 0 {
 			break
 		}
 		for kind := range strings.SplitSeq(name, ",") {
-			if pair && strings.Contains(name, "=") {
-				continue
-			}
 			if len(c.resourcesOf(kind)) == 0 {
 				return fmt.Errorf("kubectl %s: %w", c.Line, errNoSuchType(kind))
 			}

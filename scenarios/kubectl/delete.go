@@ -47,7 +47,7 @@ func runDelete(e *execution) error {
 			return nil
 		})
 	} else {
-		err = e.each(nil, remove)
+		err = e.each(remove)
 	}
 	if err != nil || !e.options.wait {
 		return err

@@ -24,7 +24,7 @@ func runScale(e *execution) error {
 	if e.options.replicas < 0 {
 		return errors.New("--replicas=COUNT is required")
 	}
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		o, err := e.get(t)
 		if err != nil {
 			return err
@@ -68,7 +68,7 @@ func (e *execution) scale(t target) error {
 }
 
 func runSetImage(e *execution) error {
-	return e.each(isAssignment, func(t target, images []string) error {
+	return e.each(func(t target, images []string) error {
 		changed := false
 		err := e.change(t, func(o api.Object) error {
 			if api.IsRollout(t.resource) {
@@ -100,8 +100,6 @@ func runSetImage(e *execution) error {
 	})
 }
 
-func isAssignment(arg string) bool { return strings.Contains(arg, "=") }
-
 func setImage(spec *corev1.PodSpec, name, image string) (found, changed bool) {
 	for _, containers := range [][]corev1.Container{spec.Containers, spec.InitContainers} {
 		for i := range containers {
@@ -124,7 +122,7 @@ func runPatch(e *execution) error {
 	if err != nil || e.options.patch == "" {
 		return errors.New("must specify -p with a patch in JSON or YAML")
 	}
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		before, err := e.getSubresource(t, e.options.subresource)
 		if err != nil {
 			return err
@@ -155,7 +153,7 @@ func isEdit(arg string) bool { return strings.Contains(arg, "=") || strings.HasS
 
 // editMap sets and removes labels or annotations by a merge patch of the keys that change.
 func (e *execution) editMap(field, done string) error {
-	return e.each(isEdit, func(t target, edits []string) error {
+	return e.each(func(t target, edits []string) error {
 		o, err := e.get(t)
 		if err != nil {
 			return err
@@ -214,9 +212,11 @@ func edited(edits []string, set, removed, both string) string {
 	return both
 }
 
+// isTaint also knows KEY:EFFECT. For other verbs, a colon is part of a name, as in clusterrole/system:node.
+func isTaint(arg string) bool { return isEdit(arg) || strings.Contains(arg, ":") }
+
 func runTaint(e *execution) error {
-	isTaint := func(arg string) bool { return strings.ContainsAny(arg, ":=") || strings.HasSuffix(arg, "-") }
-	return e.each(isTaint, func(t target, edits []string) error {
+	return e.each(func(t target, edits []string) error {
 		err := e.change(t, func(o api.Object) error {
 			node, ok := o.(*corev1.Node)
 			if !ok {

@@ -32,7 +32,7 @@ var exposable = []*api.Resource{api.Pods, api.Services, api.ReplicationControlle
 
 // runExpose creates a Service for the pods of an object.
 func runExpose(e *execution) error {
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		if !slices.Contains(exposable, t.resource) {
 			return fmt.Errorf("cannot expose a %s", t.resource.Kind)
 		}

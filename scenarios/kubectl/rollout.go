@@ -18,7 +18,7 @@ func hasRevisions(r *api.Resource) bool {
 }
 
 func runRestart(e *execution) error {
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		err := e.change(t, func(o api.Object) error {
 			if !hasRevisions(t.resource) {
 				return errors.New("restarting is not supported")
@@ -40,7 +40,7 @@ func runRestart(e *execution) error {
 
 func runPause(e *execution, pause bool) error {
 	word := map[bool]string{true: "paused", false: "resumed"}[pause]
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		err := e.change(t, func(o api.Object) error {
 			d, ok := o.(*appsv1.Deployment)
 			if !ok {

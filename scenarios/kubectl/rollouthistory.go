@@ -52,7 +52,7 @@ func (e *execution) revisions(o api.Object) ([]revision, error) {
 
 // runHistory lists the revisions with what changed them, as their author noted.
 func runHistory(e *execution) error {
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		if !hasRevisions(t.resource) {
 			return fmt.Errorf("no history viewer has been implemented for %q", t.resource.GroupKind())
 		}
@@ -73,7 +73,7 @@ func runHistory(e *execution) error {
 }
 
 func runUndo(e *execution) error {
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		if !hasRevisions(t.resource) {
 			return fmt.Errorf("no rollbacker has been implemented for %q", t.resource.GroupKind())
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 func runStatus(e *execution) error {
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		if !hasRevisions(t.resource) {
 			return fmt.Errorf("no status viewer has been implemented for %v", t.resource.GroupKind())
 		}

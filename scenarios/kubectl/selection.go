@@ -107,7 +107,7 @@ func (c *Command) checkSelection() error {
 	if err := c.checkAll(); err != nil {
 		return err
 	}
-	names, _ := splitArguments(c.args, isEdit)
+	names, _ := c.splitArguments()
 	switch {
 	case len(names) == 0 || c.verb.name == "taint":
 	case c.verb.usage != nodesUsage:

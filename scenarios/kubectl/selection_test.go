@@ -29,6 +29,10 @@ func TestContradictorySelectionsAreRefused(t *testing.T) {
 		"set env deploy --all -l a=b C=d":              "cannot set --all and --selector",
 		"taint nodes --all -l a=b c:NoSchedule":        "is prohibited",
 		"taint nodes --field-selector a=b c-":          "unknown flag",
+		"label deploy/web a=b deploy/api":              "all resources must be specified before the changes: deploy/api",
+		"taint node a b:NoSchedule c":                  "all resources must be specified before the changes: c",
+		"label deploy/web example.com/a":               "at least one change is required",
+		"label deploy/web dep/api example.com/a=b":     `doesn't have a resource type "dep"`,
 		"drain a -l a=b":                               "cannot specify both a node name and a --selector",
 	} {
 		if _, err := Parse(line, Files{}); err == nil || !strings.Contains(err.Error(), want) {
@@ -96,6 +100,12 @@ func TestCommandsActOnWhatIsSelected(t *testing.T) {
 		{"set image deploy -l app=api api=new", "deployment.apps/api image updated"},
 		{"cordon -l pool=a", "node/a cordoned"},
 		{"taint node ignored -l pool=a a:NoSchedule", "node/a tainted"},
+		{"taint node/a example.com/a=b:NoSchedule example.com/b:NoSchedule", "node/a tainted"},
+		{"taint node/a example.com/b:NoSchedule- example.com/a-", "node/a untainted"},
+		{"annotate deploy/web deploy/api kubernetes.io/change-cause=a/b", "deployment.apps/web annotated\ndeployment.apps/api annotated"},
+		{"label deploy/web app.kubernetes.io/part-of=shop", "deployment.apps/web labeled"},
+		{"label deploy/web app.kubernetes.io/part-of-", "deployment.apps/web unlabeled"},
+		{"set env deploy/web example.com/a=b", "deployment.apps/web env updated"},
 		{"delete -f - -l pool=b", NothingFound},
 		{"delete -f - -l pool=a", `node "a" deleted`},
 		{"delete api-extensions -l app=web", NothingFound},

@@ -19,14 +19,9 @@ func setFlags(f *pflag.FlagSet, o *options) {
 	f.StringVarP(&o.container, "containers", "c", "*", "")
 }
 
-func isVariable(arg string) bool { return strings.Contains(arg, "=") || strings.HasSuffix(arg, "-") }
-
 // runSetEnv sets variables of containers, or removes them.
 func runSetEnv(e *execution) error {
-	return e.each(isVariable, func(t target, variables []string) error {
-		if len(variables) == 0 {
-			return errors.New("at least one environment variable must be provided")
-		}
+	return e.each(func(t target, variables []string) error {
 		return e.changeContainers(t, "env updated", func(c *corev1.Container) {
 			for _, v := range variables {
 				name, value, set := strings.Cut(v, "=")
@@ -59,7 +54,7 @@ func runSetResources(e *execution) error {
 	if len(requests)+len(limits) == 0 {
 		return errors.New("you must specify an update to requests or limits (in the form of --requests/--limits)")
 	}
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		return e.changeContainers(t, "resource requirements updated", func(c *corev1.Container) {
 			c.Resources.Requests = merged(c.Resources.Requests, requests)
 			c.Resources.Limits = merged(c.Resources.Limits, limits)

@@ -24,14 +24,28 @@ type target struct {
 
 func (t target) title() string { return title(t.resource, t.name) }
 
-// splitArguments separates types and names from what follows them, such as labels to set. isRest may be nil.
-func splitArguments(args []string, isRest func(string) bool) (names, rest []string) {
-	for i, arg := range args {
-		if isRest != nil && isRest(arg) {
-			return args[:i], args[i:]
+// splitArguments separates types and names from the edits that follow them, such as labels to set.
+func (c *Command) splitArguments() (names, edits []string) {
+	for i, arg := range c.args {
+		if c.verb.isEdit != nil && c.verb.isEdit(arg) {
+			return c.args[:i], c.args[i:]
 		}
 	}
-	return args, nil
+	return c.args, nil
+}
+
+// checkEdits refuses a command that lacks its edits, or has a name after them.
+func (c *Command) checkEdits() error {
+	_, edits := c.splitArguments()
+	if c.verb.isEdit != nil && len(edits) == 0 {
+		return fmt.Errorf("at least one change is required: want kubectl %s %s", c.verb.name, c.verb.usage)
+	}
+	for _, arg := range edits {
+		if !c.verb.isEdit(arg) {
+			return fmt.Errorf("all resources must be specified before the changes: %s", arg)
+		}
+	}
+	return nil
 }
 
 // targets reads TYPE/NAME..., or TYPE NAME..., or TYPE with a selector or --all. If the API server refuses to list some types, it returns
@@ -150,8 +164,8 @@ func (e *execution) change(t target, fn func(api.Object) error) error {
 }
 
 // each runs fn over the targets of the arguments and joins the errors.
-func (e *execution) each(isRest func(string) bool, fn func(t target, rest []string) error) error {
-	names, rest := splitArguments(e.args, isRest)
+func (e *execution) each(fn func(t target, rest []string) error) error {
+	names, rest := e.splitArguments()
 	found, problems := e.targets(names)
 	switch {
 	case len(found) > 0:

@@ -26,8 +26,8 @@ func verbs() map[string]*verb {
 		}},
 		{name: canI, usage: "VERB TYPE[/NAME] [--subresource=NAME] | VERB URL", least: 2, run: runCanI, flags: canIFlags},
 		{name: "top", usage: "TYPE [NAME] [-l SELECTOR] [-A]", least: 1, run: runTop, flags: topFlags},
-		{name: "set image", usage: "TYPE NAME CONTAINER=IMAGE...", least: 2, run: runSetImage, flags: selectorFlag},
-		{name: "set env", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runSetEnv, flags: setFlags},
+		{name: "set image", usage: "TYPE NAME CONTAINER=IMAGE...", least: 2, run: runSetImage, flags: selectorFlag, isEdit: isEdit},
+		{name: "set env", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runSetEnv, flags: setFlags, isEdit: isEdit},
 		{name: "set resources", usage: "TYPE NAME [--requests=cpu=100m,...] [--limits=memory=1Gi,...]", least: 1, run: runSetResources, flags: func(f *pflag.FlagSet, o *options) {
 			setFlags(f, o)
 			f.StringToStringVar(&o.requests, "requests", nil, "")
@@ -38,9 +38,9 @@ func verbs() map[string]*verb {
 			f.StringVar(&o.patchType, "type", "strategic", "")
 			f.StringVar(&o.subresource, "subresource", "", "")
 		}},
-		{name: "label", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runLabel, flags: mapFlags},
-		{name: "annotate", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runAnnotate, flags: mapFlags},
-		{name: "taint", usage: "TYPE NAME KEY=VALUE:EFFECT|KEY-...", least: 2, run: runTaint, flags: taintFlags},
+		{name: "label", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runLabel, flags: mapFlags, isEdit: isEdit},
+		{name: "annotate", usage: "TYPE NAME KEY=VALUE|KEY-...", least: 2, run: runAnnotate, flags: mapFlags, isEdit: isEdit},
+		{name: "taint", usage: "TYPE NAME KEY=VALUE:EFFECT|KEY-...", least: 2, run: runTaint, flags: taintFlags, isEdit: isTaint},
 		{name: "cordon", usage: nodesUsage, least: 1, run: func(e *execution) error { return runCordon(e, true) }, flags: selectorFlag},
 		{name: "uncordon", usage: nodesUsage, least: 1, run: func(e *execution) error { return runCordon(e, false) }, flags: selectorFlag},
 		{name: "drain", usage: nodesUsage, least: 1, run: runDrain, flags: drainFlags},

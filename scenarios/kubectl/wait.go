@@ -36,7 +36,7 @@ func runWait(e *execution) error {
 			return err
 		}
 	}
-	return e.each(nil, func(t target, _ []string) error {
+	return e.each(func(t target, _ []string) error {
 		_, err := e.get(t)
 		switch missing := apierrors.IsNotFound(err); {
 		case missing && e.waitsFor("delete"):
