@@ -16,6 +16,7 @@
 // shows: when, what had just been committed, and both sides of every comparison; the rest of the window tells how bad it
 // was, and for how long. If an object does not exist, always fails, and eventually and waits continue to wait. A never
 // holds until the object first exists, and fails if it is deleted later. Any other evaluation error fails the expectation.
+// An always or never whose window has no length is not decided, unless it is violated at that instant.
 //
 // An eventually that is false when its window opens holds as soon as it has been true for the time stable. If it is already
 // true when the window opens, that proves nothing: for example, a dead node may not have been noticed yet. Then it must also

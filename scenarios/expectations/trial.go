@@ -104,9 +104,21 @@ func (t *trial) close() {
 	if t.isObserved() {
 		t.judge.observer.Closed(t.result.ID)
 	}
-	if !t.decided {
+	switch {
+	case t.decided:
+	case !t.isWindowEmpty():
 		t.decide(reports.Held, "")
+	case t.spec.Until.Step == "":
+		t.decide(reports.NotSeen, "not decided: the run ended as soon as its window opened")
+	default:
+		t.result.Problem = t.problem(reports.CodeExpectationNeverCame, "")
+		t.decide(reports.NotSeen, "not decided: no time passed %s; to check one moment, use a wait step or finally", t.window())
 	}
+}
+
+// isWindowEmpty reports whether the window has opened at this instant. The end of a recovery time also sets openedAt.
+func (t *trial) isWindowEmpty() bool {
+	return t.openedAt == t.judge.simulation.Now() && (t.outside == nil || !t.outside.resumed)
 }
 
 // decide is the verdict; nothing changes it.

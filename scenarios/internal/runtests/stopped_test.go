@@ -26,7 +26,8 @@ func TestAStoppedControlPlaneProvesNothing(t *testing.T) {
   steps:
   - {name: up, kubectl: create deployment web --image=web:1 --replicas=2}
   - {name: ready, wait: "get('Deployment', 'default/web').status.availableReplicas == 2"}
-`+c.fault+`  expect: [{name: two, always: "get('Deployment', 'default/web').status.availableReplicas == 2", from: ready, until: away}]
+`+c.fault+`  expect: [{name: two, always: "get('Deployment', 'default/web').status.availableReplicas == 2",
+    from: ready, until: away+1s}]
 `, scenarios.Options{Seed: 1})
 		if r.Held() != (c.finding == "") || c.finding != "" && !foundIn(messages(r), c.finding) {
 			t.Errorf("%s: found %q, want %q", c.name, messages(r), c.finding)
