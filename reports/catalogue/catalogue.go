@@ -54,6 +54,9 @@ const (
 // Seconds is the unit of times.
 const Seconds = "s"
 
+// ReplicaSeconds is the unit of times that are added up over replicas.
+const ReplicaSeconds = "replica-seconds"
+
 // Metric describes a measured quantity.
 type Metric struct {
 	Name string

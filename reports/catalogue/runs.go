@@ -67,7 +67,7 @@ var ofRuns = []Metric{
 
 // ofFauxkube are the series that no component of Kubernetes has.
 var ofFauxkube = []Metric{
-	amount(Unavailability, "unavailability", "replica-seconds", 1).by(ofWorkloads).matters(LeastConvergence).
+	amount(Unavailability, "unavailability", ReplicaSeconds, 1).by(ofWorkloads).matters(LeastConvergence).
 		means("missing replicas times the seconds for which they were missing; see help measures"),
 	amount(NodeCost, "cost of nodes", "$", 3).by("pool").means("with a node autoscaler: what the workers have cost since the first step"),
 	counter("nodes_launched_total", "launched nodes").by("pool zone").means("machines of autoscaled pools that were launched"),
@@ -143,7 +143,7 @@ var ofComparisons = []Metric{
 	count("never_placed", "pods that never got a node", "pods").better(Neither),
 	count("work_undone", "pods never placed, rejected or lost, and unfinished Jobs", "pods or Jobs").better(Neither),
 	count("evicted_pods", "evicted pods", "pods").means("on an imported cluster, or with autoscalers"),
-	amount(Shortfall, "shortfall of replicas", "replica-seconds", 1).matters(LeastConvergence).
+	amount(Shortfall, "shortfall of replicas", ReplicaSeconds, 1).matters(LeastConvergence).
 		means("with autoscalers: like unavailability, but replicas that start for the first time count too"),
 	count("not_replaced", "pods that could not be replaced", "pods").means("with --place one-by-one"),
 	count("pending_pods", "pods without a node", "pods").better(Neither).means("a curve over time"),

@@ -61,8 +61,8 @@ type Measure struct {
 	Until      After             `json:"until,omitempty" jsonschema_description:"Stop measuring when this step begins. Default: the end of the run."`
 	Percentile float64           `json:"percentile,omitempty" jsonschema:"minimum=0,maximum=100" jsonschema_description:"For a histogram: the percentile to limit, such as 99."`
 	Fault      string            `json:"fault,omitempty" jsonschema_description:"With convergence_seconds: the step from which the time is measured. It need not be a fault. With repair_convergence_seconds: the step whose fault is repaired. Without it, the longest convergence counts."`
-	Max        Bound             `json:"max,omitempty" jsonschema_description:"The highest value that is allowed: a duration or a number. Without max and min, the value is only shown."`
-	Min        Bound             `json:"min,omitempty" jsonschema_description:"The lowest value that is allowed: a duration or a number."`
+	Max        Bound             `json:"max,omitempty" jsonschema_description:"The highest value that is allowed: a number in the metric's unit, or a duration if that unit is seconds or replica-seconds. Without max and min, the value is only shown."`
+	Min        Bound             `json:"min,omitempty" jsonschema_description:"The lowest value that is allowed, written like max."`
 
 	ID   string `json:"-"`
 	Line int    `json:"-"`

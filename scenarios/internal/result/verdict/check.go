@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -24,7 +25,31 @@ func CheckMeasure(m *format.Measure) error {
 	if err := check(m); err != nil {
 		return err
 	}
-	return checkScope(m)
+	return cmp.Or(checkBounds(m), checkScope(m))
+}
+
+// checkBounds refuses a duration for what is not counted in seconds, and bounds that no value can meet.
+func checkBounds(m *format.Measure) error {
+	row := catalogue.Get(FigureOf(m).Metric)
+	if err := cmp.Or(checkUnit("max", m.Max, row), checkUnit("min", m.Min, row)); err != nil {
+		return err
+	}
+	if m.Max.Set && m.Min.Set && m.Min.Value > m.Max.Value {
+		return fmt.Errorf("min is %s, which is above max, %s", m.Min.Text, m.Max.Text)
+	}
+	return nil
+}
+
+func checkUnit(field string, b format.Bound, row catalogue.Metric) error {
+	_, err := strconv.ParseFloat(b.Text, 64)
+	if b.Text == "" || err == nil || row.Unit == catalogue.Seconds || row.Unit == catalogue.ReplicaSeconds {
+		return nil
+	}
+	what := "is a count"
+	if row.Unit != "" {
+		what = fmt.Sprintf("has the unit %q", row.Unit)
+	}
+	return fmt.Errorf("%s is %s, a duration, but %s %s: want a plain number", field, b.Text, row.Name, what)
 }
 
 func checkMetric(m *format.Measure) error {

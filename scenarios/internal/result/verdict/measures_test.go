@@ -237,6 +237,7 @@ func TestUnavailabilityNeedsAWorkloadWithTheLabels(t *testing.T) {
 func TestImpossibleMeasuresAreRefusedBeforeTheRun(t *testing.T) {
 	const pending = "scheduler_pending_pods"
 	up, web := format.After{Step: "up"}, map[string]string{"workload": "web"}
+	minutes := format.Bound{Value: 300, Set: true, Text: "5m"}
 	for _, c := range []struct {
 		measure format.Measure
 		valid   bool
@@ -270,6 +271,16 @@ func TestImpossibleMeasuresAreRefusedBeforeTheRun(t *testing.T) {
 		{measure: format.Measure{Metric: "apiserver_request_total", Until: up}, valid: true},
 		{measure: format.Measure{Metric: pending, From: up}},
 		{measure: format.Measure{Metric: "nodes_used", From: up}},
+		{measure: format.Measure{Metric: catalogue.LostRequests, Max: minutes}},
+		{measure: format.Measure{Metric: catalogue.LostRequests, Max: format.Bound{Set: true, Text: "0"}}, valid: true},
+		{measure: format.Measure{Metric: catalogue.Throughput, Min: minutes}},
+		{measure: format.Measure{Metric: "used_cpu_milli", Max: minutes}},
+		{measure: format.Measure{Metric: "lost_gpu_hours", Max: minutes}},
+		{measure: format.Measure{Metric: "scheduler_pod_scheduling_attempts", Percentile: 99, Max: minutes}},
+		{measure: format.Measure{Metric: catalogue.Unavailability, Max: minutes}, valid: true},
+		{measure: format.Measure{Metric: "run_seconds", Min: bound(300), Max: minutes}, valid: true},
+		{measure: format.Measure{Metric: "run_seconds", Min: bound(301), Max: minutes}},
+		{measure: format.Measure{Objective: APICallObjective, Max: minutes}, valid: true},
 	} {
 		if err := CheckMeasure(&c.measure); (err == nil) != c.valid {
 			t.Errorf("%+v: got the error %v, want valid: %v", c.measure, err, c.valid)
