@@ -72,9 +72,9 @@ func run(t *testing.T, until time.Duration, configs ...*objects.Config) (map[str
 			}
 		}
 	})
-	done := 0
+	done, names := 0, objects.NewNames(c.Store())
 	for _, config := range configs {
-		loads = append(loads, objects.Start(config, c.Kubectl(), s, func() { done++ }))
+		loads = append(loads, objects.Start(config, c.Kubectl(), s, names, func() { done++ }))
 	}
 	if err := s.Run(sim.Time(until)); err != nil {
 		t.Fatal(err)

@@ -62,6 +62,8 @@ type Work struct {
 	saved map[string][]byte
 	// Loads are the workloads that steps have begun.
 	Loads []*objects.Load
+	// names is nil until the first of them begins.
+	names *objects.Names
 	// Clients send the requests of steps.
 	Clients []SendingStep
 	// Jobs is nil until something asks what becomes of Jobs.

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -27,9 +28,9 @@ type Workload struct {
 	Duration format.Duration     `json:"duration,omitempty" jsonschema_description:"How long objects keep arriving."`
 	Count    int                 `json:"count,omitempty" jsonschema:"minimum=1,maximum=10000000" jsonschema_description:"Stop after this number of objects. At least one of count and duration is required."`
 	Arrival  format.Arrival      `json:"arrival" jsonschema_description:"When the objects arrive. Give exactly one of its fields."`
-	Lifetime *format.Amounts     `json:"lifetime,omitempty" jsonschema_description:"How long an object lives before it is deleted. For a pod it counts from when it runs, otherwise from the creation. Default: objects are not deleted."`
+	Lifetime *format.Amounts     `json:"lifetime,omitempty" jsonschema_description:"How long an object lives before it is deleted, together with what it owns. For a pod it counts from when it runs, otherwise from the creation. Default: objects are not deleted."`
 	Sizes    format.WorkloadSize `json:"sizes,omitempty" jsonschema_description:"Random values that replace those in the manifest, drawn for each object."`
-	Manifest string              `json:"manifest" jsonschema_description:"The template of the objects, as one YAML document. A number is appended to each name."`
+	Manifest string              `json:"manifest" jsonschema_description:"The template of the objects, as one YAML document. A number is appended to each name. Numbers that are in use are skipped."`
 
 	Line         int `json:"-"`
 	ManifestLine int `json:"-"`
@@ -211,7 +212,7 @@ type arrivals struct{ *objects.Config }
 func (arrivals) Disturbs() bool { return true }
 
 // Perform creates objects until the last has arrived.
-func (a arrivals) Perform(r Run, t *sim.Task, _ *Step) (string, error) {
+func (a arrivals) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	if template, ok := a.Template.(*api.Custom); ok {
 		served, err := awaitKind(r, t, a.Resource)
 		if err != nil {
@@ -221,8 +222,11 @@ func (a arrivals) Perform(r Run, t *sim.Task, _ *Step) (string, error) {
 		config.Resource, config.Template = served, template.As(served)
 		a = arrivals{&config}
 	}
+	if r.Work().names == nil {
+		r.Work().names = objects.NewNames(r.Cluster().Store())
+	}
 	var done sim.Signal
-	load := objects.Start(a.Config, r.Cluster().Kubectl(), r.Simulation(), done.Set)
+	load := objects.Start(a.Config, r.Cluster().Kubectl(), r.Simulation(), r.Work().names, done.Set)
 	r.Work().Loads = append(r.Work().Loads, load)
 	t.Wait(sim.Forever, &done)
 	if load.Created == 0 && load.Failed > 0 {
@@ -230,6 +234,13 @@ func (a arrivals) Perform(r Run, t *sim.Task, _ *Step) (string, error) {
 	}
 	if load.Created == 0 {
 		return "", errors.New("nothing arrived in that time")
+	}
+	if load.Lost > 0 {
+		s.Notes = append(s.Notes, reports.Note{
+			Kind: reports.Remark, Code: "creations-failed", Subject: s.ID,
+			Message: fmt.Sprintf("step %s: %d of %d creations failed, so figures may lack these objects; the first: %v",
+				s.Title(), load.Lost, load.Lost+load.Created, load.FirstError),
+		})
 	}
 	output := fmt.Sprintf("created %d of kind %s", load.Created, a.Resource.Kind)
 	if load.Failed > 0 {

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -49,13 +50,47 @@ type Load struct {
 	lastDeparture      sim.Time
 	// ages contains the lifetimes of pods that are not running yet, by key.
 	ages map[string]time.Duration
-	made int
-	open int
+	// made counts the arrivals. number is that in the last name, which is higher if names were taken.
+	made, number int
+	names        *Names
+	open         int
 
 	// Created and Deleted count successful requests, and Failed all others.
 	Created, Deleted, Failed int
-	// FirstError is the error of the first failed request.
+	// Lost counts the creations among the failed requests.
+	Lost int
+	// FirstError is the error of the first failed creation, or else of the first failed deletion.
 	FirstError error
+}
+
+// Names keeps the loads of a cluster from using a name that an object has, or is about to get.
+type Names struct {
+	store *cluster.Store
+	// creating has the creations that have not been answered.
+	creating map[objectName]bool
+}
+
+type objectName struct {
+	resource *api.Resource
+	key      string
+}
+
+// NewNames returns what all loads of a cluster share.
+func NewNames(store *cluster.Store) *Names {
+	return &Names{store: store, creating: map[objectName]bool{}}
+}
+
+// nextName gives an object the next number that is free, and reserves that name.
+func (l *Load) nextName(m *metav1.ObjectMeta) objectName {
+	for prefix := m.Name; ; {
+		l.number++
+		m.Name = fmt.Sprintf("%s-%05d", prefix, l.number)
+		name := objectName{l.config.Resource.Stored(), api.Key(m.Namespace, m.Name)}
+		if _, exists := l.names.store.Get(name.resource, name.key); !exists && !l.names.creating[name] {
+			l.names.creating[name] = true
+			return name
+		}
+	}
 }
 
 // Purposes of the random stream in addition to those of the arrivals. Each Quantity has its own purpose, starting with
@@ -66,10 +101,10 @@ const (
 )
 
 // Start starts a load. done is called when the last object has been created or has failed.
-func Start(c *Config, by *client.Client, s *sim.Simulation, done func()) *Load {
+func Start(c *Config, by *client.Client, s *sim.Simulation, names *Names, done func()) *Load {
 	l := &Load{
 		config: c, client: by, simulation: s, draws: s.Stream("workload/" + c.Name), process: c.Arrival(), began: s.Now(), done: done,
-		ages: map[string]time.Duration{},
+		ages: map[string]time.Duration{}, names: names,
 	}
 	p := by.Process()
 	l.arrival, l.departure = p.Kind("workload.arrival", arrive), p.Kind("workload.departure", depart)
@@ -109,12 +144,12 @@ func (l *Load) create() {
 	o := l.config.Template.DeepCopyObject().(api.Object)
 	m := api.Meta(o)
 	l.made++
-	m.Name = fmt.Sprintf("%s-%05d", m.Name, l.made)
+	name := l.nextName(m)
 	for i := range l.config.Sizes {
 		size := &l.config.Sizes[i]
 		size.apply(o, size.Of.Sample(l.draws.Uint64(size.Quantity.purpose)))
 	}
-	key, lives := m.Namespace+"/"+m.Name, time.Duration(0)
+	key, lives := name.key, time.Duration(0)
 	if l.config.Lifetime != nil {
 		lives = time.Duration(l.config.Lifetime.Sample(l.draws.Uint64(purposeLifetime)))
 		if l.config.Resource == api.Pods {
@@ -124,8 +159,9 @@ func (l *Load) create() {
 	l.open++
 	l.client.Start(&api.Request{Verb: api.VerbCreate, Resource: l.config.Resource, Namespace: m.Namespace, Name: m.Name, Object: o}, func(_ *api.Response, err error) {
 		l.open--
+		delete(l.names.creating, name)
 		if err != nil {
-			l.failed(fmt.Errorf("%s: %w", m.Name, err))
+			l.lost(key, fmt.Errorf("%s: %w", m.Name, err))
 		} else {
 			l.Created++
 		}
@@ -134,6 +170,16 @@ func (l *Load) create() {
 		}
 		l.consider()
 	})
+}
+
+func (l *Load) lost(key string, err error) {
+	if l.Lost == 0 {
+		l.FirstError = err
+	}
+	l.Lost, l.Failed = l.Lost+1, l.Failed+1
+	if apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) { // After other errors, the pod may have been created.
+		delete(l.ages, key)
+	}
 }
 
 func (l *Load) failed(err error) {
@@ -187,7 +233,11 @@ func depart(_ uint64, ref any) {
 	d := ref.(*departing)
 	l := d.load
 	namespace, name := api.SplitKey(d.key)
-	l.client.Start(&api.Request{Verb: api.VerbDelete, Resource: l.config.Resource, Namespace: namespace, Name: name}, func(_ *api.Response, err error) {
+	request := &api.Request{Verb: api.VerbDelete, Resource: l.config.Resource, Namespace: namespace, Name: name}
+	if l.config.Resource != api.Pods { // As kubectl does. By default, Jobs and ReplicationControllers leave their pods behind.
+		request.Delete = &metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)}
+	}
+	l.client.Start(request, func(_ *api.Response, err error) {
 		switch {
 		case err == nil, d.retries > 0 && apierrors.IsNotFound(err):
 			l.Deleted++

@@ -10,6 +10,7 @@ var runs = []Row{
 	{Code: "step-not-started", Kind: Finding, Meaning: "the run ended before a step began"},
 	{Code: "changed-nothing", Meaning: "a step found everything as it wanted it"},
 	{Code: "nothing-found", Meaning: "a kubectl command found no object, and that was no error"},
+	{Code: "creations-failed", Meaning: "a `workload` step could not create some of its objects"},
 	{Code: "never-found", Meaning: "the expression of a `wait` looked for something that it never found"},
 	{Code: "expectation-violated", Kind: Finding, Meaning: "an `always`, `never` or `finally` had the wrong value"},
 	{Code: "expectation-overdue", Kind: Finding, Meaning: "an `eventually` did not become true in time"},

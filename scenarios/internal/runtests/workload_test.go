@@ -92,6 +92,40 @@ func TestDeploymentsArriveAndLeave(t *testing.T) {
 	}
 }
 
+func TestWorkloadsLoseAndLeaveNothing(t *testing.T) {
+	const (
+		pod = "manifest: '{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: x}]}}'"
+		job = "manifest: '{apiVersion: batch/v1, kind: Job, metadata: {name: j}, " +
+			"spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: work}]}}}}'"
+		three = "workload: {count: 3, arrival: {regular: {every: 1s}}, "
+		wave  = three + pod + "}}"
+	)
+	for _, c := range []struct {
+		name, steps, finally string
+		warns                bool
+	}{
+		{name: "two waves", steps: "{" + wave + ", {" + wave, finally: "size(PODS) == 6 && exists('Pod', 'default/p-00006')"},
+		{name: "at the same time", steps: "{at: 1s, " + wave + ", {at: 1s, " + wave, finally: "size(PODS) == 6"},
+		{name: "a name is taken", steps: "{kubectl: run p-00002 --image=x}, {" + wave, finally: "size(PODS) == 4"},
+		{
+			name: "names are free again", steps: "{" + three + "lifetime: 1s, " + pod + "}}, {at: 2m, " + wave,
+			finally: "size(PODS) == 3 && exists('Pod', 'default/p-00001')",
+		},
+		{name: "Jobs take their pods along", steps: "{" + three + "lifetime: 30s, " + job + "}}", finally: "size(PODS) == 0"},
+		{name: "a quota", steps: "{kubectl: create quota q --hard=pods=2}, {" + wave, finally: "size(PODS) == 2", warns: true},
+	} {
+		spec := fmt.Sprintf("  cluster: {images: {work: {runFor: 1h}}}\n  steps: [%s]\n  expect: [{finally: %q, allowEmpty: true}]\n",
+			c.steps, strings.ReplaceAll(c.finally, "PODS", "list('Pod', 'default')"))
+		r, err := scenarios.Run(t.Context(), decode(t, spec), scenarios.Options{Seed: 1, NoExperiments: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, warns := noteOf(r, "creations-failed"); r.Expectations[0].Verdict != reports.Held || warns != c.warns {
+			t.Errorf("%s: warns: %v, %v", c.name, warns, r.Findings())
+		}
+	}
+}
+
 // What the API refuses is said, once.
 func TestARefusedWorkloadSaysWhy(t *testing.T) {
 	spec := smallCluster + workload("manifest: '{apiVersion: v1, kind: Pod, metadata: {name: Bad}, spec: {containers: [{name: c, image: x}]}}'")
