@@ -45,10 +45,8 @@ type Missing struct {
 // Missing adds up the chosen Deployments, StatefulSets, DaemonSets, and ReplicaSets that belong to none of these.
 func (w Workloads) Missing(record *health.Record) (m Missing) {
 	for _, one := range record.Replicated() {
-		if w.Covers(one.Ref, one.PodLabels) {
-			missing, short := one.Outage(record.Now())
-			m = Missing{m.Unavailability + missing, m.Shortfall + short, true, m.Lasts || one.Missing() > 0}
-		}
+		o := one.OutageOf(record.Now(), func(podLabels map[string]string) bool { return w.Covers(one.Ref, podLabels) })
+		m = Missing{m.Unavailability + o.Missing, m.Shortfall + o.Short, m.Found || o.Ever, m.Lasts || o.Now && one.Missing() > 0}
 	}
 	return m
 }

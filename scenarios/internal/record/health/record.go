@@ -78,6 +78,7 @@ func (r *Record) Load(store Lister) {
 func (r *Record) Begin() {
 	for _, w := range r.replicated {
 		*w.outage = outage{expected: min(w.Serving, w.Desired), since: r.now()}
+		w.periods = []labelPeriod{{templates: w.templates()}}
 	}
 }
 
@@ -173,7 +174,7 @@ func (r *Record) setObject(w *Workload, o api.Object) {
 	w.Jobs, w.Object = w.Jobs.after(w.Object, o), o
 	desired := 0
 	if o != nil && api.PodTemplate(o) != nil {
-		w.PodLabels = api.PodTemplate(o).Labels
+		w.setTemplate(r.now(), api.PodTemplate(o).Labels)
 	}
 	if o != nil && o.GetDeletionTimestamp() == nil {
 		replicas, keepsPods := api.ReplicasOf(o)
@@ -186,6 +187,7 @@ func (r *Record) setObject(w *Workload, o api.Object) {
 		r.followDowntime(w)
 		r.notify(w, nil)
 	}
+	w.dropOldTemplates(r.now())
 }
 
 // release forgets a workload that is gone, unless it has figures.
@@ -288,10 +290,14 @@ func (r *Record) assign(p *Replica) {
 func (r *Record) leave(p *Replica) {
 	p.Workload.remove(p)
 	r.setServes(p, false)
+	p.Workload.dropOldTemplates(r.now())
 	r.release(p.Workload)
 }
 
-func (r *Record) recount(p *Replica) { r.setServes(p, p.canServe()) }
+func (r *Record) recount(p *Replica) {
+	r.setServes(p, p.canServe())
+	p.Workload.dropOldTemplates(r.now())
+}
 
 func (r *Record) setServes(p *Replica, serves bool) {
 	if p.Serves == serves {

@@ -28,8 +28,8 @@ type Workload struct {
 	// Resource and outage are nil for kinds that keep no number of replicas.
 	Resource *api.Resource
 	outage   *outage
-	// PodLabels are those of the last pod template. They stay after the workload is deleted.
-	PodLabels map[string]string
+	// periods are the history of its pods' labels. They stay after the workload is deleted.
+	periods []labelPeriod
 }
 
 // Replica is a pod of a workload.
