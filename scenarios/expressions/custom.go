@@ -139,7 +139,7 @@ func (p *customProvider) declareKind(r *api.Resource) (*types.Type, []cel.EnvOpt
 		return t, nil
 	}
 	fields["metadata"] = celType(reflect.TypeFor[metav1.ObjectMeta]())
-	return t, []cel.EnvOption{cel.Function("ready", readyOverload(r, t))}
+	return t, []cel.EnvOption{cel.Function("ready", readyOverload(r, t)), cel.Function(readyInView, readyInViewOverload(r, t))}
 }
 
 // declare returns the type of a schema. An object gets the given name.

@@ -6,7 +6,8 @@
 //	exists(kind, 'namespace/name')    whether the object exists
 //	list(kind, namespace, selector)   objects, sorted by key; '' means all namespaces or all labels
 //	events()                          all Events
-//	ready(get(kind, name))            whether the object is ready, by the rule that cluster/api has for its kind
+//	ready(get(kind, name))            whether the object is ready, by the rule that cluster/api has for its kind; a Service with a
+//	                                  selector also needs a ready endpoint
 //	serving(get(kind, name))          how many of a workload's pods can really serve
 //	metric(name), metric(name, 'label=value,...')   a counter, a gauge or a histogram's count, summed over the matching series
 //	file('namespace/claim', 'path')   the content of a file on a claim's volume

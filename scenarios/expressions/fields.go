@@ -31,6 +31,8 @@ func fieldsReadBy(tree *ast.AST) map[*api.Resource]*fieldsRead {
 			for _, r := range canReads {
 				all[r] = nil
 			}
+		case isCall(e, readyInView):
+			all[api.EndpointSlices] = nil
 		case r != nil && !known:
 			all[r] = fieldsOfType(tree, reflect.TypeOf(r.New()))
 		}
@@ -49,7 +51,7 @@ func fieldsOfType(tree *ast.AST, goType reflect.Type) *fieldsRead {
 			return nil
 		case use.Kind() == ast.SelectKind:
 			read.indexes = append(read.indexes, selectedIndex(goType, e))
-		case isCall(use, "ready"):
+		case isReadyCall(use):
 			read.readiness = true
 		case isCall(use, size), use.Kind() == ast.ComprehensionKind && inputOf(use).ID() == e.ID():
 		case !passesOn(use) || !holdsObjects(use):

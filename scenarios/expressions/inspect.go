@@ -23,10 +23,13 @@ func (p *Program) inspect(e ast.Expr) {
 		case ast.LiteralKind: // It may be an index.
 			p.ReadsLastHeartbeat = p.ReadsLastHeartbeat || e.AsLiteral().Value() == lastHeartbeat
 		case ast.CallKind:
-			p.ReadsStatus = p.ReadsStatus || e.AsCall().FunctionName() == "ready"
+			p.ReadsStatus = p.ReadsStatus || isReadyCall(e)
 			p.inspectCall(e.AsCall())
 		}
 	}))
+	if slices.ContainsFunc(nodesOf(e), func(e ast.Expr) bool { return isCall(e, readyInView) }) {
+		p.reachEndpoints()
+	}
 }
 
 func (p *Program) inspectCall(call ast.CallExpr) {

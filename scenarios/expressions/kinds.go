@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common/ast"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // extended holds the extensions of environment by the kinds that they add.
@@ -35,6 +37,9 @@ func withBuiltInKinds(env *cel.Env, parsed *cel.Ast, shared bool) (*cel.Env, err
 		for _, id := range ids {
 			r := builtInKinds()[id]
 			options = append(options, kindFunctions(r, celType(reflect.TypeOf(r.New())), nil)...)
+		}
+		if slices.Contains(ids, kindID(api.Services)) {
+			options = append(options, readyInViewMacro)
 		}
 		return env.Extend(options...)
 	}

@@ -132,7 +132,7 @@ var environment = sync.OnceValues(func() (*cel.Env, error) {
 	roots = append(roots, statsType)
 	options = append(options, viewFunctions()...)
 	options = append(options, requestsFunction(), canFunction())
-	options = append(options, readyFunction(), servingFunction())
+	options = append(options, readyFunction(), readyInViewFunction(), servingFunction())
 	options = append(options, cel.CustomTypeProvider(newProvider(registry, roots)), cel.CustomTypeAdapter(adapter{}))
 	return cel.NewCustomEnv(append([]cel.EnvOption{cel.StdLib()}, options...)...)
 })
@@ -365,6 +365,11 @@ func compile(text string, kinds *api.Table) (*Program, error) {
 	if env, err = withBuiltInKinds(env, parsed, len(custom) == 0); err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(nodesOf(parsed.NativeRep().Expr()), readsServices) { // env now has readyInViewMacro.
+		if parsed, issues = env.Parse(text); issues.Err() != nil {
+			return nil, celError(issues)
+		}
+	}
 	checked, issues := env.Check(parsed)
 	if issues.Err() != nil {
 		return nil, celError(issues)
@@ -376,6 +381,10 @@ func compile(text string, kinds *api.Table) (*Program, error) {
 		return nil, err
 	}
 	return newProgram(text, env, checked, custom, &memo.Cache{})
+}
+
+func readsServices(e ast.Expr) bool {
+	return isCall(e, "get@"+kindID(api.Services)) || isCall(e, "list@"+kindID(api.Services))
 }
 
 // newProgram does not modify checked, which the programs of concurrent runs share.

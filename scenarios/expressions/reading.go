@@ -11,6 +11,7 @@ import (
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/traits"
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -75,11 +76,11 @@ func (w *Worst) Reading(first *reports.Reading) *reports.Reading {
 
 // readReady describes a call of ready with an object from get, if it is false and has to be true.
 func (p *Program) readReady(v View, e ast.Expr, want bool) *reports.Reading {
-	if !want || !isCall(e, "ready") {
+	if !want || !isReadyCall(e) {
 		return nil
 	}
 	p.compileOperands()
-	text := p.textOf(e.AsCall().Args()[0])
+	text := p.textOf(e.AsCall().Args()[len(e.AsCall().Args())-1])
 	i := slices.IndexFunc(p.objects, func(s side) bool { return s.text == text })
 	if i < 0 {
 		return nil
@@ -87,6 +88,10 @@ func (p *Program) readReady(v View, e ast.Expr, want bool) *reports.Reading {
 	value, ok := operand{side: &p.objects[i]}.value(v)
 	if !ok {
 		return nil
+	}
+	if s, ok := value.Value().(*corev1.Service); ok && lacksEndpoint(v, s, &Lookups{}) {
+		c := &compared{operator: operators.GreaterEquals, seen: types.IntZero, bound: types.IntOne}
+		return noReadyEndpoint(c, api.KeyOf(s))
 	}
 	if o, ok := value.Value().(api.Object); ok {
 		return Unready(o)
@@ -178,10 +183,10 @@ func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	thing, _ := p.elementsOf(e.AsComprehension().IterRange())
 	switch {
 	case !isAll && want && thing == api.EndpointSlices.Singular && p.asksForReadyEndpoint(e):
-		return noReadyEndpoint(c, e.AsComprehension().IterRange())
+		return noReadyEndpoint(c, serviceOf(e.AsComprehension().IterRange()))
 	case !isAll:
 		return c.count(thing, " met the condition")
-	case want && isCall(macro.AsCall().Args()[1], "ready"):
+	case want && p.isWrittenAsReady(macro.AsCall().Args()[1]):
 		r := c.count(thing, " %s not ready")
 		r.Topic = reports.TopicUnready
 		return r
@@ -189,19 +194,32 @@ func (p *Program) readElements(v View, e ast.Expr, want bool) *reports.Reading {
 	return c.count(thing, " did not meet the condition")
 }
 
-// noReadyEndpoint describes a list of EndpointSlices without a ready endpoint. It names the Service if the list selects one.
-func noReadyEndpoint(c *compared, list ast.Expr) *reports.Reading {
+// isWrittenAsReady reports whether an argument of a macro is a call of ready. If that is a macro too, the argument has only its ID.
+func (p *Program) isWrittenAsReady(argument ast.Expr) bool {
+	macro, isMacro := p.checked.NativeRep().SourceInfo().GetMacroCall(argument.ID())
+	return isReadyCall(argument) || isMacro && isReadyCall(macro)
+}
+
+// noReadyEndpoint describes EndpointSlices without a ready endpoint. service is the key of their Service, or "".
+func noReadyEndpoint(c *compared, service string) *reports.Reading {
 	r := c.count("endpoint", " %s ready")
-	r.Topic = reports.TopicUnready
-	if !isCall(list, "list@"+kindID(api.EndpointSlices)) {
-		return r
-	}
-	selected, err := labels.ConvertSelectorToLabelsMap(literalArgument(list, 2))
-	if name := selected[discoveryv1.LabelServiceName]; err == nil && name != "" && len(selected) == 1 {
-		r.Subject = "service " + api.Key(literalArgument(list, 1), name)
+	if r.Topic = reports.TopicUnready; service != "" {
+		r.Subject = "service " + service
 		r.Seen, r.Wanted = r.Subject+" had no ready endpoint", ""
 	}
 	return r
+}
+
+// serviceOf returns the key of the Service whose EndpointSlices a list selects, or "".
+func serviceOf(list ast.Expr) string {
+	if !isCall(list, "list@"+kindID(api.EndpointSlices)) {
+		return ""
+	}
+	selected, err := labels.ConvertSelectorToLabelsMap(literalArgument(list, 2))
+	if name := selected[discoveryv1.LabelServiceName]; err == nil && name != "" && len(selected) == 1 {
+		return api.Key(literalArgument(list, 1), name)
+	}
+	return ""
 }
 
 // elementsOf returns what the elements of a list are called, and whether the list has all objects of their kind.

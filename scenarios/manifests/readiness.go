@@ -47,6 +47,8 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 			add(kind+" "+key+" has a ready endpoint", fmt.Sprintf(
 				"ready(get('Service', '%s')) && list('EndpointSlice', '%s', 'kubernetes.io/service-name=%s').exists(s, s.endpoints.exists(e, e.conditions.ready))",
 				key, service.Namespace, service.Name))
+		case isService && service.Spec.Type == corev1.ServiceTypeLoadBalancer && len(service.Spec.Selector) > 0: // No pod is to run.
+			add(kind+" "+key+" is ready", fmt.Sprintf("size(get('Service', '%s').status.loadBalancer.ingress) > 0", key))
 		case m.Resource().ReadyWhen != "" && (!isService || service.Spec.Type == corev1.ServiceTypeLoadBalancer):
 			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
 			if m.Resource() == api.Jobs { // It stays complete, but may soon be deleted: see ttlSecondsAfterFinished.
