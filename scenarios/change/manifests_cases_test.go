@@ -57,6 +57,8 @@ func TestWhatMustBecomeReady(t *testing.T) {
 			steps: "apply; run default/night", expect: rest + "; CronJob default/night can run", notes: "cronjob-run-once",
 		},
 		{name: "a suspended CronJob", app: cronJob("suspend: true,"), steps: "apply", expect: rest},
+		{name: "a suspended Job", steps: "apply", expect: rest, app: `{apiVersion: batch/v1, kind: Job, metadata: {name: j},
+  spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: a}]}}}}`},
 		{name: "an accepted CronJob", app: cronJob(""), options: options{AcceptUnready: []string{"cronjob/default/night"}}, steps: "apply"},
 	})
 }

@@ -55,7 +55,7 @@ func (t *Tracker) hasAllPods(job *batchv1.Job) bool {
 	if s.CompletionTime != nil || slices.ContainsFunc(s.Conditions, isSuccess) {
 		return true
 	}
-	if isPutAside(job) {
+	if health.IsPutAside(job) {
 		return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && t.dependents[job.UID] == 0
 	}
 	succeeded, wanted := max(t.succeeded[job.UID], succeededOf(job)), api.Deref(job.Spec.Parallelism, 1)
@@ -65,11 +65,6 @@ func (t *Tracker) hasAllPods(job *batchv1.Job) bool {
 		wanted = 0
 	}
 	return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && t.dependents[job.UID] >= int(wanted)
-}
-
-// isPutAside reports whether a Job is suspended, and neither a queue nor an owner is going to resume it.
-func isPutAside(job *batchv1.Job) bool {
-	return api.Deref(job.Spec.Suspend, false) && job.Labels["kueue.x-k8s.io/queue-name"] == "" && api.ControllerOf(&job.ObjectMeta) == nil
 }
 
 // succeededOf returns how many pods have succeeded, as far as the Job's controller has written that.

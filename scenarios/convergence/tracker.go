@@ -253,7 +253,8 @@ func (t *Tracker) desired(o api.Object) bool {
 			return true
 		}
 	case *batchv1.Job:
-		return o.DeletionTimestamp == nil && (api.Jobs.IsReady(o) || t.isScheduled(o))
+		rests := health.IsPutAside(o) && o.Status.Active+api.Deref(o.Status.Terminating, 0) == 0 && health.JobFailure(o) == nil
+		return o.DeletionTimestamp == nil && (api.Jobs.IsReady(o) || t.isScheduled(o) || rests)
 	case *corev1.PersistentVolumeClaim:
 		return o.DeletionTimestamp == nil && (api.PersistentVolumeClaims.IsReady(o) && !t.isExpanding(o) || t.waitsForConsumer(o))
 	}

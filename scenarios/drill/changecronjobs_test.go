@@ -27,6 +27,11 @@ spec:
 	})
 }
 
+func TestASuspendedJobNeitherFailsNorIsJudged(t *testing.T) {
+	suspended := with(migration, "spec: {template", "spec: {suspend: true, template")
+	checkChanges(t, []changeCase{{name: "new", old: plain(shop), present: plain(shop + suspended), says: "judged 0 of 1 changed object"}})
+}
+
 func TestACronJobThatIsGivenTwiceIsTriedOnce(t *testing.T) {
 	twice := func(text string) tree { return withSecondUnit(withFlux(pruning, text+nightly), pruning, nightly) }
 	checkDeployments(t, []changeCase{

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kinds"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
@@ -40,7 +41,7 @@ func readiness(s *format.Scenario, objects []kubectl.Manifest, within time.Durat
 		case api.IsRollout(m.Resource()) && !AcceptsInactive(s, m.Resource()) && !tolerates(unready, m.Object()):
 			add(kind+" "+key+" is ready", fmt.Sprintf("ready(get('%s', '%s'))", kind, key))
 		case !acted(m.Object()):
-		case isClaim && !claims[key]: // It may wait for its first pod.
+		case isClaim && !claims[key], health.IsPutAside(m.Object()): // A claim may wait for its first pod.
 			present = append(present, fmt.Sprintf("exists('%s', '%s')", kind, key))
 		case isService && len(validation.IsValidLabelValue(service.Name)) > 0: // The API server refuses it, and no selector can name it.
 		case isService && SelectsAny(service, servers[service.Namespace]):
@@ -114,11 +115,11 @@ func usedClaims(objects []kubectl.Manifest) map[string]bool {
 	return used
 }
 
-// startsNoPods reports whether an object has a pod template and still starts no pods by itself: it is scaled to zero, or a CronJob
-// whose time may come only after the run's end.
+// startsNoPods reports whether an object has a pod template and still starts no pods by itself: it is scaled to zero, a suspended Job,
+// or a CronJob whose time may come only after the run's end.
 func startsNoPods(o api.Object) bool {
 	r := api.ResourceOf(o)
-	return r == api.CronJobs || r.HasScale() && api.Deref(*r.Scale(o).Replicas, 1) == 0
+	return r == api.CronJobs || health.IsPutAside(o) || r.HasScale() && api.Deref(*r.Scale(o).Replicas, 1) == 0
 }
 
 // acted reports whether a component will handle an object that has not been created yet.

@@ -41,7 +41,7 @@ var objects = []Row{
 	{Code: "route-unchecked", Class: Assumption, Meaning: "a part of the way from an Ingress or a route to its pods was not checked"},
 	{Code: "route-reaches-pods", Level: Detail, Meaning: "the paths of an Ingress or a route reach pods"},
 	{Code: "unknown-topology-key", Class: Assumption, Meaning: "a constraint names a topology key that nodes lack"},
-	{Code: "never-ran", Class: Assumption, Meaning: "a CronJob is suspended, or was not due"},
+	{Code: "never-ran", Class: Assumption, Meaning: "a Job or CronJob is suspended, or a CronJob was not due"},
 	{Code: "expansion-pending", Meaning: "a claim is smaller than it requests"},
 	{Code: "workload-deleted", Meaning: "the workload that a Service selects was deleted"},
 	{Code: "unknown-port", Class: Defect, Meaning: "no container has a port that a Service names"},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 
 // creationTime is how long after its schedule a CronJob may have no Job.
@@ -42,6 +43,14 @@ func (s *selectors) cronJobDoubts(c *batchv1.CronJob) []reports.Note {
 		return []reports.Note{remark("never-ran", "", "it never ran: it is suspended")}
 	}
 	return []reports.Note{remark("never-ran", "", "it never ran: its first schedule is after the run's end")}
+}
+
+// jobDoubts finds Jobs that nobody is going to resume.
+func jobDoubts(job *batchv1.Job) []reports.Note {
+	if !health.IsPutAside(job) || api.Jobs.IsReady(job) || health.JobFailure(job) != nil {
+		return nil
+	}
+	return []reports.Note{remark("never-ran", "", "it has not run to its end: it is suspended")}
 }
 
 // ranByHand reports whether somebody created a Job from a CronJob.

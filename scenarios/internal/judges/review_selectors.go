@@ -101,6 +101,8 @@ func (s *selectors) doubts(o api.Object) []reports.Note {
 		return s.budgetDoubts(o)
 	case *batchv1.CronJob:
 		return append(s.cronJobDoubts(o), s.podDoubts(o)...)
+	case *batchv1.Job:
+		return append(jobDoubts(o), s.podDoubts(o)...)
 	case *autoscalingv2.HorizontalPodAutoscaler:
 		return autoscalerDoubts(o)
 	case *corev1.PersistentVolumeClaim:

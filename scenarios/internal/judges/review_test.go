@@ -168,6 +168,7 @@ func TestWorkloads(t *testing.T) {
 			name: "StatefulSet without its Service", manifests: []string{jt.Workload("StatefulSet", "serviceName: db", plain)},
 			notes: "no-governing-service",
 		},
+		{name: "suspended Job", manifests: []string{jt.Job("work", "suspend: true")}, notes: "never-ran"},
 		{name: "CronJob that is not due", manifests: []string{jt.CronJob("work", `schedule: "0 12 * * *"`)}, notes: "never-ran"},
 	} {
 		t.Run(c.name, c.check)

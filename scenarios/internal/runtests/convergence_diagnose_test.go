@@ -105,7 +105,10 @@ func TestDiagnosis(t *testing.T) {
 			name: "failed Job", manifests: []string{jt.Job("crashes", "backoffLimit: 0")},
 			want: "not-ready Pod ContainerFailed, not-ready Job BackoffLimitExceeded",
 		},
-		{name: "suspended Job", manifests: []string{jt.Job("work", "suspend: true")}, want: "not-ready Job Suspended"},
+		{name: "suspended Job", manifests: []string{jt.Job("work", "suspend: true")}},
+		{name: "Job that waits for Kueue", want: "not-ready Job Suspended", manifests: []string{
+			strings.Replace(jt.Job("work", "suspend: true"), "metadata: {", "metadata: {labels: {kueue.x-k8s.io/queue-name: q}, ", 1),
+		}},
 		{name: "CronJob whose Jobs complete", manifests: []string{jt.CronJob("work", `schedule: "* * * * *"`)}},
 		{
 			name:      "CronJob whose Jobs are replaced",

@@ -1,6 +1,7 @@
 package runtests_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -92,7 +93,9 @@ func TestNothingIsLeftUnready(t *testing.T) {
 		{"a claim that grows", cluster + disk + grow("pvc d", `{"resources":{"requests":{"storage":"2Gi"}}}`), "", ""},
 		{"a claim whose node cannot let it grow", cluster + disk + "  - {name: crash, nodes: {crash: ['n-*']}}\n" + grow("pvc d", `{"resources":{"requests":{"storage":"2Gi"}}}`),
 			"persistentvolumeclaim default/d: has 1Gi, and not yet the 2Gi that it asks for: ", ""},
-		{"a suspended Job", cluster + "  steps: [{name: up, kubectl: apply -f -, manifest: '{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: a}]}}}}'}]\n",
+		{"a Job that waits for Kueue", cluster + "  steps: [{name: up, kubectl: apply -f -, manifest: '{apiVersion: batch/v1, kind: Job, " +
+			"metadata: {name: j, labels: {kueue.x-k8s.io/queue-name: q}}, " +
+			"spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [{name: c, image: a}]}}}}'}]\n",
 			"job default/j: has not completed: spec.suspend is true", ""},
 		{"a paused Deployment", cluster + "  steps: [{name: up, kubectl: apply -f -, manifest: '{apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {paused: true, selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: a}]}}}}'}]\n",
 			"spec.paused is true", ""},
@@ -374,6 +377,35 @@ func TestPathsOnVolumesAreAssumed(t *testing.T) {
 	for _, want := range []string{"the nodes of persistentvolume disk are assumed to have the directory or disk /mnt/disk", "the volume of claim d is assumed to have sub, "} {
 		if !r.Held() || !foundIn(r.Notes, want) {
 			t.Errorf("found %q, notes %q, want %q", messages(r), r.Notes, want)
+		}
+	}
+}
+
+func TestAServiceIsReadyWithAnEndpoint(t *testing.T) {
+	const web = "ready(get('Service', 'default/web'))"
+	for expression, want := range map[string]string{
+		web:                                "service default/web had no ready endpoint",
+		"ready(list('Node')[0]) && " + web: "service default/web had no ready endpoint",
+		"['web'].all(name, ready(get('Service', 'default/' + name)))":                             "1 element was not ready",
+		"list('Service').all(s, ready(s))":                                                        "1 service was not ready",
+		"list('Service', 'default', 'app=web').all(s, ready(s))":                                  "1 service was not ready",
+		"list('Service', 'default').all(s, ready(dyn(s)) && size(list('EndpointSlice')) > 0)":     "1 service did not meet the condition",
+		"ready(get('Service', 'default/kubernetes')) && ready(get('Service', 'default/outside'))": "",
+	} {
+		spec := small + fmt.Sprintf(`  steps:
+  - kubectl: [create deployment web --image=web:1 --port=80, expose deployment web --port=80]
+  - kubectl: create service externalname outside --external-name=example.com
+  - {name: up, wait: %q}
+  - {after: up+10s, kubectl: [scale deployment web --replicas=0, wait pod -l app=web --for=delete, scale deployment web --replicas=1]}
+  expect: [{from: up, always: %q}]
+`, web, expression)
+		r, err := scenarios.Run(t.Context(), decode(t, spec), scenarios.Options{Seed: 1, NoExperiments: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := r.Expectations[0]
+		if want == "" && e.Verdict != reports.Held || want != "" && (e.Verdict != reports.Failed || *e.At < 10 || e.Reading.Seen != want) {
+			t.Errorf("%s: %s: %s: %+v", expression, e.Verdict, e.Message, e.Reading)
 		}
 	}
 }

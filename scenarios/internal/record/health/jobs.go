@@ -112,3 +112,10 @@ func (j *Jobs) attemptEnded(p *Replica, e runtime.Exit, succeeded bool, now sim.
 		j.FailedAttempts, j.LastAttempt = j.FailedAttempts+1, e
 	}
 }
+
+// IsPutAside reports whether an object is a suspended Job that neither a queue nor an owner is going to resume.
+func IsPutAside(o api.Object) bool {
+	job, isJob := o.(*batchv1.Job)
+	return isJob && api.Deref(job.Spec.Suspend, false) && job.Labels["kueue.x-k8s.io/queue-name"] == "" &&
+		api.ControllerOf(&job.ObjectMeta) == nil
+}
