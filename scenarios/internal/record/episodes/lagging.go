@@ -71,7 +71,7 @@ func (r *Recorder) hasAllPods(job *batchv1.Job) bool {
 	if s.CompletionTime != nil || slices.ContainsFunc(s.Conditions, isSuccess) {
 		return true
 	}
-	if isPutAside(job) {
+	if health.IsPutAside(job) {
 		return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && r.live[job.UID] == 0
 	}
 	succeeded, wanted := max(r.succeeded[job.UID], succeededOf(job)), api.Deref(job.Spec.Parallelism, 1)
@@ -96,11 +96,6 @@ func (r *Recorder) nextPodsOfJobs() (all []*convergence.Episode) {
 		}
 	}
 	return all
-}
-
-// isPutAside reports whether a Job is suspended, and neither a queue nor an owner is going to resume it.
-func isPutAside(job *batchv1.Job) bool {
-	return api.Deref(job.Spec.Suspend, false) && job.Labels["kueue.x-k8s.io/queue-name"] == "" && api.ControllerOf(&job.ObjectMeta) == nil
 }
 
 // succeededOf returns how many pods have succeeded, as far as the Job's controller has written that.
