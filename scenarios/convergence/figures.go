@@ -23,6 +23,7 @@ type Figures struct {
 type computed struct {
 	now        sim.Time
 	endedEarly bool
+	resuming   map[reports.Ref]bool
 	episodes   []*attributed
 	byWorkload map[string][]*attributed
 	byStep     map[string][]*Change
@@ -37,7 +38,11 @@ type end struct {
 }
 
 // ends has the last episode that counts for a change, and the last that does so for certain.
-type ends struct{ possible, certain end }
+type ends struct {
+	possible, certain end
+	// resumes is true if one of the subjects is in Log.Resuming.
+	resumes bool
+}
 
 func later(a, b end) end {
 	if b.Order > a.Order {
@@ -71,7 +76,8 @@ func (all inProgress) at(m Moment) end {
 
 // Compute returns the figures of a log at a time. endedEarly says that the run has not waited for effects that were still to show.
 func Compute(log *Log, now sim.Time, endedEarly bool) *Figures {
-	all := &computed{now: now, endedEarly: endedEarly, byWorkload: map[string][]*attributed{}, byStep: map[string][]*Change{}}
+	all := &computed{now: now, endedEarly: endedEarly, resuming: log.Resuming}
+	all.byWorkload, all.byStep = map[string][]*attributed{}, map[string][]*Change{}
 	for _, c := range log.Changes {
 		all.byStep[c.Step] = append(all.byStep[c.Step], c)
 		for _, m := range c.moments() {
@@ -105,6 +111,7 @@ func (all *computed) figures(episodes []*attributed, endOf func(*Episode) Moment
 			if known.possible = later(known.possible, x); c.certain {
 				known.certain = later(known.certain, x)
 			}
+			known.resumes = known.resumes || all.resuming[e.Subject]
 			f.caused[c.Change] = known
 		}
 	}
@@ -180,10 +187,10 @@ func (f *Figures) After(changes ...*Change) *Time {
 	first, mayStillShow := changes[0], false
 	for _, c := range changes {
 		own := f.caused[c]
-		mayStillShow = mayStillShow || f.mayStillShow(c, own.possible.of != nil)
-		found = ends{later(found.possible, own.possible), later(found.certain, own.certain)}
+		mayStillShow = mayStillShow || own.resumes || f.mayStillShow(c, own.possible.of != nil)
+		found.possible, found.certain = later(found.possible, own.possible), later(found.certain, own.certain)
 		for _, m := range c.moments() {
-			found = ends{later(found.possible, f.possible.at(m)), later(found.certain, f.certain.at(m))}
+			found.possible, found.certain = later(found.possible, f.possible.at(m)), later(found.certain, f.certain.at(m))
 		}
 		if c.Start.Order < first.Start.Order {
 			first = c

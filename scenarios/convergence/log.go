@@ -13,6 +13,8 @@ type Log struct {
 	Changes  []*Change
 	Touches  []Touch
 	Episodes []*Episode
+	// Resuming has the subjects that would have had another episode if the run had gone on, such as a Job that needs more pods.
+	Resuming map[reports.Ref]bool
 }
 
 // Moment is a time in a run. Order increases with each moment of a log, and so decides within one instant.

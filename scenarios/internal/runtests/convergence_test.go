@@ -70,7 +70,7 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 			}},
 		{name: "cut off before a Job's last pod", spec: "cluster: {images: {task: {runFor: 1m}}}", duration: 30 * time.Second,
 			steps:   []string{applyStep("job", job)},
-			figures: []expectedFigure{{measure: of + "job, max: 1m", low: 29, high: 30, atLeast: true, verdict: reports.NotSeen}}},
+			figures: []expectedFigure{{measure: of + "job, max: 1m", low: 1, high: 10, atLeast: true, verdict: reports.NotSeen}}},
 		{name: "a failed run ends at the repair", spec: "expect: [{always: \"serving(get('Deployment', 'default/web')) == 3\", from: up}]",
 			steps:   []string{webStep, crashWebFor + "10m}}}"},
 			figures: []expectedFigure{{measure: afterRepair + ", max: 10s", atLeast: true, verdict: reports.NotSeen}}},

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // This file says which objects lag, and so keep an episode open. That differs from [State], for which a run waits, in two ways. Work that
@@ -83,17 +83,12 @@ func (r *Recorder) hasAllPods(job *batchv1.Job) bool {
 	return job.DeletionTimestamp == nil && health.JobFailure(job) == nil && r.live[job.UID] >= int(wanted)
 }
 
-// nextPodsOfJobs returns an open episode for each Job that is certain to need more pods than it has.
-func (r *Recorder) nextPodsOfJobs() (all []*convergence.Episode) {
+// unfinishedJobs returns the Jobs that need more pods than they have had.
+func (r *Recorder) unfinishedJobs() map[reports.Ref]bool {
+	all := map[reports.Ref]bool{}
 	for _, job := range api.Items[*batchv1.Job](r.cluster.Store().List(api.Jobs, "", nil)) {
-		live, subject := int32(r.live[job.UID]), r.subjectOf(job)
-		left := api.Deref(job.Spec.Completions, 0) - max(r.succeeded[job.UID], succeededOf(job))
-		if live > 0 && left > live && r.open[subject] == nil && !r.state.IsOfCronJob(job.UID) && !r.expiring[job.UID] {
-			all = append(all, &convergence.Episode{
-				Subject: subject, Workload: subject, Triggers: []convergence.Trigger{{Moment: r.Now(), Kind: reports.Succeeded}},
-				To: convergence.Never, Parts: []convergence.Part{{Labels: podLabelsOf(job), To: convergence.Never}},
-			})
-		}
+		live, left := int32(r.live[job.UID]), api.Deref(job.Spec.Completions, 0)-max(r.succeeded[job.UID], succeededOf(job))
+		all[refs.Of(job)] = live > 0 && left > live
 	}
 	return all
 }

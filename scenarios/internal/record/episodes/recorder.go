@@ -95,7 +95,7 @@ func (r *Recorder) Now() convergence.Moment {
 func (r *Recorder) Figures(endedEarly bool) *convergence.Figures {
 	log := r.log
 	if endedEarly {
-		log.Episodes = slices.Concat(log.Episodes, r.nextPodsOfJobs())
+		log.Resuming = r.unfinishedJobs()
 	}
 	if r.KeepsParts { // The parts of objects that still lag go into copies of their episodes.
 		parts := map[*convergence.Episode][]convergence.Part{}

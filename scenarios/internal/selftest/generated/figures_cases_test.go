@@ -30,7 +30,7 @@ spec:
   acceptUnready: [pod/*/*, deployment/*/*, statefulset/*/*, job/*/*]
   cluster:
     controlPlane: {apiservers: 1, etcd: 1}
-    images: {slow: {readyAfter: 15s}, work: {runFor: 40s}}
+    images: {slow: {readyAfter: 15s}, work: {runFor: 40s}, late: {startup: 30s}}
   steps:
   - ` + strings.Join(s.steps, "\n  - ") + "\n  measure:\n  - " + strings.Join(s.measures, "\n  - ") + "\n"
 }

@@ -102,10 +102,10 @@ func TestFiguresThatAreCompleteIgnoreLaterSteps(t *testing.T) {
 // The further steps shift the random times of the others by a little. The tolerance covers that, and is far below the times of the steps.
 func TestFiguresIgnoreStepsThatChangeNothingOrSomethingElse(t *testing.T) {
 	const tolerance = 10
-	web := workload{kind: "Deployment", name: "web", image: "slow", cpu: "1500m", replicas: 3}
-	other := workload{kind: "Deployment", name: "other", image: "slow", cpu: "10m", replicas: 2, node: "node-2"}
+	web := workload{kind: "Deployment", name: "web", image: "late", cpu: "1500m", replicas: 3}
+	other := workload{kind: "Deployment", name: "other", image: "late", cpu: "10m", replicas: 2, node: "node-2"}
 	rapid.Check(t, func(t *rapid.T) {
-		const rollOut = "set image deployment/web main=slow:2, rollout status deployment/web"
+		const rollOut = "set image deployment/web main=late:2, rollout status deployment/web"
 		change := oneOf(t, "change", "kubectl: ["+rollOut+"%s]", "kubectl: [drain node-0 --ignore-daemonsets, uncordon node-0%s]",
 			"kubectl: [scale deployment/web --replicas=5%s]", crash("node-0", 0)+"%.0s", partition("node-0", 2*time.Minute)+"%.0s")
 		last := oneOf(t, "last command", "", ", get pods", ", label --overwrite node node-1 kubernetes.io/os=linux", ", create configmap c")
