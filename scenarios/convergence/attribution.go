@@ -31,7 +31,7 @@ type attributed struct {
 	causes []cause
 	// The episode also counts for each change that acted from the order since until its end. From certainSince on, that is certain.
 	since, certainSince int64
-	// shown is the trigger that a result names. For a pod that stops, it is the latest of its workload.
+	// shown is the trigger that a result names, and latest the last one so far.
 	shown, latest reports.Trigger
 }
 
@@ -157,8 +157,8 @@ func (a *attribution) advanceTo(order int64) {
 func (a *attribution) begin(e *attributed, t *Trigger) {
 	previous := a.recent(e.subjectKey(), t, lateStatus)
 	ofWorkload := e.Stops && t.Kind != reports.Switched && e.follow(a.recent(e.Workload, t, 0)...)
-	if e.shown = t.Kind; ofWorkload && t.By == nil {
-		e.shown = previous[0].latest
+	if e.shown = t.Kind; ofWorkload && t.By == nil && previous[0].latest == reports.ScaledDown {
+		e.shown = reports.ScaledDown
 	}
 	switch {
 	case ofWorkload && t.By == nil:

@@ -55,10 +55,11 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 		{name: "a load and the next step", steps: []string{scaledWeb, peakOnWeb, "{name: calm, load: {pods: app=api, cpu: 10m}}"},
 			figures: []expectedFigure{{measure: of + "peak, max: 10s", low: 15, high: 500, verdict: reports.Failed}, {measure: of + "calm"}}},
 		{name: "another user beside another step", spec: slowToStop, steps: []string{
-			"{name: allow, kubectl: create clusterrolebinding ann --clusterrole=cluster-admin --user=ann}", webStep,
-			"{name: less, at: 1m, kubectl: [get pods, scale deployment/web --replicas=1 --as=ann]}",
-			"{name: idle, at: 1m, kubectl: create configmap idle --dry-run=client}",
-		}, figures: []expectedFigure{{measure: of + "less", low: 25, high: 30}, {measure: of + "up", low: 1, high: 15}}},
+			applyStep("allow", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: ann}, "+
+				"roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: User, name: ann}]}"), webStep,
+			"{name: less, at: 1m, kubectl: scale deployment/web --replicas=1 --as=ann}",
+			"{name: idle, at: 1m, kubectl: label --overwrite node node-0 kubernetes.io/os=linux}",
+		}, figures: []expectedFigure{{measure: of + "less, max: 10s", low: 25, high: 30, verdict: reports.Failed}, {measure: of + "idle"}}},
 		{name: "a container that dies by itself", spec: "cluster: {images: {w: {runFor: 2m, exitCode: 1}}}", duration: 3 * time.Minute,
 			steps: []string{webStep, noteAfter + "up+30s}"}, figures: []expectedFigure{
 				{measure: of + "note, max: 10s", low: 85, high: 110, verdict: reports.NotSeen},
@@ -88,6 +89,8 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 
 func TestAMissedConvergenceNamesItsLastEpisode(t *testing.T) {
 	const bound = "\n  measure: [{metric: convergence_seconds, fault: first, max: 1s}]\n"
+	const tick = "{apiVersion: batch/v1, kind: CronJob, metadata: {name: tick}, spec: {schedule: '* * * * *', " +
+		"jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: tick, image: 'tick:1'}]}}}}}}"
 	for _, c := range []struct {
 		name, spec  string
 		subject     string
@@ -96,11 +99,12 @@ func TestAMissedConvergenceNamesItsLastEpisode(t *testing.T) {
 	}{
 		{"a crash during a roll-out", "cluster: {images: {w: {startup: 20s}}}\n  steps: [" + webStep +
 			", {name: first, kubectl: rollout restart deployment/web}, {after: first+5s, " + crashWebFor[1:] + "10m}}}]",
-			"deployment default/web", reports.Written, []string{"crash"}},
+			"pod default/web-", reports.Controlled, []string{"crash"}},
 		{"an autoscaler scales down", "steps: [" + scaledWeb + ", " + peakOnWeb + ", {name: first, after: peak+10m, load: {pods: app=web, cpu: 10m}}]",
 			"pod default/web-", reports.ScaledDown, nil},
-		{"an autoscaler has no metric", "steps: [{name: first, kubectl: [create deployment web --image=w:1, autoscale deployment web --max=3, " +
-			"create cronjob tick --image=tick:1 '--schedule=* * * * *']}]", "horizontalpodautoscaler default/web", reports.Written, nil},
+		{"an autoscaler has no metric", "steps: [" + applyStep("tick", tick) +
+			", {name: first, kubectl: [create deployment web --image=w:1, autoscale deployment web --max=3]}]",
+			"horizontalpodautoscaler default/web", reports.Written, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

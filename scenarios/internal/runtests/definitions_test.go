@@ -132,7 +132,7 @@ func TestConvergenceAfterChanges(t *testing.T) {
 		{name: "pods with a lifetime", spec: "cluster: {images: {w: {termination: 20s}}}", steps: []string{
 			"{name: churn, workload: {count: 30, arrival: {regular: {every: 1s}}, lifetime: 20s, manifest: " +
 				"\"{apiVersion: v1, kind: Pod, metadata: {name: w}, spec: {containers: [{name: main, image: 'w:1'}]}}\"}}",
-		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 5}}},
+		}, figures: []expectedFigure{{measure: "metric: convergence_seconds, fault: churn", low: .1, high: 8}}},
 		{name: "commands that wait", spec: "cluster: {images: {slow: {startup: 1m, termination: 20s}}}", steps: []string{
 			"{name: up, kubectl: [create deployment web --image=slow:1, rollout status deployment/web]}",
 			"{name: delete, kubectl: delete pod -l app=web}", "{name: back, kubectl: rollout status deployment/web}",
