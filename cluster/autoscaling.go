@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
@@ -78,7 +79,7 @@ func (t Topology) managerSettings(s manager.Settings) *manager.Settings {
 func (c *Cluster) Fleet() *fleet.Fleet { return c.fleet }
 
 // Autoscaler is the running simulated node autoscaler, or nil.
-func (c *Cluster) Autoscaler() autoscaler.Autoscaler { return c.autoscaler }
+func (c *Cluster) Autoscaler() outlook.Component { return c.autoscaler }
 
 // startFleet offers each zone of the autoscaled pools as a group.
 func (c *Cluster) startFleet() {
@@ -176,7 +177,7 @@ func (p NodePool) price(i int) int64 {
 	return p.MicroDollarsPerHour
 }
 
-func (a *Autoscaler) start(s *autoscaler.State) autoscaler.Autoscaler {
+func (a *Autoscaler) start(s *autoscaler.State) outlook.Component {
 	if a.Name == karpenter.Name {
 		return karpenter.Start(s, a.Karpenter)
 	}

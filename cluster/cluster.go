@@ -8,8 +8,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
-	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
@@ -68,9 +68,11 @@ type Cluster struct {
 	steady      *steadiness // nil unless heartbeats are skipped
 
 	fleet      *fleet.Fleet
-	autoscaler autoscaler.Autoscaler
+	autoscaler outlook.Component
 	scalerPods *autoscalerPods // nil unless an autoscaler is simulated
 	providers  providers
+	// longTimers is nil until the first call of Outlook.
+	longTimers *[]outlook.Due
 	orders     *orders // nil unless the autoscaler is external
 
 	containers *containers.Runner

@@ -28,6 +28,7 @@ type controlPlaneHost struct {
 	scheduler         *host.Process
 	schedulerModel    *scheduler.Scheduler // of the latest incarnation; nil for a real program
 	controllerManager *host.Process
+	managerModel      *manager.Manager // like schedulerModel
 	kubelet           *kubelet.Node    // nil if the hosts are headless, like proxy
 	proxy             *kubeproxy.Proxy // of the running incarnation
 }
@@ -123,7 +124,7 @@ func (h *controlPlaneHost) startControllerManager() {
 	}
 	h.controllerManager = h.machine.Spawn("kube-controller-manager", func(p *host.Process) {
 		c.startBackground(p)
-		manager.Start(p, manager.Config{
+		h.managerModel = manager.Start(p, manager.Config{
 			Network: c.network, Server: apiAddress, Metrics: c.metrics.With("instance", h.machine.Name()), Identity: identity(p), Gates: c.topology.Gates,
 			Settings: *c.topology.ControllerManager, Cloud: c.cloud,
 		})

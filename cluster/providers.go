@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
@@ -165,20 +166,20 @@ func (t *Topology) providedPool(name string) NodePool {
 // HasAssumedProviderPrices reports whether the price of a Node that a provider has created was estimated from its size.
 func (c *Cluster) HasAssumedProviderPrices() bool { return c.providers.assumedPrices }
 
-// ProviderOutlook is autoscaler.Autoscaler's Outlook for the machines of providers.
-func (c *Cluster) ProviderOutlook() (wait time.Duration, what string) {
+// providersOutlook is the outlook of the machines of providers, and of a real Karpenter, which cannot be asked.
+func (c *Cluster) providersOutlook(visit func(outlook.Due)) {
 	p := &c.providers
 	if p.fleet == nil {
-		return 0, ""
+		return
 	}
 	const registration = 15 * time.Minute // Karpenter gives up on a machine after that long.
 	for _, i := range p.fleet.Instances() {
 		_, registered := c.store.Get(api.Nodes, i.Name)
 		switch {
 		case i.Interrupted():
-			return 0, "node " + i.Name + " is removed"
+			visit(outlook.Due{Repeats: true, What: "node " + i.Name + " is removed"})
 		case c.nodes[i.Name] == nil || !registered && p.fleet.Age(i) < registration:
-			return 0, "node " + i.Name + " becomes ready"
+			visit(outlook.Due{Repeats: true, What: "node " + i.Name + " becomes ready"})
 		}
 	}
 	// Karpenter repeats a search that found nothing after five minutes, polls every 10 s, and validates for 15 s. By then, it also tries
@@ -186,7 +187,7 @@ func (c *Cluster) ProviderOutlook() (wait time.Duration, what string) {
 	const deliberation = 5*time.Minute + 25*time.Second
 	pools := c.store.resources.ForName("nodepools.karpenter.sh")
 	if pools == nil || !c.topology.Autoscaler.IsExternal() {
-		return 0, ""
+		return
 	}
 	var due sim.Time
 	for _, o := range c.store.List(pools, "", nil) {
@@ -194,8 +195,7 @@ func (c *Cluster) ProviderOutlook() (wait time.Duration, what string) {
 		after, _ := time.ParseDuration(text) // Never is nothing to wait for.
 		due = max(due, p.changed.Add(min(after, 365*24*time.Hour)+time.Minute), p.changed.Add(deliberation))
 	}
-	if wait = due.Sub(c.simulation.Now()); wait > 0 {
-		return wait, "Karpenter decides whether to launch or consolidate nodes"
+	if wait := due.Sub(c.simulation.Now()); wait > 0 {
+		visit(outlook.Due{In: wait, What: "Karpenter decides whether to launch or consolidate nodes"})
 	}
-	return 0, ""
 }

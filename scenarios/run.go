@@ -245,6 +245,8 @@ func (r *run) observe() error {
 		Sent: r.work.RequestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.IsSilent = r.settling.IsSilent
+	// A replay ends with its history.
+	r.settling.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }
 	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
 	r.judge.OnChange(r.endIfDone)
 	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.Scenario)}

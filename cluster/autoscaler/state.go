@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/cluster/controller"
@@ -26,13 +27,6 @@ var (
 
 // Evicted counts the pods that were evicted from nodes, except those of DaemonSets.
 const Evicted = "autoscaler_evicted_pods_total"
-
-// Autoscaler is a running autoscaler.
-type Autoscaler interface {
-	// Outlook returns how long it may take until the autoscaler acts although nothing else changes, and what it then does. The text is
-	// empty if it has nothing left to do.
-	Outlook() (wait time.Duration, what string)
-}
 
 // State is an autoscaler's view of the cluster.
 type State struct {
@@ -202,15 +196,22 @@ func (s *State) Spare(p *fleet.Pool) int {
 	return spare
 }
 
-// Outlook implements Autoscaler for nodes that are being added or removed.
-func (s *State) Outlook() (time.Duration, string) {
+// Outlook implements outlook.Component.
+func (s *State) Outlook(visit func(outlook.Due)) {
+	if d, ok := s.Transition(); ok {
+		visit(d)
+	}
+}
+
+// Transition returns the first node that is being added or removed, as something that is due.
+func (s *State) Transition() (outlook.Due, bool) {
 	for _, i := range s.Fleet.Instances() {
 		switch {
 		case s.leaving[i.Name] || i.Interrupted():
-			return 0, "node " + i.Name + " is removed"
+			return outlook.Due{Repeats: true, What: "node " + i.Name + " is removed"}, true
 		case s.initialized[i.Name].IsZero():
-			return 0, "node " + i.Name + " becomes ready"
+			return outlook.Due{Repeats: true, What: "node " + i.Name + " becomes ready"}, true
 		}
 	}
-	return 0, ""
+	return outlook.Due{}, false
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -142,22 +143,23 @@ func (o *Operator) poll(t *sim.Task, s *scaledObject, l *loop) {
 	}
 }
 
-// Outlook calls f with each change of replicas that is known to come, and the time until then.
-func (o *Operator) Outlook(f func(wait time.Duration, what string)) {
+// Outlook implements outlook.Component.
+func (o *Operator) Outlook(visit func(outlook.Due)) {
 	now := o.env.Clock()
 	for _, key := range slices.Sorted(maps.Keys(o.loops)) {
 		l := o.loops[key]
 		if !l.coolsUntil.IsZero() {
-			f(l.coolsUntil.Sub(now), "the cooldown period of scaledobject "+key+" ends")
+			hasCron := slices.ContainsFunc(l.triggers, func(t trigger) bool { return t.window != nil })
+			visit(outlook.Due{In: l.coolsUntil.Sub(now), Repeats: hasCron, What: "the cooldown period of scaledobject " + key + " ends"})
 		}
 		if _, active := o.read(key, l.triggers); l.active != (len(active) > 0) {
-			f(l.due.Sub(now), "KEDA polls the triggers of scaledobject "+key)
+			visit(outlook.Due{In: l.due.Sub(now), What: "KEDA polls the triggers of scaledobject " + key})
 		}
 		for i := range l.triggers {
 			if t := &l.triggers[i]; t.window != nil {
 				if _, fed := o.value(key, t); !fed {
 					_, until := t.window.at(now)
-					f(until.Sub(now), "a cron trigger of scaledobject "+key+" starts or ends")
+					visit(outlook.Due{In: until.Sub(now), Repeats: true, What: "a cron trigger of scaledobject " + key + " starts or ends"})
 				}
 			}
 		}

@@ -8,13 +8,26 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/podstatus"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
-// Outlook calls visit for what the kubelet and the runtime have scheduled for a pod. Periodic work that changes nothing, and retries
+// Outlook implements outlook.Component for the node as a whole.
+func (n *Node) Outlook(visit func(outlook.Due)) {
+	k := n.Kubelet()
+	if k == nil || n.Process.Paused() {
+		return
+	}
+	if at, waits := k.pressure.manager.GraceEnds(); waits {
+		name := n.Machine.Name()
+		visit(outlook.Due{In: at.Sub(k.now()), Resource: api.Nodes, Key: name, What: "node " + name + " evicts pods for a soft threshold"})
+	}
+}
+
+// PodOutlook calls visit for what the kubelet and the runtime have scheduled for a pod. Periodic work that changes nothing, and retries
 // after a failure, are left out.
-func (n *Node) Outlook(uid types.UID, visit func(runtime.Due)) {
+func (n *Node) PodOutlook(uid types.UID, visit func(outlook.Due)) {
 	if !n.Machine.Up() || n.Machine.Paused() {
 		return
 	}
@@ -25,10 +38,10 @@ func (n *Node) Outlook(uid types.UID, visit func(runtime.Due)) {
 	}
 	w := k.workers[uid]
 	if wait := n.Runtime.Pulling(); wait > 0 && w.working {
-		visit(runtime.Due{Container: w.pod.Spec.Containers[0].Name, In: wait, What: "gets its image"})
+		visit(outlook.Due{Container: w.pod.Spec.Containers[0].Name, In: wait, What: "gets its image"})
 	}
 	if h := w.hook; h != nil && h.done != nil {
-		visit(runtime.Due{Container: h.container.Name, In: h.ends.Sub(k.now()), What: "finishes a lifecycle hook"})
+		visit(outlook.Due{Container: h.container.Name, In: h.ends.Sub(k.now()), What: "finishes a lifecycle hook"})
 	}
 	for _, list := range [][]corev1.Container{w.pod.Spec.InitContainers, w.pod.Spec.Containers} {
 		for i := range list {
@@ -42,7 +55,7 @@ func (n *Node) Outlook(uid types.UID, visit func(runtime.Due)) {
 }
 
 // outlook reports when the probe's result will have changed. It reports nothing if the result already matches what the container answers.
-func (n *probeWorker) outlook(visit func(runtime.Due)) {
+func (n *probeWorker) outlook(visit func(outlook.Due)) {
 	k := n.kubelet
 	status, known := k.statuses.get(n.key.pod)
 	if !known {
@@ -68,7 +81,7 @@ func (n *probeWorker) outlook(visit func(runtime.Due)) {
 	if passesIn > 0 || n.lags() || n.key.kind == runtime.Liveness && !n.onHold && n.unresolvedPort() == nil {
 		first = max(first, passesIn)
 	}
-	visit(runtime.Due{Container: c.Name, In: first + time.Duration(tries)*n.period(), What: "passes or fails its probes"})
+	visit(outlook.Due{Container: c.Name, In: first + time.Duration(tries)*n.period(), What: "passes or fails its probes"})
 }
 
 // lags reports whether the container has begun to pass the probe, which has not run often enough since then to change its result.

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/kubelet/podstatus"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
@@ -44,7 +45,7 @@ func (p *waitingProbe) check(d runtime.Dependent) {
 
 // outlookOfNeeds reports when a probe that depends on other programs will have followed them. Its next answers cannot be foreseen, so
 // it must have run often enough for either threshold since the container started, and since the cluster last changed.
-func (n *probeWorker) outlookOfNeeds(c *corev1.ContainerStatus, visit func(runtime.Due)) {
+func (n *probeWorker) outlookOfNeeds(c *corev1.ContainerStatus, visit func(outlook.Due)) {
 	k := n.kubelet
 	d := n.dependent(k.runtime.Application(n.key.pod, strings.TrimPrefix(c.ContainerID, podstatus.ContainerID(""))))
 	if d == nil {
@@ -55,10 +56,10 @@ func (n *probeWorker) outlookOfNeeds(c *corev1.ContainerStatus, visit func(runti
 	tries := max(n.spec.FailureThreshold, n.spec.SuccessThreshold) + 1
 	takes := time.Duration(tries) * max(n.period(), n.timeout())
 	age := k.process.Wall().Time().Sub(c.State.Running.StartedAt.Time)
-	visit(runtime.Due{Container: c.Name, In: time.Duration(n.spec.InitialDelaySeconds)*time.Second - age + takes, What: what})
-	visit(runtime.Due{Container: c.Name, In: takes, What: what, AfterChange: true})
-	visit(runtime.Due{Container: c.Name, In: lag + takes, What: what, AfterChange: true}) // This one may be beyond the run's limit.
+	visit(outlook.Due{Container: c.Name, In: time.Duration(n.spec.InitialDelaySeconds)*time.Second - age + takes, What: what})
+	visit(outlook.Due{Container: c.Name, In: takes, What: what, AfterChange: true})
+	visit(outlook.Due{Container: c.Name, In: lag + takes, What: what, AfterChange: true}) // This one may be beyond the run's limit.
 	if last := n.tally.last; last != unknown && last != k.probes.results[resultKey{n.id, n.key.kind}] {
-		visit(runtime.Due{Container: c.Name, In: takes, What: what})
+		visit(outlook.Due{Container: c.Name, In: takes, What: what})
 	}
 }

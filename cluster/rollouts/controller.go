@@ -16,6 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/sim"
@@ -67,10 +68,10 @@ func Start(env *controller.Env, defaulted func(api.Object) api.Object) *Controll
 	return c
 }
 
-// Outlook tells how long each Rollout still waits for a pause or a delay to end.
-func (c *Controller) Outlook(tell func(key string, wait time.Duration)) {
+// Outlook implements outlook.Component.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
 	for _, key := range api.SortedKeys(c.deadlines) {
-		tell(key, c.deadlines[key].Sub(c.env.Process.Wall().Time()))
+		visit(outlook.Due{In: c.deadlines[key].Sub(c.env.Clock()), What: "a pause of rollout " + key + " ends"})
 	}
 }
 

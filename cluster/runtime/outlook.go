@@ -6,21 +6,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Due is something that a node has scheduled for a container.
-type Due struct {
-	Container string
-	// In is negative for a change of usage that has passed, whose effects may still be ahead.
-	In time.Duration
-	// What continues a sentence about the container.
-	What string
-	// AfterChange means that In counts from the last change of the cluster, and not from now.
-	AfterChange bool
-}
-
-// The values of Due.What that decide when a run may end.
+// The values of outlook.Due.What that decide when a run may end.
 const (
 	DueEnd       = "ends"
 	DueLimit     = "reaches its memory limit"
@@ -28,7 +18,7 @@ const (
 )
 
 // Outlook calls visit for what is scheduled for the containers of a pod.
-func (r *Runtime) Outlook(uid types.UID, visit func(Due)) {
+func (r *Runtime) Outlook(uid types.UID, visit func(outlook.Due)) {
 	p, now := r.pods[uid], r.shims.Monotonic()
 	if p == nil {
 		return
@@ -36,7 +26,7 @@ func (r *Runtime) Outlook(uid types.UID, visit func(Due)) {
 	for _, n := range p.containers {
 		add := func(at sim.Monotonic, what string) {
 			if at != 0 {
-				visit(Due{Container: n.Name, In: at.Sub(now), What: what})
+				visit(outlook.Due{Container: n.Name, In: at.Sub(now), What: what})
 			}
 		}
 		switch {

@@ -3,6 +3,8 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 )
@@ -64,4 +66,13 @@ func Differences(c, defaults Component) []Difference {
 		}
 	})
 	return all
+}
+
+// Timer returns the length of a setting's value, and whether it is a time: a duration, or a number of seconds.
+func Timer(name, value string) (time.Duration, bool) {
+	if strings.HasSuffix(strings.ToLower(name), "seconds") {
+		value += "s"
+	}
+	length, err := time.ParseDuration(value)
+	return length, err == nil && value != "0"
 }

@@ -8,11 +8,10 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/controller/cronjob"
-	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
@@ -28,7 +27,7 @@ const codeStillToCome reports.Code = "still-to-come"
 
 // harm is something that is due for a pod or one of its containers, and is not known to be harmless.
 type harm struct {
-	runtime.Due
+	outlook.Due
 	reason reports.Reason
 }
 
@@ -52,46 +51,46 @@ func (t *Tracker) troubles(visit func(*health.Replica, harm)) {
 			t.time(pod.CreationTimestamp.Time) > t.inDoubtUntil(w)) {
 			continue
 		}
-		outlook := outlookOf(node, pod)
+		scheduled := outlookOf(node, pod)
 		all := []harm{
-			{runtime.Due{In: t.evictionIn(p), What: "is evicted for a taint"}, "TaintEviction"},
-			{runtime.Due{In: t.deadlineIn(pod), What: "is stopped by activeDeadlineSeconds"}, "Deadline"},
+			{outlook.Due{In: t.evictionIn(p), What: "is evicted for a taint"}, "TaintEviction"},
+			{outlook.Due{In: t.deadlineIn(pod), What: "is stopped by activeDeadlineSeconds"}, "Deadline"},
 		}
 		all = slices.DeleteFunc(all, func(h harm) bool { return h.In <= 0 })
-		for _, d := range outlook {
+		for _, d := range scheduled {
 			all = append(all, harm{d, t.harmOf(pod, d)})
 		}
 		for _, h := range all {
-			if h.reason != "" && !endsBefore(outlook, h.Container, h.In) && !finishesBefore(pod, outlook, h.In) {
+			if h.reason != "" && !endsBefore(scheduled, h.Container, h.In) && !finishesBefore(pod, scheduled, h.In) {
 				visit(p, h)
 			}
 		}
 	}
 }
 
-func outlookOf(node *kubelet.Node, pod *corev1.Pod) (all []runtime.Due) {
-	node.Outlook(health.KubeletUID(pod), func(d runtime.Due) { all = append(all, d) })
+func outlookOf(node *kubelet.Node, pod *corev1.Pod) (all []outlook.Due) {
+	node.PodOutlook(health.KubeletUID(pod), func(d outlook.Due) { all = append(all, d) })
 	return all
 }
 
 // endsBefore reports whether a container exits, or is killed at its limit, before some time has passed.
-func endsBefore(outlook []runtime.Due, container string, in time.Duration) bool {
-	return slices.ContainsFunc(outlook, func(d runtime.Due) bool {
+func endsBefore(scheduled []outlook.Due, container string, in time.Duration) bool {
+	return slices.ContainsFunc(scheduled, func(d outlook.Due) bool {
 		return d.Container == container && (d.What == runtime.DueEnd || d.What == runtime.DueLimit) && d.In < in
 	})
 }
 
 // finishesBefore reports whether all containers of a pod have ended for good before some time has passed.
-func finishesBefore(pod *corev1.Pod, outlook []runtime.Due, in time.Duration) bool {
+func finishesBefore(pod *corev1.Pod, scheduled []outlook.Due, in time.Duration) bool {
 	goesOn := func(c corev1.ContainerStatus) bool {
-		return c.State.Terminated == nil && !endsBefore(outlook, c.Name, in)
+		return c.State.Terminated == nil && !endsBefore(scheduled, c.Name, in)
 	}
 	all := pod.Status.ContainerStatuses
 	return pod.Spec.RestartPolicy != corev1.RestartPolicyAlways && len(all) > 0 && !slices.ContainsFunc(all, goesOn)
 }
 
 // harmOf returns "" for what is known to be harmless. Anything else that a node has scheduled counts as harm.
-func (t *Tracker) harmOf(pod *corev1.Pod, d runtime.Due) reports.Reason {
+func (t *Tracker) harmOf(pod *corev1.Pod, d outlook.Due) reports.Reason {
 	var image runtime.Image
 	isBuilt := false // How a built program will answer its probes is not known.
 	for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
@@ -136,15 +135,14 @@ func (t *Tracker) troublesAhead(a *judges.Agenda) {
 
 // deadlineIn returns how long a pod may still run by its own activeDeadlineSeconds and that of its Job. It returns 0 if there is none.
 func (t *Tracker) deadlineIn(pod *corev1.Pod) (first time.Duration) {
-	add := func(began *metav1.Time, seconds *int64) {
-		if began != nil && seconds != nil && pod.Status.Phase == corev1.PodRunning && !t.isOfImport(pod) {
-			in := t.time(began.Time).Add(time.Duration(*seconds) * time.Second).Sub(t.simulation.Now())
-			first = min(cmp.Or(first, in), in)
-		}
+	if pod.Status.Phase != corev1.PodRunning {
+		return 0
 	}
-	add(pod.Status.StartTime, pod.Spec.ActiveDeadlineSeconds)
+	first, _ = t.ownDeadline(pod)
 	if job, ok := health.ControllerOf(t.cluster.Store(), pod).(*batchv1.Job); ok {
-		add(job.Status.StartTime, job.Spec.ActiveDeadlineSeconds)
+		if left, limited := t.timers().deadlines[api.KeyOf(job)]; limited {
+			first = min(cmp.Or(first, left), left)
+		}
 	}
 	return first
 }
@@ -153,19 +151,15 @@ func (t *Tracker) deadlineIn(pod *corev1.Pod) (first time.Duration) {
 // replaced an evicted one: the run has then seen what happens.
 func (t *Tracker) evictionIn(p *health.Replica) time.Duration {
 	pod := p.Pod
-	node, exists := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
-	if !exists || pod.Status.StartTime == nil || api.IsPodTerminal(pod) {
-		return 0
-	}
-	stay, leaves := tainteviction.LeavesAfter(node.(*corev1.Node), pod)
-	if !leaves {
+	stay, leaves := t.toleration(pod)
+	if !leaves || api.IsPodTerminal(pod) {
 		return 0
 	}
 	tainted, owner := t.tainted[pod.Spec.NodeName], cmp.Or(p.Workload.Object, api.Object(pod))
 	if t.time(pod.CreationTimestamp.Time) >= max(tainted, t.time(owner.GetCreationTimestamp().Time)).Add(stay) {
 		return 0
 	}
-	return max(max(tainted, t.time(pod.Status.StartTime.Time)).Add(stay).Sub(t.simulation.Now()), 0)
+	return t.timers().evictions[api.KeyOf(pod)]
 }
 
 // UnseenDeaths returns an undecided finding for each workload with a pod or a container that would come to harm after the run's end.

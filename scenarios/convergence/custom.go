@@ -58,3 +58,8 @@ func lastExit(c *cluster.Cluster, pod *corev1.Pod, container string) string {
 	}
 	return ""
 }
+
+// isSimulatedRollout reports whether the simulated controller of Argo Rollouts handles a resource.
+func (t *Tracker) isSimulatedRollout(r *api.Resource) bool {
+	return api.IsRollout(r) && cluster.RolloutController(t.cluster) != nil
+}

@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -58,14 +58,7 @@ func (t *Tracker) objectsAhead(a *judges.Agenda) {
 			t.availabilityAhead(p, a)
 		}
 	}
-	for _, o := range t.cluster.Store().List(api.Jobs, "", nil) {
-		if job := o.(*batchv1.Job); !t.isOfImport(job) && !t.hasCompletedBefore(job) {
-			t.jobAhead(job, a)
-		}
-	}
-	t.nodesAhead(a)
-	t.scaledObjectsAhead(a)
-	t.rolloutsAhead(a)
+	t.timersAhead(a)
 	t.collectionAhead(a)
 }
 
@@ -82,8 +75,11 @@ func (t *Tracker) containersAhead(p *health.Replica, a *judges.Agenda) {
 		return
 	}
 	_, isJob := p.Workload.Object.(*batchv1.Job)
-	node.Outlook(health.KubeletUID(p.Pod), func(d runtime.Due) {
+	node.PodOutlook(health.KubeletUID(p.Pod), func(d outlook.Due) {
 		at := a.Now.Add(d.In)
+		if d.What == runtime.DueLastUsage && d.In <= 0 && p.Workload.Jobs == nil {
+			t.usageChanged = max(t.usageChanged, at)
+		}
 		if d.AfterChange {
 			at = t.lastChange().Add(d.In)
 		}
@@ -134,27 +130,23 @@ func (t *Tracker) podAhead(pod *corev1.Pod, a *judges.Agenda) {
 	if pod.DeletionTimestamp != nil { // It lies in the future until the grace period is over.
 		a.Add(t.time(pod.DeletionTimestamp.Time).Add(reaction), "the grace period of pod %s ends", api.KeyOf(pod))
 	}
-	if limit := pod.Spec.ActiveDeadlineSeconds; limit != nil && !t.isOfImport(pod) {
-		a.Add(t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit)*time.Second+reaction), "pod %s reaches its activeDeadlineSeconds", api.KeyOf(pod))
+	if left, limited := t.ownDeadline(pod); limited {
+		a.Add(a.Now.Add(left+reaction), "pod %s reaches its activeDeadlineSeconds", api.KeyOf(pod))
 	}
-	node, ok := t.cluster.Store().Get(api.Nodes, pod.Spec.NodeName)
-	if !ok || pod.DeletionTimestamp != nil {
-		return
-	}
-	if stay, leaves := tainteviction.LeavesAfter(node.(*corev1.Node), pod); leaves {
-		since := max(t.tainted[pod.Spec.NodeName], t.time(pod.Status.StartTime.Time))
-		a.Add(since.Add(stay+reaction), "pod %s tolerates the taints of node %s only for %v", api.KeyOf(pod), pod.Spec.NodeName, stay)
+	if evictions := t.timers().evictions; len(evictions) > 0 && pod.DeletionTimestamp == nil {
+		if left, leaves := evictions[api.KeyOf(pod)]; leaves {
+			a.Add(a.Now.Add(left+reaction), "pod %s no longer tolerates the taints of node %s", api.KeyOf(pod), pod.Spec.NodeName)
+		}
 	}
 }
 
-func (t *Tracker) jobAhead(job *batchv1.Job, a *judges.Agenda) {
-	finished := api.Jobs.IsReady(job) || health.JobFailure(job) != nil
-	if limit, began := job.Spec.ActiveDeadlineSeconds, job.Status.StartTime; limit != nil && began != nil && !finished {
-		a.Add(t.time(began.Time).Add(time.Duration(*limit)*time.Second+reaction), "job %s reaches its activeDeadlineSeconds", api.KeyOf(job))
+// ownDeadline returns how long a pod may still run by its activeDeadlineSeconds.
+func (t *Tracker) ownDeadline(pod *corev1.Pod) (left time.Duration, limited bool) {
+	limit := pod.Spec.ActiveDeadlineSeconds
+	if limit == nil || pod.Status.StartTime == nil || t.isOfImport(pod) {
+		return 0, false
 	}
-	if ttl, ended := job.Spec.TTLSecondsAfterFinished, job.Status.CompletionTime; ttl != nil && ended != nil {
-		a.Add(t.time(ended.Time).Add(time.Duration(*ttl)*time.Second+reaction), "job %s is deleted %d s after its end", api.KeyOf(job), *ttl)
-	}
+	return t.time(pod.Status.StartTime.Time).Add(time.Duration(*limit) * time.Second).Sub(t.simulation.Now()), true
 }
 
 // time converts a time of the API, which is cut to seconds.

@@ -51,6 +51,9 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 	if early { // The run has a finding that says why it has stopped. It does not report what only lacked time.
 		unready = slices.DeleteFunc(unready, func(f reports.Finding) bool { return f.Undecided })
 	}
+	if len(unready) > 0 && !early {
+		leaveUndecided(unready, t.LateReaction())
+	}
 	unready = append(unready, removed...)
 	findings = slices.Concat(t.Stopped(tolerated), t.Blind(tolerated), t.Unrouted(tolerated), inactive[:first], unready, inactive[first:])
 	if t.FindsOrphans && j.Closing() && !j.Failed() {
@@ -60,6 +63,18 @@ func (j *Judge) Report() (findings []reports.Finding, notes []reports.Note) {
 		if findings = t.UnseenDeaths(tolerated, j.Leaks()); !j.TriesCronJobs {
 			findings = append(findings, t.UntriedCronJobs(tolerated)...)
 		}
+		if len(findings) == 0 {
+			findings = t.LateTimers(tolerated)
+		}
 	}
 	return findings, slices.Concat(lost, t.Unreplaced(), t.InTurnover(), t.Notes(), tolerated.Report(), doubts)
+}
+
+// leaveUndecided changes the findings about objects that are not ready, if something that may make them so is still to come.
+func leaveUndecided(findings []reports.Finding, toCome string) {
+	for i := range findings {
+		if f := &findings[i]; toCome != "" && f.Code == reports.CodeNotReady {
+			f.Undecided, f.Message = true, f.Message+"; the run ended before "+toCome
+		}
+	}
 }

@@ -76,8 +76,12 @@ func (t *Tracker) Pending(a *judges.Agenda, g Goal) {
 			t.troublesAhead(a)
 		}
 		changed = max(changed, t.disturbed)
-		a.Watch(max(changed.Add(t.Quiet()), min(changed.Add(t.Hesitation()), horizon)), reacts)
+		a.Watch(changed.Add(t.Quiet()), reacts)
+		for _, d := range t.timers().windows {
+			a.Watch(min(changed.Add(d.In), horizon), "%s", d.What)
+		}
 		t.due(a, horizon, horizon)
+		t.decisiveTimersAhead(a)
 	default:
 		if a.Watch(deaths.Patience, converges); !deaths.KeepsDying() {
 			a.Watch(since.Add(t.Patience()), converges)

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
@@ -152,4 +153,15 @@ func reasonMissing(o reports.Ref) reports.Reason {
 		return ""
 	}
 	return reports.Reason("Missing" + o.Kind)
+}
+
+// whyNoNewNode returns a sentence with the autoscaler's reason for launching no node for a pod, or "".
+func (t *Tracker) whyNoNewNode(pod *corev1.Pod) string {
+	if a, ok := t.cluster.Autoscaler().(interface{ IsDown() bool }); ok && a.IsDown() {
+		return "No pod of " + t.cluster.Topology().Autoscaler.Name + " runs, so it launches no node. "
+	}
+	if k, ok := t.cluster.Autoscaler().(*karpenter.Controller); ok && k.WhyNoNode(pod) != "" {
+		return "Karpenter launches no node: " + k.WhyNoNode(pod) + ". "
+	}
+	return ""
 }

@@ -33,6 +33,12 @@ import (
 type Tracker struct {
 	// FindsOrphans says that the run reports Orphans, and must therefore wait for the garbage collector.
 	FindsOrphans bool
+	// Watches reports whether an expectation without a verdict reads a kind, or with nil whether there is such an expectation.
+	Watches func(*api.Resource) bool
+	// asked is the last outlook of the cluster. usageChanged is when a container last reached the end of its described usage.
+	asked        *timers
+	usageChanged sim.Time
+	sightings    map[string]sighting
 
 	simulation *sim.Simulation
 	cluster    *cluster.Cluster
@@ -82,6 +88,7 @@ func NewTracker(s *sim.Simulation, c *cluster.Cluster, changed func()) *Tracker 
 		turnover: map[types.UID]*shortLived{}, cronClaims: map[string]bool{}}
 	t.vanished = vanished{latest: map[objectKey]*removal{}, failedPods: map[types.UID]bool{}}
 	t.mounts = mounts{}
+	t.sightings = map[string]sighting{}
 	t.FindsOrphans = s.Mode() == sim.Hunt
 	t.WatchMachines()
 	c.Containers().OnHandled(func(r *api.Resource) { t.refreshKinds(r) })

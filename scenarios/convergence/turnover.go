@@ -133,3 +133,6 @@ func (t *Tracker) InTurnover() []reports.Note {
 	note.Message += ", of a CronJob: the run ended during the time allowed for removal or provisioning"
 	return []reports.Note{note}
 }
+
+// HasCronObjects reports whether any object exists because of a CronJob, or has just done so.
+func (t *Tracker) HasCronObjects() bool { return len(t.turnover) > 0 }

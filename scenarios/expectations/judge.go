@@ -367,6 +367,14 @@ func (j *Judge) Undecided() bool {
 	return false
 }
 
+// Watches reports whether an expectation reads a kind, and is open: it has no verdict, or has got one only from the run's end.
+// With nil, any open expectation counts.
+func (j *Judge) Watches(r *api.Resource) bool {
+	return slices.ContainsFunc(j.trials, func(t *trial) bool {
+		return (!t.decided || t.lasted) && (r == nil || slices.Contains(t.watch.program.Reads, r))
+	})
+}
+
 // FirstFailure is when the first expectation failed, if one has.
 func (j *Judge) FirstFailure() (at sim.Time, failed bool) {
 	for _, t := range j.trials {

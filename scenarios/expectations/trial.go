@@ -27,7 +27,9 @@ type trial struct {
 	watch  *watch
 	result reports.Expectation
 
-	opened, decided     bool
+	opened, decided bool
+	// lasted is true if there was no verdict before the run's end.
+	lasted              bool
 	openedAt, decidedAt sim.Time
 	// ranges are the lists that may be empty without anyone noticing.
 	ranges *expressions.Ranges
@@ -267,6 +269,7 @@ func (t *trial) needsTime() bool {
 
 // finish decides at the end of the run.
 func (t *trial) finish(e Ending) {
+	t.lasted = t.lasted || !t.decided
 	switch {
 	case t.decided:
 		t.endBreach()

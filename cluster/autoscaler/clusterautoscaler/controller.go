@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
@@ -167,13 +168,17 @@ func (c *Controller) coolDown(g *fleet.Group, d time.Duration) {
 	}
 }
 
-// Outlook implements autoscaler.Autoscaler.
-func (c *Controller) Outlook() (time.Duration, string) {
+// Outlook implements outlook.Component.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
 	if c.IsDown() {
-		return 0, ""
+		return
 	}
+	scan := c.settings.ScanInterval
 	if wait := c.due.Sub(c.Clock()); wait > 0 || c.scanned != c.Version() {
-		return max(wait, 0) + c.settings.ScanInterval, "the cluster autoscaler decides whether to add or remove nodes"
+		const what = "the cluster autoscaler decides whether to add or remove nodes"
+		visit(outlook.Due{In: max(wait, 0) + scan, Repeats: wait <= 0 && scan <= time.Minute, What: what})
+	} else if d, ok := c.Transition(); ok {
+		d.Repeats = len(c.removing) == 0 // A removal has timeouts, however long.
+		visit(d)
 	}
-	return c.State.Outlook()
 }

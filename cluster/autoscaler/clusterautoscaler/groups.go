@@ -104,7 +104,7 @@ func (c *Controller) removeUnregistered() {
 			c.Eventf(status, corev1.EventTypeNormal, "DeleteUnregistered", "Removed unregistered node %s", i.Name)
 			c.Fleet.Terminate(i.Name)
 			c.groups[i.Group].longUnregistered--
-		} else if !c.Initialized(i.Name).IsZero() { // State.Outlook covers new instances.
+		} else if !c.Initialized(i.Name).IsZero() { // State.Transition covers new instances.
 			c.waits(deadline)
 		}
 	}

@@ -123,7 +123,7 @@ func (c *Controller) addUpcoming(s *autoscaler.Snapshot) {
 			if n.Group != g || !c.isStarting(n.Node) {
 				return false
 			}
-			if initialized := c.Initialized(n.Name); !initialized.IsZero() { // State.Outlook covers the others.
+			if initialized := c.Initialized(n.Name); !initialized.IsZero() { // State.Transition covers the others.
 				c.waits(state.requestedAt.Add(c.settings.MaxNodeProvisionTime))
 			}
 			return true

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
@@ -149,26 +150,30 @@ func isPodEvent(old, pod *corev1.Pod) bool {
 		(old.Spec.NodeName == "" || old.DeletionTimestamp == nil && pod.DeletionTimestamp != nil || !api.IsPodTerminal(old) && api.IsPodTerminal(pod))
 }
 
-// Outlook implements autoscaler.Autoscaler. Expiry and the schedules of budgets are left out, since they never end.
-func (c *Controller) Outlook() (wait time.Duration, what string) {
-	if c.IsDown() {
-		return 0, ""
+// Outlook implements outlook.Component. Expiry and the schedules of budgets are left out, since they never end.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
+	switch d, isInTransition := c.Transition(); {
+	case c.IsDown():
+	case isInTransition:
+		visit(d)
+	case c.starved:
+		visit(outlook.Due{In: unavailableTTL, Repeats: true, What: "Karpenter tries again to launch nodes"})
+	case c.isDiscovering():
+		visit(outlook.Due{In: time.Minute, Repeats: true, What: "Karpenter reads its NodePools"})
+	case c.validating || c.consolidated.version != c.version():
+		visit(outlook.Due{In: validationDelay, Repeats: true, What: "Karpenter decides whether to consolidate nodes"})
+	case c.rests.postponed:
+		const what = "Karpenter searches again for nodes to consolidate"
+		visit(outlook.Due{In: max(c.recheck.Sub(c.Clock()), 0) + pollingPeriod, Repeats: true, What: what})
+	default:
+		if wait, what := c.nextCandidate(); what != "" {
+			visit(outlook.Due{In: wait, What: what})
+		}
 	}
-	if wait, what = c.State.Outlook(); what != "" {
-		return wait, what
-	}
-	if c.starved {
-		return unavailableTTL, "Karpenter tries again to launch nodes"
-	}
-	if c.isDiscovering() {
-		return time.Minute, "Karpenter reads its NodePools"
-	}
-	if c.validating || c.consolidated.version != c.version() {
-		return validationDelay, "Karpenter decides whether to consolidate nodes"
-	}
-	if c.rests.postponed {
-		return max(c.recheck.Sub(c.Clock()), 0) + pollingPeriod, "Karpenter searches again for nodes to consolidate"
-	}
+}
+
+// nextCandidate returns how long it takes until a further node may be disrupted. The text is empty if there is none.
+func (c *Controller) nextCandidate() (wait time.Duration, what string) {
 	for _, i := range c.Fleet.Instances() {
 		p := c.poolOf(i.Group)
 		if p == nil {

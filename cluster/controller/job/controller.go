@@ -290,7 +290,7 @@ func (s *state) setCounts() bool {
 
 // recheckDeadline comes back when activeDeadlineSeconds are over.
 func (c *Controller) recheckDeadline(key string, s *state) {
-	if left, limited := s.untilDeadline(c.env.Clock()); limited {
+	if left, limited := untilDeadline(s.job, s.status.StartTime, c.env.Clock()); limited {
 		c.queue.Delay(key, deadlineWait, left)
 	}
 }

@@ -54,7 +54,7 @@ func (s *state) verdict() *ending {
 	if s.failed > int(*s.job.Spec.BackoffLimit) || s.restartedTooOften() {
 		return failure(batchv1.JobReasonBackoffLimitExceeded, "Job has reached the specified backoff limit")
 	}
-	if left, limited := s.untilDeadline(s.now.Time); limited && left <= 0 {
+	if left, limited := untilDeadline(s.job, s.status.StartTime, s.now.Time); limited && left <= 0 {
 		return failure(batchv1.JobReasonDeadlineExceeded, "Job was active longer than specified deadline")
 	}
 	if isIndexed(s.job) {
@@ -112,12 +112,12 @@ func (s *state) restartedTooOften() bool {
 }
 
 // untilDeadline is what is left of activeDeadlineSeconds; false where that does not limit the Job now.
-func (s *state) untilDeadline(now time.Time) (time.Duration, bool) {
-	limit := s.job.Spec.ActiveDeadlineSeconds
-	if limit == nil || s.status.StartTime == nil || isSuspended(s.job) {
+func untilDeadline(job *batchv1.Job, start *metav1.Time, now time.Time) (time.Duration, bool) {
+	limit := job.Spec.ActiveDeadlineSeconds
+	if limit == nil || start == nil || isSuspended(job) {
 		return 0, false
 	}
-	return s.status.StartTime.Add(time.Duration(*limit) * time.Second).Sub(now), true
+	return start.Add(time.Duration(*limit) * time.Second).Sub(now), true
 }
 
 // isComplete reports whether enough pods have succeeded and none is running. Without a number of completions one success is

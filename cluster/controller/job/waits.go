@@ -3,6 +3,10 @@ package job
 import (
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -33,5 +37,20 @@ func (c *Controller) endPause(key string) {
 		p := c.env.Process
 		delete(c.pauses, key)
 		p.Rejoin(p.Extend(known.path, failureWait, p.Monotonic().Sub(known.end)), nil)
+	}
+}
+
+// Outlook implements outlook.Component.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
+	for _, j := range api.Items[*batchv1.Job](c.jobInformer.List("", nil)) {
+		Outlook(j, c.env.Clock(), visit)
+	}
+}
+
+// Outlook calls visit if a Job has a deadline.
+func Outlook(j *batchv1.Job, now time.Time, visit func(outlook.Due)) {
+	if left, limited := untilDeadline(j, j.Status.StartTime, now); limited && !isFinished(j) {
+		key := api.KeyOf(j)
+		visit(outlook.Due{In: left, Resource: api.Jobs, Key: key, What: "job " + key + " reaches its activeDeadlineSeconds"})
 	}
 }

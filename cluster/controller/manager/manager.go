@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/cloud"
 	"github.com/fauxkube/fauxkube/cluster/controller"
@@ -52,6 +53,8 @@ type Manager struct {
 	config   Config
 	election *client.LeaderElection
 	started  bool
+	// timed are the running controllers that have an outlook.
+	timed []outlook.Component
 }
 
 // Start runs a kube-controller-manager in the current incarnation of p. Call it from the function that p was spawned with,
@@ -109,10 +112,24 @@ func (m *Manager) startControllers() {
 			continue
 		}
 		if m.config.Settings.Runs(row.Name) && !slices.Contains(m.config.Settings.Replaced, row.Name) {
-			row.New(&m.config.Settings).Start(env)
+			c := row.New(&m.config.Settings)
+			c.Start(env)
+			if timed, ok := c.(outlook.Component); ok {
+				m.timed = append(m.timed, timed)
+			}
 		}
 	}
 	env.Informers.Start()
+}
+
+// IsLeading reports whether the controllers run. Ask only the Manager of the process's latest incarnation.
+func (m *Manager) IsLeading() bool { return m.started && m.process.IsUp() && !m.process.Paused() }
+
+// Outlook implements outlook.Component.
+func (m *Manager) Outlook(visit func(outlook.Due)) {
+	for _, c := range m.timed {
+		c.Outlook(visit)
+	}
 }
 
 // controllerClient is a clientset with a token bucket of its own: of a service account, or for "" of the process's user.

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/internal/noderules"
 	"github.com/fauxkube/fauxkube/sim"
@@ -43,6 +44,15 @@ func (c *Controller) anyActive() bool {
 func (c *Controller) taintPass(t *sim.Task) {
 	for _, zone := range slices.Sorted(maps.Keys(c.queues)) {
 		c.queues[zone].try(func(node string) (bool, time.Duration) { return c.taintNoExecute(t, node) })
+	}
+}
+
+// Outlook implements outlook.Component. At the default rate, the next node of a queue is tainted too soon to be worth reporting.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
+	for _, zone := range slices.Sorted(maps.Keys(c.queues)) {
+		if q := c.queues[zone]; q.active() && q.milli < DefaultSettings().EvictionRateMilli {
+			visit(outlook.Due{In: 1000 * time.Second / time.Duration(q.milli), What: "node " + q.nodes[0].name + " is tainted NoExecute"})
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 // history is what the controller remembers of an autoscaler.
 type history struct {
 	held            heldChange
+	postponed       postponed
 	recommendations []recommendation
 	ups, downs      []change
 }
@@ -84,17 +85,20 @@ func (h *history) rescaled(behavior *autoscalingv2.HorizontalPodAutoscalerBehavi
 
 // remember drops the changes that are older than the period of every policy.
 func remember(changes []change, next change, rules *autoscalingv2.HPAScalingRules) []change {
-	longest := int32(0)
-	for _, p := range rules.Policies {
-		longest = max(longest, p.PeriodSeconds)
-	}
 	var kept []change
 	for _, c := range changes {
-		if !c.at.Before(next.at.Add(-seconds(longest))) {
+		if !c.at.Before(next.at.Add(-longestPeriod(rules))) {
 			kept = append(kept, c)
 		}
 	}
 	return append(kept, next)
+}
+
+func longestPeriod(rules *autoscalingv2.HPAScalingRules) (longest time.Duration) {
+	for _, p := range rules.Policies {
+		longest = max(longest, seconds(p.PeriodSeconds))
+	}
+	return longest
 }
 
 // within adds up the changes of the last seconds.

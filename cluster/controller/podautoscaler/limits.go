@@ -41,6 +41,7 @@ func (s *pass) limit(proposal, lowest, highest int32) int32 {
 	if desired == stable && stable != proposal {
 		reason = waits
 	}
+	s.postpone(desired, min(max(proposal, lowest), highest), now)
 	s.recordHold(desired, proposal, reason)
 	s.history.held.follow(s.env.Process, proposal > s.current, desired != proposal, reason)
 	return desired

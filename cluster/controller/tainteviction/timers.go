@@ -1,10 +1,14 @@
 package tainteviction
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -20,9 +24,9 @@ type timers struct {
 
 // pending is one eviction.
 type pending struct {
-	created sim.Monotonic
-	timer   sim.Timer
-	running bool
+	created, ends sim.Monotonic
+	timer         sim.Timer
+	running       bool
 }
 
 func newTimers(p *host.Process, fire func(types.NamespacedName)) *timers {
@@ -35,7 +39,7 @@ func (s *timers) add(pod types.NamespacedName, created sim.Monotonic, delay time
 	if s.pending[pod] != nil {
 		return
 	}
-	e := &pending{created: created}
+	e := &pending{created: created, ends: s.process.Monotonic().Add(delay)}
 	s.pending[pod] = e
 	if delay <= 0 {
 		e.running = true
@@ -73,3 +77,20 @@ func (s *timers) cancel(pod types.NamespacedName) bool {
 
 // finished forgets an eviction that has run.
 func (s *timers) finished(pod types.NamespacedName) { delete(s.pending, pod) }
+
+// Outlook implements outlook.Component.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
+	var all []outlook.Due
+	for pod, e := range c.timers.pending { //sim:unordered sorted below
+		all = append(all, Eviction(pod.String(), e.ends.Sub(c.env.Process.Monotonic())))
+	}
+	slices.SortFunc(all, func(a, b outlook.Due) int { return strings.Compare(a.Key, b.Key) })
+	for _, d := range all {
+		visit(d)
+	}
+}
+
+// Eviction describes the end of a pod's toleration.
+func Eviction(pod string, in time.Duration) outlook.Due {
+	return outlook.Due{In: in, Resource: api.Pods, Key: pod, What: "pod " + pod + " no longer tolerates the taints of its node"}
+}

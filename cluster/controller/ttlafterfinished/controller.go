@@ -1,6 +1,7 @@
 package ttlafterfinished
 
 import (
+	"fmt"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/cluster/controller"
 	"github.com/fauxkube/fauxkube/cluster/controller/job"
@@ -84,6 +86,21 @@ func (c *Controller) hasExpired(key string, j *batchv1.Job) bool {
 		c.queue.Delay(key, ttlWait, left)
 	}
 	return left <= 0
+}
+
+// Outlook implements outlook.Component.
+func (c *Controller) Outlook(visit func(outlook.Due)) {
+	for _, j := range api.Items[*batchv1.Job](c.jobs.List("", nil)) {
+		Outlook(j, c.env.Clock(), visit)
+	}
+}
+
+// Outlook calls visit if a Job has finished and has a TTL.
+func Outlook(j *batchv1.Job, now time.Time, visit func(outlook.Due)) {
+	if end, limited := expiry(j); limited {
+		what := fmt.Sprintf("job %s is deleted %d s after its end", api.KeyOf(j), *j.Spec.TTLSecondsAfterFinished)
+		visit(outlook.Due{In: end.Sub(now), Resource: api.Jobs, Key: api.KeyOf(j), What: what})
+	}
 }
 
 // expiry returns the time at which a finished Job is to be deleted. It returns false for Jobs without a TTL or that have not

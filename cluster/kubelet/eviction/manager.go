@@ -105,6 +105,16 @@ func (m *Manager) Next() (sim.Monotonic, bool) {
 	return next.at, next.seen
 }
 
+// GraceEnds returns when the last of the thresholds that are met will have been so for its grace period. The result is false if none waits.
+func (m *Manager) GraceEnds() (at sim.Monotonic, waits bool) {
+	for i, s := range m.states {
+		if s.first.seen && !s.active {
+			at, waits = max(at, s.first.at.Add(m.thresholds[i].GracePeriod)), true
+		}
+	}
+	return at, waits
+}
+
 // Safe reports whether no threshold can be met as long as at least this much is available.
 func (m *Manager) Safe(seen *Observations) bool {
 	return !slices.ContainsFunc(m.thresholds, func(t Threshold) bool { return t.met(seen[t.Signal], false) })
