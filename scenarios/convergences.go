@@ -12,7 +12,7 @@ import (
 
 // recordConvergence returns the recorder of a run's convergences.
 func recordConvergence(r *run, table *pods.Table) *episodes.Recorder {
-	recorder := episodes.NewRecorder(r.cluster, r.settling, table.WorkloadOf)
+	recorder := episodes.NewRecorder(r.cluster, r.desired, table.WorkloadOf)
 	recorder.HasLifetime = r.work.HasLifetime
 	recorder.KeepsParts = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return m.Selector != "" })
 	return recorder

@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -23,7 +24,7 @@ type closing struct {
 // armLimits bounds the run's simulated time from step time 0.
 func (r *run) armLimits() {
 	world, began := r.simulation.World(), r.simulation.Now()
-	r.closing.latest = began.Add(convergence.OverallLimit)
+	r.closing.latest = began.Add(ending.OverallLimit)
 	if d := r.options.Duration; d > 0 {
 		world.After(d, func() { r.end(expectations.Ending{Why: fmt.Sprintf("the run was cut off at %v", d)}) })
 		return
@@ -78,8 +79,8 @@ func overtime(r *run) sim.Time {
 // that the closing phase can follow.
 func awaitUnmet(r *run, patience time.Duration) sim.Time {
 	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
-	if r.settling.Pending(a, convergence.Goal{Unmet: true, Patience: patience}); a.Until > 0 {
-		r.limit = max(r.limit, min(a.Until.Add(r.quiet()+r.settling.Patience()), a.Limit))
+	if r.endRule.Pending(a, ending.Goal{Unmet: true, Patience: patience}); a.Until > 0 {
+		r.limit = max(r.limit, min(a.Until.Add(r.quiet()+r.desired.Patience()), a.Limit))
 	}
 	return a.Until
 }
@@ -87,7 +88,7 @@ func awaitUnmet(r *run, patience time.Duration) sim.Time {
 // extension returns how much more time an expectation with a default deadline gets. That deadline has allowed for the progress of the
 // first minute.
 func extension(r *run) time.Duration {
-	return awaitUnmet(r, convergence.Patience-convergence.QuietPeriod).Sub(r.simulation.Now())
+	return awaitUnmet(r, desired.Patience-desired.QuietPeriod).Sub(r.simulation.Now())
 }
 
 // end ends the run after the current step of the kernel.
@@ -133,7 +134,7 @@ func (r *run) endIfDone() {
 	if !r.closing.begun {
 		r.closing.begun, r.closing.from = true, now
 		if r.causes.firstFailed != nil { // The verdict is known. The other objects only get the time to start.
-			r.closing.latest = min(r.closing.latest, now.Add(r.quiet()+r.settling.Patience()))
+			r.closing.latest = min(r.closing.latest, now.Add(r.quiet()+r.desired.Patience()))
 		}
 	}
 	r.simulation.Cancel(r.closing.look)
@@ -146,11 +147,11 @@ func (r *run) endIfDone() {
 
 // pending returns until when the run has to go on.
 func (r *run) pending() sim.Time {
-	r.settling.Disturbed(max(r.closing.from, r.lastFault))
+	r.desired.Disturbed(max(r.closing.from, r.lastFault))
 	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
-	awaitsCluster := r.work.Recording() == nil || r.settling.HasUnsettled(r.work.MayBeUnfinished)
+	awaitsCluster := r.work.Recording() == nil || r.desired.HasUnconverged(r.work.MayBeUnfinished)
 	if awaitsCluster {
-		r.settling.Pending(a, convergence.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet || r.causes.firstFailed != nil})
+		r.endRule.Pending(a, ending.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet || r.causes.firstFailed != nil})
 	}
 	if r.work.Recording() != nil {
 		awaitOwnChanges(r, a)
@@ -158,7 +159,7 @@ func (r *run) pending() sim.Time {
 	a.Watch(r.work.LastDeparture(r.limit).Add(time.Second), "the last object of a workload leaves")
 	r.panel.await(a)
 	if a.Until == 0 && awaitsCluster {
-		r.settling.Overdue(a)
+		r.endRule.Overdue(a)
 	}
 	return a.Until
 }
@@ -173,6 +174,6 @@ func awaitOwnChanges(r *run, a *judges.Agenda) {
 	}
 }
 
-func (r *run) quiet() time.Duration { return r.settling.Quiet() }
+func (r *run) quiet() time.Duration { return r.desired.Quiet() }
 
 func hasDefaultTimeout(s *Scenario) bool { return s.Spec.Timeout == 0 || s.TimeoutExtensible }

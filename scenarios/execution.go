@@ -15,11 +15,12 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/handlers"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
@@ -114,22 +115,22 @@ func (e *Execution) Now() time.Duration { return e.now() }
 // Ended reports whether the run is over: its steps have ended and its expectations are decided, or it has failed.
 func (e *Execution) Ended() bool { return e.ended }
 
-// Settled reports whether everything in the cluster is as it should be: see package convergence. Real controllers must have started,
+// Settled reports whether everything in the cluster is as it should be: see package desired. Real controllers must have started,
 // and be at rest.
 func (e *Execution) Settled() bool {
-	_, settled := e.settling.Since()
+	_, settled := e.desired.Since()
 	return settled && e.controllers.AtRest()
 }
 
-// Wait begins a wait for a condition of the caller's. See convergence.Tracker.Wait.
-func (e *Execution) Wait(reach time.Duration) *convergence.Wait { return e.settling.Wait(reach) }
+// Wait begins a wait for a condition of the caller's. See ending.Rule.Wait.
+func (e *Execution) Wait(reach time.Duration) *ending.Wait { return e.endRule.Wait(reach) }
 
 // EndAtRest lifts Options.Duration. The run then ends as others do, once the cluster has come to rest, but it waits for nothing that is
 // only scheduled, such as the next Job of a CronJob.
 func (e *Execution) EndAtRest() {
 	e.options.Duration = 0
 	e.limit = e.simulation.Now().Add(e.quiet())
-	e.closing.latest = e.limit.Add(e.settling.Patience())
+	e.closing.latest = e.limit.Add(e.desired.Patience())
 	e.simulation.World().After(0, e.endIfDone)
 }
 
@@ -139,7 +140,7 @@ func (e *Execution) DropExpectations() { e.judge.Drop() }
 
 // Unsettled says what is not as it should be.
 func (e *Execution) Unsettled() []reports.Finding {
-	findings := e.settling.Diagnose(judges.NewTolerated(e.cluster.Store(), nil), false)
+	findings := diagnosis.Diagnose(e.desired, judges.NewTolerated(e.cluster.Store(), nil), false)
 	if len(findings) > 0 {
 		e.exhibits.SetCauses(findings, e.explanations(findings))
 	}

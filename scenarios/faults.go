@@ -82,7 +82,7 @@ func (f stepRun) Acts() func(*fault.Injected) {
 			f.run.disturbed.Begin(f.step.ID, f.step.Disturbance)
 			f.run.disturbed.End(f.step.ID)
 		}
-		detection := f.run.settling.Detection(done.Objects, done.Lasts())
+		detection := f.run.desired.Detection(done.Objects, done.Lasts())
 		targets := slices.Clone(done.Objects)
 		for _, name := range done.Harm().Machines {
 			targets = append(targets, refs.To(api.Nodes, name))

@@ -7,9 +7,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/keda"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
@@ -26,7 +28,7 @@ func newControllersJudge(r *run) *judges.ControllersJudge {
 
 func newWritesJudge(r *run) *judges.WritesJudge {
 	return &judges.WritesJudge{
-		Run: viewOf(r), Patience: convergence.HuntPatience,
+		Run: viewOf(r), Patience: desired.HuntPatience,
 		OnEndless: func() { r.end(r.ending) },
 		OnLoop:    func() { r.end(expectations.Ending{Why: "a controller writes in a loop", Broken: true}) },
 	}
@@ -87,20 +89,22 @@ func newReview(r *run) *judges.Inactive {
 }
 
 func newObjectsJudge(r *run, i *judges.Inactive) judges.Judge {
-	return &convergence.Judge{
-		Run: viewOf(r), Tracker: r.settling, Inactive: i, Tolerated: r.plan.Tolerated, HasLifetime: r.work.HasLifetime,
-		Leaks:           r.leaks,
-		MayBeUnfinished: r.work.MayBeUnfinished,
-		TriesCronJobs:   slices.ContainsFunc(r.plan.Steps, planning.IsOfManifests),
-		AwaitsAll: func() bool { // A hunt sets the time limits of its runs itself.
-			return r.closing.begun && !r.options.EndWhenQuiet && r.causes.firstFailed == nil && r.simulation.Mode() != sim.Hunt
+	return &diagnosis.Judge{
+		Run: viewOf(r), Tracker: r.desired, Inactive: i, Tolerated: r.plan.Tolerated, HasLifetime: r.work.HasLifetime,
+		MayBeUnfinished: r.work.MayBeUnfinished, FindsOrphans: r.endRule.FindsOrphans, LateReaction: r.endRule.LateReaction,
+		StillToCome: func(tolerated *judges.Tolerated) []reports.Finding {
+			// A hunt sets the time limits of its runs itself.
+			if !r.closing.begun || r.options.EndWhenQuiet || r.causes.firstFailed != nil || r.simulation.Mode() == sim.Hunt {
+				return nil
+			}
+			return r.endRule.StillToCome(tolerated, r.leaks(), slices.ContainsFunc(r.plan.Steps, planning.IsOfManifests))
 		},
 	}
 }
 
 func newAssumptionsJudge(r *run) judges.Reporter {
 	return &judges.AssumptionsJudge{
-		Run: viewOf(r), Foreseen: r.settling.Foreseen, Inactive: r.review, OnlyImported: r.plan.IsImportedAndNotApplied,
+		Run: viewOf(r), LastDue: r.endRule.LastDue, Inactive: r.review, OnlyImported: r.plan.IsImportedAndNotApplied,
 		UnusedImages: r.work.WithoutBenchmarkImages(r.plan.OwnImages(steps.WithoutJobImage(r.cluster.UnusedImages()))),
 		Unexplained:  r.decisions.Unexplained(),
 	}
@@ -130,7 +134,7 @@ func (v runProgress) Failed() bool {
 func (v runProgress) Undecided() bool { return v.r.judge.Undecided() }
 
 func (v runProgress) Settled() bool {
-	_, settled := v.r.settling.Since()
+	_, settled := v.r.desired.Since()
 	return settled
 }
 
@@ -150,6 +154,6 @@ func (v runProgress) ClosingSince() sim.Time { return v.r.closing.from }
 
 func (v runProgress) Quiet() time.Duration { return v.r.quiet() }
 
-func (v runProgress) SettleLimit() time.Duration { return v.r.settling.Patience() }
+func (v runProgress) SettleLimit() time.Duration { return v.r.desired.Patience() }
 
 func (v runProgress) Since(at sim.Time) time.Duration { return v.r.since(at) }

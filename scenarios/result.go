@@ -130,7 +130,7 @@ func isCutOff(r *run) bool {
 	if r.options.Duration == 0 {
 		return false
 	}
-	_, settled := r.settling.Since()
+	_, settled := r.desired.Since()
 	return !r.stepsDone() || r.lifts > 0 || !settled
 }
 

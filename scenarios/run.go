@@ -14,10 +14,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/saturation"
@@ -40,7 +41,8 @@ type run struct {
 	cluster    *cluster.Cluster
 	judge      *expectations.Judge
 	disturbed  *disturbance.Tracker
-	settling   *convergence.Tracker
+	desired    *desired.Tracker
+	endRule    *ending.Rule
 	limit      sim.Time // the end that the scenario's timeout sets
 	phases     *measures.Phases
 	records    *verdict.Records
@@ -229,13 +231,14 @@ func (r *run) observe() error {
 	r.stepTotals = verdict.NewStepTotals()
 	table := placement.NewPodTable(r.cluster)
 	r.history.Follow(r.cluster)
-	r.settling = convergence.NewTracker(r.simulation, r.cluster, r.endIfDone)
+	r.desired = desired.NewTracker(r.simulation, r.cluster, r.endIfDone)
+	r.endRule = ending.NewRule(r.desired)
 	if slices.ContainsFunc(r.plan.Scenario.Spec.Steps, func(s format.Step) bool { return s.Disturbance || s.GoTest != "" }) {
-		r.settling.FindsOrphans = true // A trial of a hunt can have the mode of its scenario.
+		r.endRule.FindsOrphans = true // A trial of a hunt can have the mode of its scenario.
 	}
-	r.settling.SetReadiness(r.plan.Readiness)
+	r.desired.SetReadiness(r.plan.Readiness)
 	if from := r.plan.Imported; from != nil {
-		r.settling.BeginWith(from.Baseline)
+		r.desired.Baseline = from.Baseline
 	}
 	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Recorder: recordConvergence(r, table)}
 	r.records.Follow(r.plan.Scenario.Spec.Measure)
@@ -244,15 +247,15 @@ func (r *run) observe() error {
 	r.judge = expectations.New(r.simulation, verdict.Source{Objects: r.cluster.Store(), Ledger: r.ledger, Cluster: r.cluster,
 		Sent: r.work.RequestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
-	r.judge.IsSilent = r.settling.IsSilent
+	r.judge.IsSilent = r.desired.IsSilent
 	// A replay ends with its history.
-	r.settling.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }
+	r.endRule.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }
 	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
 	r.judge.OnChange(r.endIfDone)
 	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.Scenario)}
 	r.judge.OnFailure(func(id string, reads []expressions.Lookup) {
 		if r.store == nil {
-			r.traceExpectation(id, r.exhibits.AddUnready(id, r.settling))
+			r.traceExpectation(id, r.exhibits.AddUnready(id, r.desired))
 		}
 		r.exhibits.AddFailure(id, readsInCluster(r.cluster, reads))
 	})
@@ -287,7 +290,8 @@ func (r *run) commit(c cluster.Commit) {
 	r.causes.record.Commit(&c)
 	r.phases.Commit(&c)
 	r.history.Commit(&c)
-	r.settling.Commit(&c)
+	r.endRule.Commit(&c)
+	r.desired.Commit(&c)
 	r.records.Recorder.Commit(&c)
 	r.panel.show(&c)
 	r.namedSecrets.Commit(&c)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -72,14 +73,14 @@ func awaitRecovery(r *run, t *sim.Task) error {
 		t.Sleep(time.Second)
 	}
 	t.Sleep(r.quiet()) // Until then, the objects may not show the harm.
-	for wait := r.settling.Wait(0); wait.GoesOn() && !wait.Expired(); t.Sleep(time.Second) {
-		if _, settled := r.settling.Since(); settled && r.controllers.AtRest() {
+	for wait := r.endRule.Wait(0); wait.GoesOn() && !wait.Expired(); t.Sleep(time.Second) {
+		if _, settled := r.desired.Since(); settled && r.controllers.AtRest() {
 			return nil
 		}
 	}
 	// Without a finding, the objects are ready or accepted. A controller may poll for ever; the judge of writes decides about that.
 	var problems []error
-	for _, f := range r.settling.Diagnose(judges.NewTolerated(r.cluster.Store(), r.plan.Tolerated), false) {
+	for _, f := range diagnosis.Diagnose(r.desired, judges.NewTolerated(r.cluster.Store(), r.plan.Tolerated), false) {
 		problems = append(problems, fmt.Errorf("the cluster did not settle: %v", f))
 	}
 	return errors.Join(problems...)

@@ -8,10 +8,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
@@ -191,7 +191,7 @@ func (f stepRun) Work() *steps.Work { return f.run.work }
 
 func (f stepRun) Judge() *expectations.Judge { return f.run.judge }
 
-func (f stepRun) Tracker() *convergence.Tracker { return f.run.settling }
+func (f stepRun) Tracker() *desired.Tracker { return f.run.desired }
 
 func (f stepRun) AwaitsLift() bool { return f.run.lifts > 0 }
 

@@ -28,7 +28,7 @@ type units struct{ r *run }
 func (u units) fail(s *step) {
 	r := u.r
 	row := r.row(s)
-	q := questions{run: r, tracer: r.tracer(r.exhibits.AddUnready(s.ID, r.settling))}
+	q := questions{run: r, tracer: r.tracer(r.exhibits.AddUnready(s.ID, r.desired))}
 	if r.causes.firstFailed == nil {
 		r.causes.firstFailed = s
 		r.causes.ofSteps = map[*step]*origins.Result{}

@@ -1,8 +1,8 @@
 package compose
 
 import (
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
@@ -25,7 +25,7 @@ func Runner(cluster *manifests.Cluster) manifests.Runner {
 		Metrics:    steps.ExternalMetrics,
 		UseCluster: func(s, cluster *format.Scenario) { UseCluster(s, planning.WithoutHistory(cluster)) },
 		Cluster:    cluster,
-		Ending:     convergence.QuietPeriod + convergence.Patience,
+		Ending:     desired.QuietPeriod + desired.Patience,
 	}
 }
 

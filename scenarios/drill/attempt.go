@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
@@ -99,14 +99,14 @@ func (a *attempt) advance(ctx context.Context, done func() bool) error {
 	}
 }
 
-// await runs the cluster until done returns true, or nothing makes progress or is due. For reach, see convergence.Tracker.Wait.
-func (a *attempt) await(ctx context.Context, reach time.Duration, done func() bool) (*convergence.Wait, error) {
+// await runs the cluster until done returns true, or nothing makes progress or is due. For reach, see ending.Rule.Wait.
+func (a *attempt) await(ctx context.Context, reach time.Duration, done func() bool) (*ending.Wait, error) {
 	wait := a.run.Wait(reach)
 	return wait, a.advance(ctx, func() bool { return done() || wait.Expired() || !wait.GoesOn() })
 }
 
 // isFinal reports whether a workload would stay as it is after a wait.
-func (a *attempt) isFinal(wait *convergence.Wait, i int) bool {
+func (a *attempt) isFinal(wait *ending.Wait, i int) bool {
 	return !wait.Expired() && !slices.ContainsFunc(a.tracker.podsOf(i), wait.HasDeadline)
 }
 

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 )
 
 // hits returns the outcomes of the workloads that have lost a pod or requests, and of those that are in also.
-func (a *attempt) hits(target string, wait *convergence.Wait, also map[int]bool) (hits []hit) {
+func (a *attempt) hits(target string, wait *ending.Wait, also map[int]bool) (hits []hit) {
 	a.traceOutages()
 	t, view, seen := a.tracker, a.view(), a.seenByClients()
 	for i, w := range t.inventory.workloads {

@@ -12,9 +12,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/quota"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
@@ -100,7 +100,7 @@ func (a *attempt) repairIfNeeded(ctx context.Context) error {
 }
 
 // evictionIsDue reports whether a pod on a lost node has yet to be evicted.
-func (a *attempt) evictionIsDue(wait *convergence.Wait) bool {
+func (a *attempt) evictionIsDue(wait *ending.Wait) bool {
 	for i := range a.tracker.standings {
 		if !a.result.ControlPlaneDown && a.tracker.isAwaited(i) && slices.ContainsFunc(a.tracker.replicasOf(i), func(p *health.Replica) bool {
 			return p.Pod.DeletionTimestamp == nil && slices.Contains(a.Lost, p.Pod.Spec.NodeName) && wait.HasDeadline(p.Pod)

@@ -17,8 +17,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
@@ -164,9 +164,9 @@ func settle(ctx context.Context, run *scenarios.Execution, s *scenarios.Scenario
 		}
 		return err
 	}
-	reach := convergence.QuietPeriod // The question is about the room now, not after Jobs have ended.
+	reach := desired.QuietPeriod // The question is about the room now, not after Jobs have ended.
 	if c := &s.Spec.Cluster; len(s.Spec.Steps) > 0 || c.PlaceAfresh || len(c.ImportedPools) > 0 {
-		reach = convergence.Patience
+		reach = desired.Patience
 	}
 	leaving := func(o api.Object) bool { return o.GetDeletionTimestamp() != nil && !api.IsPodTerminal(o.(*corev1.Pod)) }
 	for wait := run.Wait(reach); wait.GoesOn() && !wait.Expired(); {

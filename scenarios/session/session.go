@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -26,7 +26,7 @@ type Session struct {
 	process *host.Process
 	front   *rest.Front
 	// wait began when a client last changed something.
-	wait *convergence.Wait
+	wait *ending.Wait
 	// operations are what clients have done, and begun counts their requests.
 	operations []Operation
 	begun      int

@@ -7,13 +7,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/scenarios/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/history"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/playback"
 	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/replay"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/objects"
@@ -28,7 +28,7 @@ type Run interface {
 	Work() *Work
 	// Judge returns what evaluates expressions, and Tracker what knows whether the cluster is in its desired state.
 	Judge() *expectations.Judge
-	Tracker() *convergence.Tracker
+	Tracker() *desired.Tracker
 	// Faults returns what the faults of this step act on.
 	Faults() *fault.World
 	// AwaitsLift reports whether a fault of any step is still to be lifted.

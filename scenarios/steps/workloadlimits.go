@@ -77,5 +77,5 @@ func meanRate(a *format.Arrival) float64 {
 }
 
 // DefaultTimeout is a scenario's, in simulated time, if it names none. It is extended while the verdict is open and something makes
-// progress or is due, up to convergence.OverallLimit.
+// progress or is due, up to ending.OverallLimit.
 const DefaultTimeout = 30 * time.Minute

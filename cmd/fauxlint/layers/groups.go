@@ -9,16 +9,15 @@ const groupsFolder = "scenarios/internal/"
 
 // groups are the folders of scenarios/internal. Each imports only those before it.
 var groups = []string{
-	"refs", "memo", "stream", "files", "record", "twin", "jobs", "actions", "judges", "compile", "result",
+	"refs", "memo", "stream", "files", "record", "twin", "jobs", "actions", "judges", "ending", "compile", "result",
 	"testkit", "selftest", "runtests",
 }
 
 // importers lists, for a folder of scenarios, folders that import it. No package below it may import them in turn.
 var importers = map[string][]string{
-	"scenarios/format":          {"scenarios/internal/compile", "scenarios/internal/files"},
-	"scenarios/settings":        {"scenarios/internal/compile"},
-	"scenarios/usage":           {"scenarios/internal/jobs"},
-	"scenarios/internal/judges": {"scenarios/convergence"},
+	"scenarios/format":   {"scenarios/internal/compile", "scenarios/internal/files"},
+	"scenarios/settings": {"scenarios/internal/compile"},
+	"scenarios/usage":    {"scenarios/internal/jobs"},
 }
 
 // groupVerdict says why one package of scenarios may not import another, or nothing.

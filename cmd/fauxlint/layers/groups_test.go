@@ -22,8 +22,8 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		{from: "scenarios/internal/stray", to: "scenarios/internal/refs"},
 		{from: "scenarios/internal/result/verdict", to: "scenarios/internal/stray"},
 		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},
-		{from: "scenarios/convergence", to: "scenarios/internal/judges", ok: true},
-		{from: "scenarios/internal/judges/clients", to: "scenarios/convergence"},
+		{from: "scenarios/internal/ending", to: "scenarios/internal/judges/desired", ok: true},
+		{from: "scenarios/internal/judges/diagnosis", to: "scenarios/internal/ending"},
 		{from: "scenarios/format", to: "scenarios/internal/files/folders"},
 	} {
 		if why := verdict(c.from, c.to, c.test); (why == "") != c.ok {

@@ -16,8 +16,8 @@ import (
 type AssumptionsJudge struct {
 	Run
 	Inactive *Inactive
-	// Foreseen is that of convergence.Tracker.
-	Foreseen func(limit sim.Time) (at sim.Time, what string, ok bool)
+	// LastDue is that of ending.Rule.
+	LastDue func(limit sim.Time) (at sim.Time, what string, ok bool)
 	// OnlyImported reports whether an object was imported, and no step has applied it.
 	OnlyImported func(reports.Ref) bool
 	// UnusedImages are described by the scenario itself. Unexplained are patterns that no scheduled pod has matched.
@@ -51,7 +51,7 @@ func (j *AssumptionsJudge) Report() (findings []reports.Finding, notes []reports
 		const text = "hooks with more than plain commands are not judged, and are assumed to succeed after their sleeps; they run in "
 		notes = append(notes, listNote(reports.Skipped, "script-not-judged", text, WithTags(hooks)))
 	}
-	if _, what, ok := j.Foreseen(math.MaxInt64); ok && !j.Failed() {
+	if _, what, ok := j.LastDue(math.MaxInt64); ok && !j.Failed() {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})
 	}
 	for _, pattern := range j.Unexplained {

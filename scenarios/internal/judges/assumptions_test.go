@@ -6,8 +6,9 @@ import (
 	nodev1 "k8s.io/api/node/v1"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 )
 
@@ -16,7 +17,7 @@ func TestHandlerIsAssumedUnlessImported(t *testing.T) {
 	class.Name = "sandbox"
 	run, imported := judges.EndedRun(t, class), false
 	j := &judges.AssumptionsJudge{
-		Run: run, Foreseen: convergence.NewTracker(run.Simulation, run.Cluster, func() {}).Foreseen,
+		Run: run, LastDue: ending.NewRule(desired.NewTracker(run.Simulation, run.Cluster, nil)).LastDue,
 		Inactive:     judges.NewInactive(run.Cluster, run.Simulation.Start, nil, nil),
 		OnlyImported: func(reports.Ref) bool { return imported }, UnusedImages: []string{"web"},
 	}

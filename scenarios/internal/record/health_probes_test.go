@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 )
 
 // The application begins to answer shortly before the run has waited for ten minutes, and the probe notices that afterwards.
@@ -20,7 +20,7 @@ func TestRunWaitsUntilProbesNoticeAStart(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := trial{
-				cluster: fmt.Sprintf("images: {app: {readyAfter: %v}}", convergence.Patience-c.before),
+				cluster: fmt.Sprintf("images: {app: {readyAfter: %v}}", desired.Patience-c.before),
 				object:  workload("ReplicaSet", 1, c.probe),
 				seed:    2,
 			}.run(t)

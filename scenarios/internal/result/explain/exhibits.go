@@ -17,10 +17,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
@@ -167,12 +168,12 @@ func (e *Exhibits) AddOutage(workload reports.Ref, now time.Duration) {
 
 // AddUnready records which objects are not in their desired state when an expectation fails. They may recover before
 // the run ends, and then no finding mentions them. It returns the findings about them.
-func (e *Exhibits) AddUnready(expectation string, tracker *convergence.Tracker) []reports.Finding {
+func (e *Exhibits) AddUnready(expectation string, tracker *desired.Tracker) []reports.Finding {
 	if e.Unready == nil {
 		e.Unready = map[string][]string{}
 	}
 	if !e.last.at.Equal(e.Now()) || e.last.revision != e.Store.Revision() {
-		findings := tracker.Diagnose(judges.NewTolerated(e.Store, nil), false)
+		findings := diagnosis.Diagnose(tracker, judges.NewTolerated(e.Store, nil), false)
 		e.last = diagnosed{e.Now(), e.Store.Revision(), findings}
 	}
 	if len(e.Unready) == maxObjects {

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
@@ -30,7 +30,7 @@ func newResult(t *testing.T, objects ...api.Object) *Result {
 	table.Begin(0)
 	records := &Records{
 		Cluster: c, Ledger: NewLedger(s, c), Pods: table,
-		Recorder: episodes.NewRecorder(c, convergence.NewTracker(s, c, nil), table.WorkloadOf),
+		Recorder: episodes.NewRecorder(c, desired.NewTracker(s, c, nil), table.WorkloadOf),
 	}
 	return &Result{Records: records, At: new(60.0), StepsOf: func(string) []*Step { return nil }}
 }
