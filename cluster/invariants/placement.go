@@ -77,10 +77,11 @@ func toleratesAtAll(pod *corev1.Pod, taint *corev1.Taint) bool {
 	return false
 }
 
-// patience returns how long after its last renewal a node must be marked as not ready: two minutes by default.
+// patience returns how long after its last renewal a node must be marked as not ready: two minutes by default. The monitor
+// sees the renewal up to one period late, and the end of the grace period too.
 func (c *Checker) patience() time.Duration {
 	s := &c.config.ControllerManager.NodeLifecycle
-	return s.MonitorGracePeriod + s.MonitorPeriod + 65*time.Second
+	return s.MonitorGracePeriod + 2*s.MonitorPeriod + time.Minute
 }
 
 // checkNoticed checks that the node controller marks a node as not ready if it has stopped renewing its Lease.

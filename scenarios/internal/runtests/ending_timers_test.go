@@ -25,8 +25,14 @@ func TestARunWaitsForTheTimersOfComponents(t *testing.T) {
 	cooldown := withScaledObject("cooldownPeriod: 3600,") + `  - {name: up, at: 0s, load: {metrics: {s0-redis-l: {0s: 5, 1m: 0}}}}
   expect: [{always: "get('Deployment', 'default/w').spec.replicas > 0", from: up}]`
 	busy := `  cluster: {autoscaler: karpenter, nodePools: [{name: n, count: 1, autoscaling: {max: 2}}]}
-  steps: [{kubectl: 'create cronjob c --image=c --schedule="*/2 * * * *" -- true'}]
+  steps:
+  - kubectl: apply -f -
+    manifest: '{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: "*/2 * * * *",
+      jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: c, command: ["true"]}]}}}}}}'
   expect: [{always: "exists('Namespace', 'default')"}]`
+	crash := small + `  steps:
+  - kubectl: [create deployment web --image=web:1, rollout status deployment/web]
+  - chaos: {kind: NodeChaos, spec: {action: crash, mode: one, selector: {labelSelectors: {app: web}}}}`
 	day := strings.Replace(job, "TTL", "86400", 1)
 	for _, c := range []struct {
 		name, spec, set string
@@ -35,11 +41,13 @@ func TestARunWaitsForTheTimersOfComponents(t *testing.T) {
 	}{
 		{"a longer window", autoscaled, window + "10m", reports.Failed, 12},
 		{"a window beyond the default timeout", autoscaled, window + "1h", reports.Failed, 62},
-		{"a window beyond the timeout", autoscaled + "  timeout: 8m\n", window + "10m", reports.NotSeen, 8},
+		{"a window beyond the timeout", autoscaled + "  timeout: 8m\n", window + "10m", reports.NotSeen, 9},
 		{"a window of days", autoscaled, window + "48h", reports.NotSeen, 31},
 		{"a window that holds nothing back", strings.Replace(autoscaled, "min=1", "min=4", 1), window + "48h", reports.Held, 31},
 		{"a longer period", autoscaled, period + "40m", reports.Failed, 85},
 		{"a period of days", autoscaled, period + "48h", reports.NotSeen, 11},
+		{"a longer period of the node monitor", crash, "controllerManager.node-monitor-period=20m", reports.Held, 50},
+		{"a grace period of days", crash, "controllerManager.node-monitor-grace-period=48h", reports.NotSeen, 11},
 		{"a cooldown beyond the default timeout", cooldown, "", reports.Failed, 63},
 		{"a TTL beyond the default timeout", strings.Replace(job, "TTL", "3600", 1), "", reports.Failed, 62},
 		{"a timer that a CronJob restarts", busy, "karpenter.disruption.consolidateAfter=5m", reports.Held, 31},

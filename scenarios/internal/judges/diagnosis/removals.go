@@ -208,8 +208,8 @@ func (v *Removals) Report(t *desired.Tracker, tolerated *judges.Tolerated, tempo
 			continue
 		}
 		notes = append(notes, reports.Note{
-			Kind: reports.Remark, Code: f.Code, Subject: k.kind + "/" + string(f.Reason), Objects: f.Objects[:min(len(f.Objects), maxListed)],
-			Message: fmt.Sprintf("%s: %s", f.Object, f.Message),
+			Kind: reports.Remark, Code: f.Code, Subject: k.kind + "/" + string(f.Reason),
+			Objects: f.Objects[:min(len(f.Objects), maxListed)], Message: fmt.Sprintf("%s: %s", f.Object, f.Message),
 		})
 	}
 	return findings, notes

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
-// unroutedNodes finds nodes whose pods cannot be reached from other machines, because the cloud has no route to them. No object says so: the
-// pods are ready, and their Services have endpoints.
+// unroutedNodes finds nodes whose pods cannot be reached from other machines, because the cloud has no route to them. No object says so:
+// the pods are ready, and their Services have endpoints.
 func unroutedNodes(t *desired.Tracker, tolerated *judges.Tolerated) []reports.Finding {
 	nodes := slices.DeleteFunc(t.Cluster.PodNetwork().Unroutable(), func(name string) bool {
 		o, ok := t.Cluster.Store().Get(api.Nodes, name)
