@@ -16,7 +16,10 @@ func TestARunWaitsForTheTimersOfComponents(t *testing.T) {
   expect: [{always: "serving(get('Deployment', 'default/web')) >= 3", from: up}]
 `
 		job = oneNode + `  steps:
-  - {name: up, kubectl: [create job j --image=j -- true, 'patch job j -p {"spec":{"ttlSecondsAfterFinished":TTL}}']}
+  - name: up
+    kubectl: apply -f -
+    manifest: '{apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {ttlSecondsAfterFinished: TTL,
+      template: {spec: {restartPolicy: Never, containers: [{name: j, image: j, command: ["true"]}]}}}}'
   expect: [{always: "exists('Job', 'default/j')", from: up}]
 `
 		window = "controllerManager.horizontal-pod-autoscaler-downscale-stabilization="
@@ -60,7 +63,9 @@ func TestARunWaitsForTheTimersOfComponents(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if r := runScenario(t, s, scenarios.Options{Seed: 1}); r.Verdict() != c.want || r.SimulatedSeconds > 60*c.minutes {
+		r := runScenario(t, s, scenarios.Options{Seed: 1, NoExperiments: true})
+		isRight := r.Verdict() == c.want && (c.want != reports.Failed || r.Findings()[0].Code == reports.CodeExpectationViolated)
+		if !isRight || r.SimulatedSeconds > 60*c.minutes {
 			t.Errorf("%s: %s after %.0f s, want %s: %s", c.name, r.Verdict(), r.SimulatedSeconds, c.want, messages(r))
 		}
 	}
