@@ -99,7 +99,8 @@ func TestBoundsIncludeTheirValue(t *testing.T) {
 
 func TestAMeasureWithoutAValueNeverHolds(t *testing.T) {
 	r := newResult(t)
-	r.Steps = []Step{{IDs: []string{"crash"}, Changes: true, Unfinished: true}}
+	r.Steps = []Step{{ID: "crash", Changes: true, Ended: pods.Never}}
+	r.StepsOf = func(name string) []*Step { return map[string][]*Step{"crash": {&r.Steps[0]}}[name] }
 	r.Cluster.Metrics().Counter("calls_total", "verb", "GET").Inc()
 	r.Cluster.Metrics().Histogram("empty_seconds")
 	r.Cluster.Metrics().Histogram("wait_seconds").Observe(time.Second)
