@@ -48,10 +48,10 @@ func (c *Cluster) Outlook(visit func(outlook.Due)) (hasManager bool) {
 var timersLeftOut = []string{
 	// These delay no reaction to a change.
 	"event-ttl", "etcd-compaction-interval", "watch-progress-notify-interval", "nodeStatusReportFrequency", "nodeLeaseDurationSeconds",
-	"imageMinimumGCAge", "imageMaximumGCAge", "shutdownGracePeriod", "shutdownGracePeriodCriticalPods", "template.spec.expireAfter",
+	"imageMinimumGCAge", "imageMaximumGCAge", "shutdownGracePeriod", "shutdownGracePeriodCriticalPods",
 	// The components report these while they run.
 	"horizontal-pod-autoscaler-downscale-stabilization", "default-not-ready-toleration-seconds", "default-unreachable-toleration-seconds",
-	"disruption.consolidateAfter",
+	"disruption.consolidateAfter", "template.spec.expireAfter",
 }
 
 // longTimers returns a Due for each period, back-off or timeout that the settings make longer than its default. A loop does not know

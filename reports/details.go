@@ -101,7 +101,8 @@ func (t *tables) timeline(r *Report) {
 	for _, s := range r.Timeline {
 		rows = append(rows, []string{
 			s.description(), string(s.Verdict), at(s.Started), at(s.Ended),
-			convergenceCell(s.Convergence, s.ConvergenceAtLeast, s.LastEpisode), convergenceCell(s.Repair, s.RepairAtLeast, s.LastRepairEpisode),
+			convergenceCell(s.Convergence, s.ConvergenceAtLeast, s.LastEpisode),
+			convergenceCell(s.Repair, s.RepairAtLeast, s.LastRepairEpisode),
 		}[:len(header)])
 	}
 	t.folded("Steps", header, rows)

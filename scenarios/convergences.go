@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
@@ -16,6 +17,18 @@ func recordConvergence(r *run, table *pods.Table) *episodes.Recorder {
 	recorder.HasLifetime = r.work.HasLifetime
 	recorder.KeepsParts = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return m.Selector != "" })
 	return recorder
+}
+
+func boundsConvergence(m format.Measure) bool {
+	return verdict.FigureOf(&m).IsConvergence() && (m.Max.Set || m.Min.Set)
+}
+
+// endingOf says what a run that has ended has not waited for.
+func endingOf(r *run, endedEarly bool) convergence.Ending {
+	now := r.simulation.Now()
+	hasTimedOut := r.started && r.options.Duration == 0 && (now >= r.closing.latest || now == r.limit)
+	isDue := r.store == nil && r.endRule.IsReactionDue()
+	return convergence.Ending{At: now, IsEarly: endedEarly, TimedOut: hasTimedOut, ReactionIsDue: isDue}
 }
 
 // Changes implements steps.Run.
@@ -43,9 +56,11 @@ func (f stepRun) Kubectl() *client.Client {
 
 // describeSteps tells a result what has become of the steps. A store alone has no desired state, so none of its steps changes one.
 func describeSteps(r *run, end *verdict.Result) {
+	end.Ending = endingOf(r, end.EndedEarly)
 	index := make(map[string]int, len(r.steps))
 	for i, s := range r.steps {
-		step := verdict.Step{ID: s.ID, Began: pods.Never, Ended: pods.Never, Changes: s.Disturbs() && r.store == nil, AwaitsRepair: s.holds > 0}
+		step := verdict.Step{ID: s.ID, Began: pods.Never, Ended: pods.Never}
+		step.Changes, step.AwaitsRepair = s.Disturbs() && r.store == nil, s.holds > 0
 		if s.HasBegan {
 			step.Began = s.Began
 		}

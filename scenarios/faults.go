@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
@@ -87,7 +88,9 @@ func (f stepRun) Acts() func(*fault.Injected) {
 		for _, name := range done.Harm().Machines {
 			targets = append(targets, refs.To(api.Nodes, name))
 		}
-		a.firing.Acted(targets, detection, done.Lasts())
+		if a.firing.Acted(targets, detection, done.Lasts()); done.Harm().Aspects&(decision.CPU|decision.Memory) != 0 {
+			a.firing.Stresses()
+		}
 		f.run.judge.FaultActed(done.Objects, detection)
 	}
 }

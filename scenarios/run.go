@@ -249,6 +249,7 @@ func (r *run) observe() error {
 	r.judge.Revision = r.cluster.Store().Revision
 	r.judge.IsSilent = r.desired.IsSilent
 	// A replay ends with its history.
+	r.endRule.MeasuresConvergence = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, boundsConvergence) && r.work.Recording() == nil
 	r.endRule.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }
 	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
 	r.judge.OnChange(r.endIfDone)

@@ -1,6 +1,8 @@
 package keda
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -35,6 +37,13 @@ func (o *Operator) value(key string, t *trigger) (amount int64, fed bool) {
 		amount = replicas * 1000
 	}
 	return amount, fed
+}
+
+// Reads reports whether a trigger of the ScaledObject with a key reads an external metric.
+func (o *Operator) Reads(key string, v *load.Value) bool {
+	namespace, name := api.SplitKey(key)
+	l := o.loops[key]
+	return l != nil && slices.ContainsFunc(l.triggers, func(t trigger) bool { return t.isFedBy(namespace, name, v) })
 }
 
 // isFedBy reports whether an external metric is the value of a trigger. The metric has the trigger's name, its type, or the name that

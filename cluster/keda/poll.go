@@ -150,10 +150,11 @@ func (o *Operator) Outlook(visit func(outlook.Due)) {
 		l := o.loops[key]
 		if !l.coolsUntil.IsZero() {
 			hasCron := slices.ContainsFunc(l.triggers, func(t trigger) bool { return t.window != nil })
-			visit(outlook.Due{In: l.coolsUntil.Sub(now), Repeats: hasCron, What: "the cooldown period of scaledobject " + key + " ends"})
+			what := "the cooldown period of scaledobject " + key + " ends"
+			visit(outlook.Due{In: l.coolsUntil.Sub(now), Repeats: hasCron, Scales: true, What: what})
 		}
 		if _, active := o.read(key, l.triggers); l.active != (len(active) > 0) {
-			visit(outlook.Due{In: l.due.Sub(now), What: "KEDA polls the triggers of scaledobject " + key})
+			visit(outlook.Due{In: l.due.Sub(now), Scales: true, What: "KEDA polls the triggers of scaledobject " + key})
 		}
 		for i := range l.triggers {
 			if t := &l.triggers[i]; t.window != nil {

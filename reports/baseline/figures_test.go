@@ -41,6 +41,10 @@ var notFigures = map[string]string{
 	".Definitions":             "it says what the figures mean",
 	".Splits":                  "they divide figures of other tables, and only a run that is asked for them has them",
 
+	".Timeline.LastEpisode":       "it explains a convergence, which is the figure",
+	".Timeline.LastRepairEpisode": "it explains a convergence, which is the figure",
+	".Measures.LastEpisode":       "it explains a convergence, which is the figure",
+
 	".Controllers.Assertions.Place": "it locates an assertion in the source, and is no result of the run",
 	".Printed":                      "these lines explain a finding, and only failed runs have them",
 

@@ -17,8 +17,8 @@ const (
 	// NodeReaction covers what follows the change of a node: a machine boots, the pods of a deleted node are collected within 80 s,
 	// and a spot instance is reclaimed after two minutes.
 	NodeReaction = 3 * time.Minute
-	// LoadReaction covers samples that are a minute old, and an autoscaler's default window of five minutes for scaling down.
-	LoadReaction = 7 * time.Minute
+	// ScaleUpReaction covers samples that are a minute old, and an autoscaler's period.
+	ScaleUpReaction = 2 * time.Minute
 )
 
 // AnyNode is the Node of a trigger for which every node matters, as for the status of a DaemonSet.
@@ -99,6 +99,9 @@ type attribution struct {
 	// aimedAt has the touches that may still have an effect, and past the episodes so far.
 	aimedAt map[reports.Ref][]Touch
 	past    map[reports.Ref][]*attributed
+	// scaled has the last reaction of the autoscaler of each workload. window is that of the log.
+	scaled map[reports.Ref]scaling
+	window time.Duration
 	// open has all episodes in progress, and some that have ended since. ended has the last one of each set of topics that has left it.
 	open  []*attributed
 	ended [(Nodes | Storage) + 1]*attributed
@@ -111,6 +114,7 @@ func attribute(log *Log, acts []Touch) []*attributed {
 		of *attributed
 	}
 	a := &attribution{acts: acts, aimedAt: map[reports.Ref][]Touch{}, past: map[reports.Ref][]*attributed{}}
+	a.scaled, a.window = map[reports.Ref]scaling{}, log.Window
 	a.touches = slices.SortedStableFunc(slices.Values(log.Touches), byOrder)
 	a.traffic = slices.DeleteFunc(slices.Clone(log.Changes), func(c *Change) bool { return c.Kind != Traffic })
 	var events []event
@@ -262,44 +266,6 @@ func (a *attribution) hadEffect(x Touch, e *attributed) bool {
 		}
 	}
 	return false
-}
-
-// loadsBehind returns the changes to which an autoscaler may have reacted. It scales down only after its window, so any load in that
-// time can be the reason. Once the last load has had its effect, later changes of the workload's pods can be the reason too.
-func (a *attribution) loadsBehind(e *attributed, t *Trigger) []*Change {
-	loads := slices.SortedStableFunc(slices.Values(t.Candidates), func(x, y Touch) int { return cmp.Compare(x.At, y.At) })
-	all := a.last(loads, e, t)
-	if previous := a.recent(e.subjectKey(), t, 2*CloseTogether); len(all) > 0 && all[0].Kind == Write && len(previous) > 0 {
-		for _, c := range previous[0].causes { // A write of the autoscaler does not replace the load that it is still following.
-			if (c.Kind == Load || c.Kind == Traffic) && previous[0].latest == t.Kind {
-				all = append(all, c.Change)
-			}
-		}
-	}
-	for i, x := range loads {
-		isPending := t.At.Sub(x.At) <= LoadReaction && !a.hadEffect(x, e)
-		if isPending && t.Kind == reports.ScaledDown {
-			all = append(all, x.Change)
-		}
-		if !isPending && i == len(loads)-1 {
-			all = append(all, a.changedPodsSince(x, e, t)...)
-		}
-	}
-	return all
-}
-
-func (a *attribution) changedPodsSince(x Touch, e *attributed, t *Trigger) (all []*Change) {
-	for _, other := range slices.Backward(a.past[e.subjectKey()]) {
-		if other.To.At < t.At.Add(-LoadReaction) {
-			break
-		}
-		for _, c := range other.causes {
-			if !c.isEdit && c.Start.At > x.At {
-				all = append(all, c.Change)
-			}
-		}
-	}
-	return all
 }
 
 // recent returns the last episode of a subject, if that is in progress or has ended within some time.

@@ -14,7 +14,7 @@
 //	a step wrote the subject                          that step
 //	a node autoscaler removed an unneeded node        none, also for the moved pods
 //	a pod began to stop                               those of its workload's episode
-//	an autoscaler changed the replicas                the last that set the workload's load, sent it requests, or wrote the autoscaler
+//	an autoscaler changed the replicas                the last that changed the workload's load, requests, size, resources or autoscaler
 //	a Job's pod succeeded, or a status came late      those of the subject's previous episode
 //	a pod, node or machine failed                     the last fault on it, its node, or the whole cluster
 //	its node or its owner was just changed            the last that did so

@@ -21,8 +21,8 @@ type Figures struct {
 
 // computed is what the figures of all scopes share.
 type computed struct {
-	now        sim.Time
-	endedEarly bool
+	end        Ending
+	window     time.Duration
 	resuming   map[reports.Ref]bool
 	episodes   []*attributed
 	byWorkload map[string][]*attributed
@@ -74,9 +74,9 @@ func (all inProgress) at(m Moment) end {
 	return end{}
 }
 
-// Compute returns the figures of a log at a time. endedEarly says that the run has not waited for effects that were still to show.
-func Compute(log *Log, now sim.Time, endedEarly bool) *Figures {
-	all := &computed{now: now, endedEarly: endedEarly, resuming: log.Resuming}
+// Compute returns the figures of a log at the end of its run.
+func Compute(log *Log, end Ending) *Figures {
+	all := &computed{end: end, window: log.Window, resuming: log.Resuming}
 	all.byWorkload, all.byStep = map[string][]*attributed{}, map[string][]*Change{}
 	for _, c := range log.Changes {
 		all.byStep[c.Step] = append(all.byStep[c.Step], c)
@@ -198,8 +198,8 @@ func (f *Figures) After(changes ...*Change) *Time {
 	}
 	last, from := later(found.certain, found.possible), first.Start.At
 	t := &Time{Change: first, last: last.of, AtLeast: mayStillShow || last.Moment == Never}
-	t.From, t.To = from, max(from, min(last.At, f.now))
-	t.Certain, t.CertainAtLeast = max(from, min(found.certain.At, f.now)).Sub(from), mayStillShow || found.certain.Moment == Never
+	t.From, t.To = from, max(from, min(last.At, f.end.At))
+	t.Certain, t.CertainAtLeast = max(from, min(found.certain.At, f.end.At)).Sub(from), mayStillShow || found.certain.Moment == Never
 	if last.of != nil && last.At == last.of.To.At {
 		t.Path = last.of.Path
 	}
@@ -209,12 +209,17 @@ func (f *Figures) After(changes ...*Change) *Time {
 // mayStillShow reports whether the run has ended before the effect of a change was due. A fault in place can have one at any time, and an
 // autoscaler can react more than once.
 func (f *Figures) mayStillShow(c *Change, hasShown bool) bool {
-	last := c.Start.At
+	isCut, last := f.end.IsEarly || f.end.TimedOut, c.Start.At
 	if len(c.Acts) > 0 {
 		last = c.Acts[len(c.Acts)-1].At
 	}
-	isDue := c.Lifted == Never || f.now < last.Add(c.Delay)
-	return f.endedEarly && isDue && (!hasShown || c.Kind == Load || c.Kind == Traffic)
+	if c.Varied != nil {
+		age := f.end.At.Sub(c.Varied())
+		if f.end.ReactionIsDue && age <= f.window || isCut && age < ScaleUpReaction && (c.Kind == Load || c.Kind == Traffic) {
+			return true
+		}
+	}
+	return !hasShown && (isCut && f.end.At < last.Add(c.Delay) || f.end.IsEarly && c.Lifted == Never)
 }
 
 // Since returns the part of a time after a moment.
@@ -256,7 +261,7 @@ func (f *Figures) Candidates(t *Time) (all []*Change) {
 	for i := first; i < len(f.acts) && f.acts[i].Order < t.last.certainSince; i++ {
 		add(f.acts[i].Change)
 	}
-	slices.SortFunc(all, func(a, b *Change) int { return cmp.Compare(a.Start.Order, b.Start.Order) })
+	slices.SortFunc(all, byStart)
 	return all
 }
 

@@ -31,6 +31,11 @@ type script struct {
 
 func seconds(n int) sim.Time { return sim.Time(time.Duration(n) * time.Second) }
 
+func (s *script) compute(end Ending) *Figures {
+	s.Window, end.At = 7*time.Minute, seconds(runEnd)
+	return Compute(&s.Log, end)
+}
+
 func (s *script) at(second int) Moment {
 	s.calls++
 	return Moment{At: seconds(second), Order: int64(second)*1000 + s.calls}
@@ -49,6 +54,9 @@ func (s *script) change(step string, kind ChangeKind, second int, targets ...rep
 	c := &Change{Step: step, Kind: kind, Start: s.at(second)}
 	for _, target := range targets {
 		c.Delay, s.Touches = time.Minute, append(s.Touches, Touch{Moment: c.Start, Change: c, Target: target})
+	}
+	if kind == Load || kind == Traffic {
+		c.Varied = func() sim.Time { return c.Start.At }
 	}
 	s.Changes = append(s.Changes, c)
 	return c
@@ -127,10 +135,10 @@ func describe(f *Figures, log *Log) string {
 
 func TestEpisodesCountForTheirSteps(t *testing.T) {
 	for _, c := range []struct {
-		name       string
-		log        func(s *script)
-		endedEarly bool
-		want       string
+		name string
+		log  func(s *script)
+		end  Ending
+		want string
 	}{
 		{name: "a later crash is not the deployment's", want: "crash=350 up=6", log: func(s *script) {
 			s.write("up", web, 0, 6)
@@ -197,6 +205,46 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 			s.write("more", web, 100, 105)
 			s.episode(web, 400, 410, scaled(reports.ScaledDown, up))
 		}},
+		{name: "a step that changes the size is the last input", want: "base=0 less=35", log: func(s *script) {
+			base := s.change("base", Load, 0)
+			s.episode(web, 215, 235, scaled(reports.ScaledUp, base, s.write("less", web, 200, 202).Triggers[0].By))
+		}},
+		{name: "a new image may be the reason long after a load", want: "base=260(0) roll=60(20)", log: func(s *script) {
+			base := s.change("base", Load, 0)
+			s.write("roll", web, 200, 220)
+			s.episode(web, 240, 260, scaled(reports.ScaledUp, base))
+		}},
+		{name: "requests may have caused a death", want: "up=110(6) users=90(0)", log: func(s *script) {
+			s.write("up", web, 0, 6)
+			s.change("users", Traffic, 20)
+			s.episode(web, 100, 110, fails)
+		}},
+		{name: "the first arrival that hits an episode has its whole time", want: "arrivals=50", log: func(s *script) {
+			s.hit(s.write("arrivals", web, 0, 50), 20, Trigger{Kind: reports.Written, By: s.change("arrivals", Write, 20)})
+		}},
+		{name: "a short episode does not hide a long one", want: "late=70 long=100 short=90", log: func(s *script) {
+			s.write("long", web, 0, 100)
+			s.write("short", shop, 10, 20)
+			s.change("late", Write, 30)
+		}},
+		{name: "a new node may be for either of two steps", want: "a=90(60) b=85(55)", log: func(s *script) {
+			s.write("a", web, 0, 60).Topics = Nodes
+			s.write("b", shop, 5, 60).Topics = Nodes
+			s.episode(node, 50, 90, Trigger{Kind: reports.Controlled, Node: node}).Topics = Nodes
+		}},
+		{name: "an autoscaler lacks metrics after a roll-out", want: "note=0 roll=70", log: func(s *script) {
+			s.write("roll", web, 0, 20)
+			s.change("note", Write, 30)
+			s.episode(reports.Ref{Kind: "HorizontalPodAutoscaler"}, 40, 70, Trigger{Kind: reports.Updated, Owner: web})
+		}},
+		{name: "an autoscaler holds a change back", end: Ending{ReactionIsDue: true}, want: "calm=0+ old=0", log: func(s *script) {
+			s.change("old", Load, 0)
+			s.change("calm", Load, 800)
+		}},
+		{name: "an autoscaler may react again", end: Ending{TimedOut: true}, want: "peak=30+ slow=0", log: func(s *script) {
+			s.fault("slow", 0, open, node)
+			s.episode(web, 960, 980, scaled(reports.ScaledUp, s.change("peak", Load, 950)))
+		}},
 		{name: "requests have only what they cause", want: "up=30 users=0", log: func(s *script) {
 			s.write("up", web, 0, 30)
 			s.change("users", Traffic, 5)
@@ -261,17 +309,19 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 			s.write("first", web, 0, 6)
 			s.write("huge", shop, 10, open)
 		}},
-		{name: "a run ends before a repair shows", endedEarly: true, want: "crash=350 crash-repair=0+", log: func(s *script) {
+		{name: "a run ends before a repair shows", end: Ending{IsEarly: true}, want: "crash=350 crash-repair=0+", log: func(s *script) {
 			s.fault("crash", 0, runEnd, node)
 			s.episode(web, 0, 350, crashes)
 		}},
-		{name: "a run ends while a fault is harmless", endedEarly: true, want: "slow=0+", log: func(s *script) { s.fault("slow", 0, open, node) }},
+		{name: "a run ends while a fault is harmless", end: Ending{IsEarly: true}, want: "slow=0+", log: func(s *script) {
+			s.fault("slow", 0, open, node)
+		}},
 		{name: "a harmless fault", want: "slow=0 slow-repair=0", log: func(s *script) { s.fault("slow", 0, 20, node) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var s script
 			c.log(&s)
-			if got := describe(Compute(&s.Log, seconds(runEnd), c.endedEarly), &s.Log); got != c.want {
+			if got := describe(s.compute(c.end), &s.Log); got != c.want {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 		})
@@ -281,8 +331,10 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 func TestAScopeLeavesOutOtherWorkloadsAndPods(t *testing.T) {
 	var s script
 	s.write("huge", shop, 0, open)
-	s.write("roll", web, 10, 50).Parts = []Part{{map[string]string{"track": "old"}, s.end(30)}, {map[string]string{"track": "new"}, s.end(50)}}
-	all := Compute(&s.Log, seconds(runEnd), false)
+	s.write("roll", web, 10, 50).Parts = []Part{
+		{map[string]string{"track": "old"}, s.end(30)}, {map[string]string{"track": "new"}, s.end(50)},
+	}
+	all := s.compute(Ending{})
 	isOld := func(_ reports.Ref, labels map[string]string) bool { return labels["track"] == "old" }
 	for want, f := range map[string]*Figures{
 		"huge=1000+ roll=990+": all,
@@ -295,6 +347,19 @@ func TestAScopeLeavesOutOtherWorkloadsAndPods(t *testing.T) {
 	}
 }
 
+func TestTimesKeepWhatIsCertainAndWhatIsOpen(t *testing.T) {
+	long := &Time{Interval: sim.Interval{From: seconds(10), To: seconds(110)}, Certain: 5 * time.Second}
+	short := &Time{Interval: sim.Interval{To: seconds(50)}, Certain: 50 * time.Second, AtLeast: true, CertainAtLeast: true}
+	for _, got := range []*Time{Longer(long, short), Longer(short, long)} {
+		if got.Seconds() != 100 || got.Certain != short.Certain || !got.AtLeast || !got.CertainAtLeast {
+			t.Errorf("the longer time is %+v", got)
+		}
+	}
+	if got := short.Since(seconds(30)); got.Seconds() != 20 || got.Certain != 20*time.Second {
+		t.Errorf("the rest is %+v", got)
+	}
+}
+
 func TestATimeNamesItsLastEpisode(t *testing.T) {
 	var s script
 	e := s.write("roll", web, 0, 360)
@@ -303,7 +368,7 @@ func TestATimeNamesItsLastEpisode(t *testing.T) {
 	s.hit(e, 10, crashes)
 	s.change("late", Write, 400)
 	s.episode(shop, 500, 510, Trigger{Kind: reports.Updated})
-	f := Compute(&s.Log, seconds(runEnd), false)
+	f := s.compute(Ending{})
 	last := func(f *Figures) *reports.Episode {
 		return f.LastEpisode(f.After(s.Changes[0]), 0, func(step string) bool { return step == "roll" })
 	}
@@ -326,7 +391,7 @@ func BenchmarkSteps(b *testing.B) {
 				s.write(fmt.Sprint(i), reports.Ref{Kind: web.Kind, Name: fmt.Sprint(i)}, i, i+20)
 			}
 			for b.Loop() {
-				f := Compute(&s.Log, seconds(2*n), false)
+				f := Compute(&s.Log, Ending{At: seconds(2 * n)})
 				for _, c := range s.Changes {
 					f.After(c)
 					f.Within(Scope{Name: c.Step, Covers: func(reports.Ref, map[string]string) bool { return true }}).After(c)

@@ -13,8 +13,19 @@ type Log struct {
 	Changes  []*Change
 	Touches  []Touch
 	Episodes []*Episode
+	// Window is the longest time for which an autoscaler of pods holds a change back.
+	Window time.Duration
 	// Resuming has the subjects that would have had another episode if the run had gone on, such as a Job that needs more pods.
 	Resuming map[reports.Ref]bool
+}
+
+// Ending says when a run has ended, and what it has not waited for.
+type Ending struct {
+	At sim.Time
+	// IsEarly is true if it has not waited for the cluster at all. TimedOut is true if it has done so up to its limit of time.
+	IsEarly, TimedOut bool
+	// ReactionIsDue is true if an autoscaler of pods, or a component with a long period, was still to react.
+	ReactionIsDue bool
 }
 
 // Moment is a time in a run. Order increases with each moment of a log, and so decides within one instant.
@@ -38,6 +49,8 @@ type Change struct {
 	Lifted Moment
 	// Delay is how long its effect may take to show. It is 0 if that is at once.
 	Delay time.Duration
+	// Varied is nil unless an autoscaler of pods may react to the change. It returns when the change last varied.
+	Varied func() sim.Time
 }
 
 // ChangeKind says what a change does.

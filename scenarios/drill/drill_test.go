@@ -239,7 +239,7 @@ spec:
 		{"one is left", 1, 300, 1, 0, true},
 		{"two are left", 2, 300, 2, 1, false},
 		{"none is taken away", 3, 300, 3, 2, false},
-		{"scaled down during the trials", 1, 3600, 3, 2, false},
+		{"one is left after a long window", 1, 3600, 1, 0, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := tryOnly(t, manifest+fmt.Sprintf(autoscaler, c.least, c.window), 3, NodeLoss, RollOut)

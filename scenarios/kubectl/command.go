@@ -428,7 +428,7 @@ func (c *Command) ReadsStdin() bool { return slices.Contains(c.options.files, "-
 
 // OnlyLooks reports whether the command waits and reads, and changes nothing.
 func (c *Command) OnlyLooks() bool {
-	return c.verb.looks || c.verb.name == "top" || c.verb.name == "rollout status" || c.verb.name == "wait" || c.verb.name == canI
+	return c.verb.looks || slices.Contains([]string{"top", "rollout status", "rollout history", "wait", canI}, c.verb.name)
 }
 
 // unrepeatable are the commands that do something else the second time.

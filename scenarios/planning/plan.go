@@ -127,14 +127,21 @@ func CompileFor(s *format.Scenario, programs foreign.ControlPlane, v variation.V
 	return p, p.Redacted(errors.Join(problems...))
 }
 
-// checkMeasuredStep refuses a convergence that would always be 0.
+// checkMeasuredStep refuses a time that would always be 0.
 func (p *Plan) checkMeasuredStep(m *format.Measure) error {
 	all := p.StepsOf(m.Fault)
-	if len(all) == 0 || !verdict.FigureOf(m).IsConvergence() || slices.ContainsFunc(all, func(s *steps.Planned) bool { return !s.OnlyLooks() }) {
-		return nil
+	holdsForAll := func(f func(*steps.Planned) bool) bool {
+		return len(all) > 0 && !slices.ContainsFunc(all, func(s *steps.Planned) bool { return !f(s) })
 	}
-	return fmt.Errorf("step %s only reads or waits, so it has no convergence: name the step that makes the change, "+
-		"or measure the wait with %s", m.Fault, catalogue.StepTime)
+	switch {
+	case verdict.FigureOf(m).IsConvergence() && holdsForAll((*steps.Planned).OnlyLooks):
+		return fmt.Errorf("step %s only reads or waits, so it has no convergence: name the step that makes the change, "+
+			"or measure the wait with %s", m.Fault, catalogue.StepTime)
+	case m.Metric == catalogue.StepTime && len(all) == 1 && holdsForAll((*steps.Planned).EndsAtOnce):
+		return fmt.Errorf("step %s ends as soon as its fault, load or requests have begun: measure their effect with %s",
+			m.Fault, catalogue.Convergence)
+	}
+	return nil
 }
 
 // checkBugsAndRareEvents refuses unknown names in spec.bugs and spec.rare.

@@ -59,7 +59,7 @@ func TestSecondReportKeepsTheVerdictsOfTheFirst(t *testing.T) {
 	if first.ConvergenceAtLeast == nil || second.Convergence == nil || *second.Convergence < *first.ConvergenceAtLeast {
 		t.Errorf("the last step is %s, and then %s", encoded(t, first), encoded(t, second))
 	}
-	first.ConvergenceAtLeast, second.Convergence = nil, nil
+	first.ConvergenceAtLeast, first.LastEpisode, second.Convergence, second.LastEpisode = nil, nil, nil, nil
 	verdicts := func(r *reports.Report) string {
 		return encoded(t, r.Expectations) + encoded(t, r.Timeline) + encoded(t, r.Findings()) + encoded(t, r.AllNotes())
 	}

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
@@ -31,6 +32,17 @@ func (s *Planned) OnlyLooks() bool {
 		return len(o) > 0 && len(o) >= len(given.Commands) && !o.Disturbs()
 	}
 	return !s.Disturbs()
+}
+
+// EndsAtOnce reports whether a step only starts something that goes on beside the later steps.
+func (s *Planned) EndsAtOnce() bool {
+	switch o := s.Operation.(type) {
+	case Injections, demand:
+		return true
+	case Sender:
+		return o.Count == 0
+	}
+	return false
 }
 
 // StepsOf returns the steps that a name stands for: a step, those of a repetition, or those of a chart.
@@ -88,27 +100,32 @@ func selectsPodsOf(selector labels.Selector, workload api.Object) bool {
 	return template == nil || selector.Matches(labels.Set(template.Labels))
 }
 
-// recordLoad records a load on some pods. Without a selector, it concerns the workloads whose autoscalers read its metrics. If no
-// autoscaler has their names, as with KEDA, it may concern any workload of the namespace.
+// recordLoad records a load on some pods. Without a selector, it concerns the workloads whose autoscalers read its metrics.
 func (d demand) recordLoad(r Run, pods labels.Selector) {
 	lasts, _ := d.lasts()
 	reaches := func(workload api.Object) bool {
 		if workload.GetNamespace() != d.Namespace || pods != nil {
 			return workload.GetNamespace() == d.Namespace && selectsPodsOf(pods, workload)
 		}
-		var targets []string
-		for _, o := range r.Cluster().Store().List(api.HorizontalPodAutoscalers, d.Namespace, nil) {
-			if hpa := o.(*autoscalingv2.HorizontalPodAutoscaler); slices.ContainsFunc(hpa.Spec.Metrics, d.sets) {
-				targets = append(targets, hpa.Spec.ScaleTargetRef.Name)
-			}
-		}
-		return len(targets) == 0 || slices.Contains(targets, workload.GetName())
+		all := api.Items[*autoscalingv2.HorizontalPodAutoscaler](r.Cluster().Store().List(api.HorizontalPodAutoscalers, d.Namespace, nil))
+		return slices.ContainsFunc(all, func(hpa *autoscalingv2.HorizontalPodAutoscaler) bool {
+			return hpa.Spec.ScaleTargetRef.Name == workload.GetName() && d.isReadBy(r, hpa)
+		})
 	}
-	r.Changes().Loads(convergence.Load, lasts-reaction, reaches, varying(r.Simulation(), lasts-reaction))
+	r.Changes().Loads(convergence.Load, reaches, varying(r.Simulation(), lasts-reaction))
 }
 
-func (d demand) sets(m autoscalingv2.MetricSpec) bool {
-	return m.External != nil && d.Metrics[m.External.Metric.Name] != nil || m.Object != nil && d.Metrics[m.Object.Metric.Name] != nil
+func (d demand) isReadBy(r Run, hpa *autoscalingv2.HorizontalPodAutoscaler) bool {
+	if owner, keda := api.ControllerOf(&hpa.ObjectMeta), r.Cluster().KEDA(); owner != nil && keda != nil {
+		for name := range d.Metrics { //sim:unordered any of them decides
+			if keda.Reads(api.Key(d.Namespace, owner.Name), &load.Value{Namespace: d.Namespace, Labels: d.Labels, Metric: name}) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(hpa.Spec.Metrics, func(m autoscalingv2.MetricSpec) bool {
+		return m.External != nil && d.Metrics[m.External.Metric.Name] != nil || m.Object != nil && d.Metrics[m.Object.Metric.Name] != nil
+	})
 }
 
 // recordTraffic records requests. They concern the workloads that have received any, unless they cannot have got there.
@@ -132,7 +149,7 @@ func (s Sender) recordTraffic(r Run, c *requests.Client) {
 		}
 		return s.mayReach(r, workload) && slices.ContainsFunc(r.Work().Traffic.Receivers(), isOwn)
 	}
-	r.Changes().Loads(convergence.Traffic, max(s.For, varies), reaches, varied)
+	r.Changes().Loads(convergence.Traffic, reaches, varied)
 }
 
 // mayReach is false if the requests go to a Service of other pods, and nothing passes requests on.

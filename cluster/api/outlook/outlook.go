@@ -29,6 +29,8 @@ type Due struct {
 	Key, Container string
 	// Repeats is true for what may be due again and again without end, such as a retry or the next turn of a loop.
 	Repeats bool
+	// Scales is true if it may change the replicas of a workload, and Resource does not say so.
+	Scales bool
 	// ThriceIn is the time within which the timer was set for the last three times, up to now. It is 0 if that is not known.
 	ThriceIn time.Duration
 }

@@ -45,6 +45,8 @@ type Controller struct {
 	pools   []*nodePool
 	classes map[classRef]*nodeClass
 	edits   int
+	// hasExpired is true once a node has reached expireAfter.
+	hasExpired bool
 	// referenced has the classes that NodePools have named.
 	referenced   map[classRef]bool
 	poolsChanged sim.Signal
@@ -150,8 +152,9 @@ func isPodEvent(old, pod *corev1.Pod) bool {
 		(old.Spec.NodeName == "" || old.DeletionTimestamp == nil && pod.DeletionTimestamp != nil || !api.IsPodTerminal(old) && api.IsPodTerminal(pod))
 }
 
-// Outlook implements outlook.Component. Expiry and the schedules of budgets are left out, since they never end.
+// Outlook implements outlook.Component. The schedules of budgets, and any expiry after the first, are left out, since they never end.
 func (c *Controller) Outlook(visit func(outlook.Due)) {
+	c.firstExpiry(visit)
 	switch d, isInTransition := c.Transition(); {
 	case c.IsDown():
 	case isInTransition:

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/api/outlook"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/sim"
@@ -59,7 +60,7 @@ func (c *Controller) expire(t *sim.Task) {
 	for _, i := range c.Fleet.Instances() {
 		age, starting, n := c.Fleet.Age(i), c.Initialized(i.Name).IsZero(), c.Node(i.Name)
 		left := c.offerings[i.Group].nodePool.expireAfter - age
-		switch {
+		switch c.hasExpired = c.hasExpired || left <= 0; {
 		case c.terminating[i.Name]:
 		case left <= 0 || c.poolOf(i.Group) == nil || starting && age > registrationTimeout && n == nil:
 			c.terminate(i.Name, forceful)
@@ -74,6 +75,20 @@ func (c *Controller) expire(t *sim.Task) {
 		}
 	}
 	c.Sleep(t, next)
+}
+
+// firstExpiry reports when the first node expires, unless that takes longer than any run waits. The default is 30 days.
+func (c *Controller) firstExpiry(visit func(outlook.Due)) {
+	const longestWait = 6 * time.Hour
+	first := outlook.Due{In: longestWait}
+	for _, i := range c.Fleet.Instances() {
+		if left := c.offerings[i.Group].nodePool.expireAfter - c.Fleet.Age(i); left < first.In {
+			first = outlook.Due{In: left, What: "node " + i.Name + " expires"}
+		}
+	}
+	if first.What != "" && !c.hasExpired && !c.IsDown() {
+		visit(first)
+	}
 }
 
 func (c *Controller) interrupted(i *fleet.Instance) {

@@ -22,6 +22,8 @@ const OverallLimit = 6 * time.Hour
 type Rule struct {
 	// FindsOrphans says that the run reports objects without an owner, and must therefore wait for the garbage collector.
 	FindsOrphans bool
+	// MeasuresConvergence says that the run has such a measure, to which every late reaction to a step matters.
+	MeasuresConvergence bool
 	// Watches reports whether an expectation without a verdict reads a kind, or with nil whether there is such an expectation.
 	Watches func(*api.Resource) bool
 

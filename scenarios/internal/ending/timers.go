@@ -140,7 +140,7 @@ func (r *Rule) eachTimer(visit func(d outlook.Due, at sim.Time)) {
 		case d.ThriceIn > 0 && now.Add(-d.ThriceIn) > max(r.state.LastDisturbance(), r.usageChanged): // It comes and goes by itself.
 		case !d.AfterChange:
 			visit(d, now.Add(d.In))
-		case !converged || d.Resource != nil || r.watches(nil):
+		case !converged || d.Resource != nil || r.watches(nil) || r.MeasuresConvergence:
 			visit(d, max(r.lastChange(), r.usageChanged).Add(d.In))
 		}
 	}
@@ -152,10 +152,11 @@ func (r *Rule) timersAhead(a *judges.Agenda) {
 }
 
 // decisiveTimersAhead adds the timers for which a run goes on beyond its horizon: those that end once and may change a verdict.
-// Autoscalers of pods and kubelets can make pods unready. The others only matter to expectations.
+// Autoscalers of pods and kubelets can make pods unready. The others only matter to expectations and to convergence.
 func (r *Rule) decisiveTimersAhead(a *judges.Agenda) {
 	r.eachTimer(func(d outlook.Due, at sim.Time) {
-		isDecisive := d.Resource == api.HorizontalPodAutoscalers || d.Resource == api.Nodes || r.watches(nil)
+		isDecisive := d.Resource == api.HorizontalPodAutoscalers || d.Resource == api.Nodes || r.watches(nil) ||
+			r.MeasuresConvergence && isReaction(d)
 		if d.Resource == api.Jobs {
 			isDecisive = r.watches(api.Jobs) || r.watches(api.Pods)
 		}
@@ -186,6 +187,17 @@ func (r *Rule) lateTimers(tolerated *judges.Tolerated) (findings []reports.Findi
 		findings = append(findings, f)
 	})
 	return findings
+}
+
+// isReaction reports whether a timer delays the reaction to a step: that of an autoscaler of pods, or of a component with a long period.
+func isReaction(d outlook.Due) bool {
+	return !d.Repeats && (d.Scales || d.AfterChange || d.Resource == api.HorizontalPodAutoscalers)
+}
+
+// IsReactionDue reports whether such a timer is running.
+func (r *Rule) IsReactionDue() (isDue bool) {
+	r.eachTimer(func(d outlook.Due, at sim.Time) { isDue = isDue || isReaction(d) && at > r.simulation.Now() })
+	return isDue
 }
 
 // LateReaction describes a reaction to the last change that a long timer may have delayed beyond the run's end, or returns "".

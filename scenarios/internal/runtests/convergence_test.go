@@ -45,6 +45,7 @@ const (
 
 func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 	const of = "metric: convergence_seconds, fault: "
+	const autoscalerWith = "cluster: {controllerManager: {extraArgs: {horizontal-pod-autoscaler-"
 	const job = "{apiVersion: batch/v1, kind: Job, metadata: {name: j}, " +
 		"spec: {completions: 3, template: {spec: {restartPolicy: Never, containers: [{name: main, image: 'task:1'}]}}}}"
 	checkFigures(t, []figureCase{
@@ -53,7 +54,42 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 			{measure: "metric: step_seconds, fault: maintain", low: 75, high: 120},
 		}},
 		{name: "a load and the next step", steps: []string{scaledWeb, peakOnWeb, "{name: calm, load: {pods: app=api, cpu: 10m}}"},
-			figures: []expectedFigure{{measure: of + "peak, max: 10s", low: 15, high: 500, verdict: reports.Failed}, {measure: of + "calm"}}},
+			figures: []expectedFigure{
+				{measure: of + "peak, max: 10s", low: 15, high: 500, verdict: reports.Failed},
+				{measure: of + "calm"},
+			}},
+		{name: "a stress and its autoscaler", steps: []string{scaledWeb, "{name: stress, after: up+20m, chaos: {kind: StressChaos, spec: " +
+			"{mode: all, duration: 4m, selector: {labelSelectors: {app: web}}, stressors: {cpu: {workers: 1, load: 80}}}}}"},
+			figures: []expectedFigure{
+				{measure: of + "up", low: 1, high: 90},
+				{measure: of + "stress, max: 10s", low: 15, high: 700, verdict: reports.Failed},
+			}},
+		{name: "an autoscaler undoes a step",
+			steps:   []string{scaledWeb, "{name: less, after: up+3m, kubectl: scale deployment/web --replicas=1}"},
+			figures: []expectedFigure{{measure: of + "up", low: 1, high: 90}, {measure: of + "less", low: 3, high: 30}}},
+		{name: "a label during a long window", spec: autoscalerWith + "downscale-stabilization: 15m}}}",
+			steps: []string{scaledWeb, peakOnWeb, "{name: calm, after: peak+4m, load: {pods: app=web, cpu: 10m}}",
+				"{name: label, after: calm+2m, kubectl: label hpa web team=a}"},
+			figures: []expectedFigure{
+				{measure: of + "calm, max: 2m", low: 880, high: 1020, verdict: reports.Failed},
+				{measure: of + "label"},
+			}},
+		{name: "an autoscaler with a long period", spec: autoscalerWith + "sync-period: 10m}}}",
+			steps:   []string{scaledWeb, "{name: peak, after: up+21m, load: {pods: app=web, cpu: 600m}}"},
+			figures: []expectedFigure{{measure: of + "peak, max: 1m", low: 500, high: 2000, verdict: reports.Failed}}},
+		{name: "the timeout comes before the effect", spec: "timeout: 70s",
+			steps:   []string{webStep, "{name: gone, at: 1m, kubectl: delete node node-1}"},
+			figures: []expectedFigure{{measure: of + "gone, max: 30s", atLeast: true, verdict: reports.NotSeen}}},
+		{name: "KEDA and the load of another queue", steps: []string{
+			webStep, "{load: {metrics: {orders: 10}}}",
+			applyStep("scaled", "{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: web}, "+
+				"spec: {scaleTargetRef: {name: web}, cooldownPeriod: 3000, "+
+				"triggers: [{type: rabbitmq, name: orders, metadata: {queueName: orders, mode: QueueLength, value: '20'}}]}}"),
+			"{name: calm, after: scaled+10m, load: {metrics: {orders: 0}}}", "{name: other, after: calm+2m, load: {metrics: {mails: 5}}}",
+		}, figures: []expectedFigure{
+			{measure: of + "calm, max: 10m", low: 2950, high: 3050, verdict: reports.Failed},
+			{measure: of + "other"},
+		}},
 		{name: "another user beside another step", spec: slowToStop, steps: []string{
 			applyStep("allow", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: ann}, "+
 				"roleRef: {kind: ClusterRole, name: cluster-admin}, subjects: [{kind: User, name: ann}]}"), webStep,
@@ -75,8 +111,11 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 		{name: "a failed run ends at the repair", spec: "expect: [{always: \"serving(get('Deployment', 'default/web')) == 3\", from: up}]",
 			steps:   []string{webStep, crashWebFor + "10m}}}"},
 			figures: []expectedFigure{{measure: afterRepair + ", max: 10s", atLeast: true, verdict: reports.NotSeen}}},
-		{name: "a step that is cut off", duration: 10 * time.Second, spec: "cluster: {images: {w: {startup: 1m}}}", steps: []string{webStep},
-			figures: []expectedFigure{{measure: "metric: step_seconds, fault: up, max: 1m", low: 10, high: 10, atLeast: true, verdict: reports.NotSeen}}},
+		{name: "a step that is cut off", duration: 10 * time.Second, spec: "cluster: {images: {w: {startup: 1m}}}",
+			steps: []string{webStep},
+			figures: []expectedFigure{
+				{measure: "metric: step_seconds, fault: up, max: 1m", low: 10, high: 10, atLeast: true, verdict: reports.NotSeen},
+			}},
 		{name: "the pods of a step", steps: []string{
 			"{name: up, kubectl: [create deployment web --image=w:1, rollout status deployment/web]}", "{name: ready, wait: 'true'}",
 		}, figures: []expectedFigure{
@@ -100,7 +139,8 @@ func TestAMissedConvergenceNamesItsLastEpisode(t *testing.T) {
 		{"a crash during a roll-out", "cluster: {images: {w: {startup: 20s}}}\n  steps: [" + webStep +
 			", {name: first, kubectl: rollout restart deployment/web}, {after: first+5s, " + crashWebFor[1:] + "10m}}}]",
 			"pod default/web-", reports.Controlled, []string{"crash"}},
-		{"an autoscaler scales down", "steps: [" + scaledWeb + ", " + peakOnWeb + ", {name: first, after: peak+10m, load: {pods: app=web, cpu: 10m}}]",
+		{"an autoscaler scales down", "steps: [" + scaledWeb + ", " + peakOnWeb +
+			", {name: first, after: peak+10m, load: {pods: app=web, cpu: 10m}}]",
 			"pod default/web-", reports.ScaledDown, nil},
 		{"an autoscaler has no metric", "steps: [" + applyStep("tick", tick) +
 			", {name: first, kubectl: [create deployment web --image=w:1, autoscale deployment web --max=3]}]",
@@ -121,16 +161,33 @@ func TestAMissedConvergenceNamesItsLastEpisode(t *testing.T) {
 	}
 }
 
+func TestTheDurationOfAStepThatEndsAtOnceIsRefused(t *testing.T) {
+	err := planning.Check(decode(t, "  steps: ["+crashWebFor+"1m}}}]\n  measure: [{metric: step_seconds, fault: crash}]\n"))
+	if err == nil || !strings.Contains(err.Error(), "measure[0].fault") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestARunWaitsForTheFirstExpiryOfANode(t *testing.T) {
+	spec := autoscaled(scaledPool("n", 1, 4, "max: 5"), webPods(1, "3"))
+	const karpenter = "autoscaler: karpenter\n    karpenter: {template: {spec: {expireAfter: 20m}}}"
+	s := decode(t, strings.Replace(spec, "autoscaler: none", karpenter, 1))
+	if r := runScenario(t, s, scenarios.Options{Seed: 1}); r.Autoscaling.Launched != 1 {
+		t.Errorf("after %v s: %v", r.SimulatedSeconds, r.Autoscaling)
+	}
+}
+
 func TestAConvergenceAfterAStepThatOnlyLooksIsRefused(t *testing.T) {
 	for step, isRefused := range map[string]bool{
-		"wait: 'true'": true, "kubectl: [get pods, rollout status deployment/web]": true,
+		"wait: 'true'": true, "kubectl: [get pods, rollout status deployment/web, rollout history deployment/web]": true,
 		"forEach: 'node-*', steps: [{kubectl: get node $node}]":                     true,
 		"forEach: 'node-*', steps: [{kubectl: cordon $node}, {kubectl: get nodes}]": false,
 		"kubectl: [cordon node-0, get pods]":                                        false,
 	} {
 		for _, metric := range []string{"convergence_seconds", "step_seconds"} {
 			err := planning.Check(decode(t, "  steps: [{name: s, "+step+"}]\n  measure: [{metric: "+metric+", fault: s}]\n"))
-			if want := isRefused && metric != "step_seconds"; (err != nil) != want || want && !strings.Contains(err.Error(), "measure[0].fault") {
+			want := isRefused && metric != "step_seconds"
+			if (err != nil) != want || want && !strings.Contains(err.Error(), "measure[0].fault") {
 				t.Errorf("%s after %s: %v", metric, step, err)
 			}
 		}

@@ -1,8 +1,11 @@
 package episodes
 
 import (
+	"maps"
+	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
@@ -18,9 +21,11 @@ import (
 // autoscaling is what a recorder knows of the reasons for which autoscalers act.
 type autoscaling struct {
 	loads []load
-	// unneeded has the nodes that a node autoscaler removes of its own accord. touched is when a step last changed each node.
+	// longestDelay is that of the autoscalers of pods that steps have written.
+	longestDelay time.Duration
+	// unneeded has the nodes that a node autoscaler removes of its own accord. stopped is when a fault or an action last hit each node.
 	unneeded map[string]bool
-	touched  map[string]convergence.Moment
+	stopped  map[string]convergence.Moment
 	// poolChanges has the last update of one of Karpenter's objects, which may replace all nodes of a pool.
 	poolChanges []convergence.Touch
 }
@@ -29,20 +34,37 @@ type autoscaling struct {
 type load struct {
 	change  *convergence.Change
 	reaches func(workload api.Object) bool
-	// varied returns when the load last changed.
-	varied func() sim.Time
+}
+
+// addLoad records a change that an autoscaler may react to. varied is nil if it is made now, and stays.
+func (r *Recorder) addLoad(c *convergence.Change, reaches func(workload api.Object) bool, varied func() sim.Time) {
+	if now := r.cluster.Simulation().Now(); varied == nil {
+		varied = func() sim.Time { return now }
+	}
+	c.Varied, r.loads = varied, append(r.loads, load{c, reaches})
 }
 
 func (r *Recorder) loadsOn(workload api.Object) (all []convergence.Touch) {
 	for _, l := range r.loads {
 		if l.reaches(workload) {
-			all = append(all, convergence.Touch{Moment: convergence.Moment{l.varied(), l.change.Start.Order}, Change: l.change})
+			varied := convergence.Moment{At: l.change.Varied(), Order: l.change.Start.Order}
+			all = append(all, convergence.Touch{Moment: varied, Change: l.change})
 		}
 	}
 	return all
 }
 
-// followAutoscaling notes the steps that write autoscalers, and the nodes that are found unneeded. by may be nil.
+// window returns the longest time for which an autoscaler of pods holds a change back.
+func (r *Recorder) window() time.Duration {
+	settings := r.cluster.Topology().ControllerManager
+	if settings == nil {
+		return 0
+	}
+	pods := &settings.PodAutoscaler
+	return max(r.longestDelay, pods.DownscaleStabilization) + 2*pods.SyncPeriod + convergence.ScaleUpReaction
+}
+
+// followAutoscaling notes the steps that change what autoscalers go by, and the nodes that are found unneeded. by may be nil.
 func (r *Recorder) followAutoscaling(change *cluster.Change, by *convergence.Change) {
 	if by == nil {
 		if node, isNode := change.New.(*corev1.Node); isNode {
@@ -50,25 +72,49 @@ func (r *Recorder) followAutoscaling(change *cluster.Change, by *convergence.Cha
 		}
 		return
 	}
-	if name := scaleTargetOf(change.New); name != "" {
-		at, namespace := r.cluster.Simulation().Now(), change.New.GetNamespace()
-		reaches := func(o api.Object) bool { return o.GetName() == name && o.GetNamespace() == namespace }
-		r.loads = append(r.loads, load{by, reaches, func() sim.Time { return at }})
+	if name := r.scalingInputOf(change); name != "" {
+		namespace := change.New.GetNamespace()
+		r.addLoad(by, func(o api.Object) bool { return o.GetName() == name && o.GetNamespace() == namespace }, nil)
 	}
 	if change.Old != nil && strings.HasPrefix(change.Resource.Group, "karpenter.") {
 		r.poolChanges = []convergence.Touch{{Moment: by.Start, Change: by}}
 	}
 }
 
-// scaleTargetOf returns the name of what a HorizontalPodAutoscaler or a custom object like it scales, or "".
-func scaleTargetOf(o api.Object) (name string) {
-	switch o := o.(type) {
+// scalingInputOf returns the name of the workload whose autoscaler, size or resources a write has changed, or "".
+func (r *Recorder) scalingInputOf(change *cluster.Change) string {
+	switch o := change.New.(type) {
+	case nil:
 	case *autoscalingv2.HorizontalPodAutoscaler:
-		name = o.Spec.ScaleTargetRef.Name
-	case *api.Custom:
-		name, _ = o.FieldOf(".spec.scaleTargetRef.name").(string)
+		if old, _ := change.Old.(*autoscalingv2.HorizontalPodAutoscaler); old == nil || !reflect.DeepEqual(old.Spec, o.Spec) {
+			r.longestDelay = max(r.longestDelay, r.cluster.Topology().ControllerManager.PodAutoscaler.Window(o).In)
+			return o.Spec.ScaleTargetRef.Name
+		}
+	case *api.Custom: // KEDA's ScaledObject has these fields.
+		name, _ := o.FieldOf(".spec.scaleTargetRef.name").(string)
+		cooldown, _ := o.FieldOf(".spec.cooldownPeriod").(int64)
+		polling, _ := o.FieldOf(".spec.pollingInterval").(int64)
+		old := change.Old // An annotation pauses it.
+		if name != "" && (old == nil || old.GetGeneration() != o.Generation || !maps.Equal(old.GetAnnotations(), o.Annotations)) {
+			r.longestDelay = max(r.longestDelay, time.Duration(cooldown+polling)*time.Second)
+			return name
+		}
 	}
-	return name
+	if change.Old == nil || change.New == nil || !change.Resource.HasPodTemplate() || !r.isAutoscaled(change.New) {
+		return ""
+	}
+	hasSame := func(a, b corev1.Container) bool { return reflect.DeepEqual(a.Resources, b.Resources) }
+	if old, new := api.PodSpecOf(change.Old), api.PodSpecOf(change.New); desiredReplicas(change.Old) != desiredReplicas(change.New) ||
+		old != nil && new != nil && !slices.EqualFunc(old.Containers, new.Containers, hasSame) {
+		return change.New.GetName()
+	}
+	return ""
+}
+
+func (r *Recorder) isAutoscaled(workload api.Object) bool {
+	return slices.ContainsFunc(r.cluster.Store().List(api.HorizontalPodAutoscalers, workload.GetNamespace(), nil), func(o api.Object) bool {
+		return o.(*autoscalingv2.HorizontalPodAutoscaler).Spec.ScaleTargetRef.Name == workload.GetName()
+	})
 }
 
 // isRemovalTaint reports whether the cluster autoscaler or Karpenter sets a taint before it drains a node.
@@ -84,11 +130,13 @@ func (r *Recorder) followRemoval(node *corev1.Node) {
 		return
 	}
 	old, _ := r.event.change.Old.(*corev1.Node)
-	touched, wasTouched := r.touched[node.Name]
-	isOfStep := wasTouched && r.cluster.Simulation().Now().Sub(touched.At) <= convergence.CloseTogether
+	hit, wasHit := r.stopped[node.Name]
+	isOfStep := wasHit && r.cluster.Simulation().Now().Sub(hit.At) <= convergence.CloseTogether || node.DeletionTimestamp != nil
 	if old != nil && !slices.ContainsFunc(old.Spec.Taints, isRemovalTaint) && !isOfStep {
 		r.unneeded[node.Name] = true
 		t := convergence.Trigger{Moment: r.Now(), Kind: reports.NodeUnneeded, Candidates: r.poolChanges}
-		r.log.Episodes = append(r.log.Episodes, &convergence.Episode{Subject: refs.Of(node), Triggers: []convergence.Trigger{t}, To: r.Now(), Topics: convergence.Nodes})
+		r.log.Episodes = append(r.log.Episodes, &convergence.Episode{
+			Subject: refs.Of(node), Triggers: []convergence.Trigger{t}, To: r.Now(), Topics: convergence.Nodes,
+		})
 	}
 }

@@ -79,7 +79,7 @@ func NewRecorder(c *cluster.Cluster, state State, workloadOf func(api.Object) re
 		cluster: c, state: state, health: health.Of(c), workloadOf: workloadOf,
 		lagging: map[lagKey]member{}, open: map[reports.Ref]*openEpisode{}, dependents: newDependents(c.Store()),
 	}
-	r.byID, r.unneeded, r.touched = map[string]*Step{}, map[string]bool{}, map[string]convergence.Moment{}
+	r.byID, r.unneeded, r.stopped = map[string]*Step{}, map[string]bool{}, map[string]convergence.Moment{}
 	r.health.OnChange(r.replicaChanged)
 	state.OnRefresh(r.refresh)
 	return r
@@ -91,10 +91,11 @@ func (r *Recorder) Now() convergence.Moment {
 	return convergence.Moment{r.cluster.Simulation().Now(), r.order}
 }
 
-// Figures returns the figures of the run so far. For endedEarly, see convergence.Compute.
-func (r *Recorder) Figures(endedEarly bool) *convergence.Figures {
+// Figures returns the figures of the run so far.
+func (r *Recorder) Figures(end convergence.Ending) *convergence.Figures {
 	log := r.log
-	if endedEarly {
+	log.Window = r.window()
+	if end.IsEarly || end.TimedOut {
 		log.Resuming = r.unfinishedJobs()
 	}
 	if r.KeepsParts { // The parts of objects that still lag go into copies of their episodes.
@@ -110,7 +111,7 @@ func (r *Recorder) Figures(endedEarly bool) *convergence.Figures {
 			}
 		}
 	}
-	return convergence.Compute(&log, r.cluster.Simulation().Now(), endedEarly)
+	return convergence.Compute(&log, end)
 }
 
 // Commit records a commit.
@@ -210,7 +211,8 @@ func (r *Recorder) join(o api.Object, stops bool) *openEpisode {
 		}
 		return e
 	}
-	e = &openEpisode{&convergence.Episode{Subject: subject, Stops: stops, To: convergence.Never, Triggers: []convergence.Trigger{r.trigger(o)}}, 1}
+	triggers := []convergence.Trigger{r.trigger(o)}
+	e = &openEpisode{&convergence.Episode{Subject: subject, Stops: stops, To: convergence.Never, Triggers: triggers}, 1}
 	if isOfWorkload(o) {
 		e.Workload = subject
 	}

@@ -77,10 +77,9 @@ func (s *Step) ChangesMachines(names ...string) {
 	}
 }
 
-// Loads records a change of the kind Load or Traffic. varied returns when it last changed, and lasts is for how long it does that.
-func (s *Step) Loads(kind convergence.ChangeKind, lasts time.Duration, reaches func(workload api.Object) bool, varied func() sim.Time) {
-	s.next(kind).Delay = lasts + convergence.LoadReaction
-	s.recorder.loads = append(s.recorder.loads, load{s.current, reaches, varied})
+// Loads records a change of the kind Load or Traffic. varied returns when it last changed.
+func (s *Step) Loads(kind convergence.ChangeKind, reaches func(workload api.Object) bool, varied func() sim.Time) {
+	s.recorder.addLoad(s.next(kind), reaches, varied)
 }
 
 // Firing is a fault that acts once.
@@ -88,6 +87,8 @@ type Firing struct {
 	step    *Step
 	change  *convergence.Change
 	targets []reports.Ref
+	// stressed is nil unless the fault changes what pods use.
+	stressed func(workload api.Object) bool
 }
 
 // Fires must be called just before a fault acts. The fault counts only if Acted follows.
@@ -109,11 +110,28 @@ func (f *Firing) Acted(targets []reports.Ref, delay time.Duration, lasts bool) {
 	r.touch(c.Start, c, f.targets...)
 }
 
+// Stresses records that a fault which has acted changes the CPU time or the memory that the pods of its targets use.
+func (f *Firing) Stresses() {
+	r, workloads := f.step.recorder, map[reports.Ref]bool{}
+	for _, target := range f.targets {
+		if pod, exists := r.cluster.Store().Get(api.Pods, api.Key(target.Namespace, target.Name)); exists && target.Kind == api.Pods.Kind {
+			workloads[r.workloadOf(pod)] = true
+		}
+		for _, p := range r.health.ReplicasOn(target.Name) {
+			workloads[p.Workload.Ref] = true
+		}
+	}
+	f.stressed = func(workload api.Object) bool { return workloads[refs.Of(workload)] }
+	r.addLoad(f.change, f.stressed, nil)
+}
+
 // Lifts must be called just before the fault is repaired.
 func (f *Firing) Lifts() {
 	repair := f.step.next(convergence.Repair)
 	f.change.Lifted, repair.Delay = repair.Start, f.change.Delay
-	f.step.recorder.touch(repair.Start, repair, f.targets...)
+	if f.step.recorder.touch(repair.Start, repair, f.targets...); f.stressed != nil {
+		f.step.recorder.addLoad(repair, f.stressed, nil)
+	}
 }
 
 // touch records the targets of a change. What happens to a host of the control plane concerns the whole cluster.
@@ -122,7 +140,9 @@ func (r *Recorder) touch(at convergence.Moment, c *convergence.Change, targets .
 		if r.log.Touches = append(r.log.Touches, convergence.Touch{at, c, target}); target.Kind != api.Nodes.Kind {
 			continue
 		}
-		r.touched[target.Name] = at
+		if c.Kind != convergence.Write {
+			r.stopped[target.Name] = at
+		}
 		if slices.ContainsFunc(r.cluster.ControlPlane(), func(m *host.Machine) bool { return m.Name() == target.Name }) {
 			r.log.Touches = append(r.log.Touches, convergence.Touch{Moment: at, Change: c})
 		}

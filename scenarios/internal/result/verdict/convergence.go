@@ -29,7 +29,7 @@ type Step struct {
 // figures returns the convergences of the chosen workloads of a scope, or without one, those of the whole cluster.
 func (r *Result) figures(s *scope) *convergence.Figures {
 	if r.scoped == nil {
-		r.scoped = map[string]*convergence.Figures{"": r.Recorder.Figures(r.EndedEarly)}
+		r.scoped = map[string]*convergence.Figures{"": r.Recorder.Figures(r.Ending)}
 	}
 	if s == nil || s.workloads.IsAll() {
 		return r.scoped[""]
@@ -145,7 +145,7 @@ func (r *Result) convergence(s *scope) (reading, error) {
 	case !t.AtLeast:
 		x.example.Interval = t.Interval
 	case x.episode == nil || x.episode.To != nil:
-		x.remark = "the run ended before all effects could show"
+		x.remark, x.isCutOff = "the run ended before all effects could show", true
 	}
 	if e := x.episode; e != nil && e.Workload == e.Subject {
 		isPod := e.Workload.Kind == api.Pods.Kind
@@ -213,8 +213,8 @@ func (r *Result) longestOfAll(s *scope) (longest *convergence.Time, err error) {
 			longest = convergence.Longer(longest, r.afterChanges(s, step))
 		}
 		longest = convergence.Longer(longest, r.longest(s, step, true))
-		isUnfinished := step.Changes && step.Ended == pods.Never && !onlyRepairs
-		incomplete = incomplete || s.until == pods.Never && step.AwaitsRepair || isUnfinished && (s.until == pods.Never || step.Began < s.until)
+		isUnfinished := step.Changes && step.Ended == pods.Never && !onlyRepairs && (s.until == pods.Never || step.Began < s.until)
+		incomplete = incomplete || isUnfinished || s.until == pods.Never && step.AwaitsRepair
 	}
 	switch {
 	case longest == nil && onlyRepairs:

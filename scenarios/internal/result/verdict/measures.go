@@ -35,6 +35,8 @@ type reading struct {
 	episode *reports.Episode
 	// certain is the value without the episodes whose cause is uncertain. It is nil if there are none.
 	certain *reading
+	// isCutOff is true for a lower bound for which nothing has gone wrong, and the run has only lacked time.
+	isCutOff bool
 	// limit is the bound of an objective.
 	limit format.Bound
 	// slowest is nil if the value is not about pods.
@@ -129,7 +131,7 @@ func (r *Result) judge(row *reports.Measure, m *format.Measure, x *reading) {
 	case m.Max.Set && x.most > m.Max.Value, m.Min.Set && x.value < m.Min.Value:
 		row.Verdict, row.Message = reports.Failed, seen+", which does not show that it is "+row.Bound
 		row.Problem = r.problem(reports.CodeMeasureIncomplete)
-		if r.EndedEarly {
+		if r.EndedEarly || x.isCutOff {
 			row.Verdict, row.Problem.Code = reports.NotSeen, reports.CodeMeasureMissing
 		}
 	default:

@@ -88,7 +88,7 @@ func (d *draft) measure() format.Measure {
 	m := pick(d, format.Measure{Max: bound(10)}, format.Measure{Min: bound(1)}, format.Measure{Max: bound(.5), Min: bound(0)})
 	if len(d.names) > 0 && d.oneIn(2) {
 		step := pick(d, d.spec.Steps...)
-		if m.Metric, m.Fault = "step_seconds", step.Name; !changesCluster(step) {
+		if m.Metric, m.Fault = "step_seconds", step.Name; !hasConvergence(step) {
 			return m
 		}
 		m.Metric = "convergence_seconds"
@@ -108,10 +108,10 @@ func (d *draft) measure() format.Measure {
 	return m
 }
 
-// changesCluster is false for the kinds of steps that may only read or wait, and so have no convergence.
-func changesCluster(s format.Step) bool {
+// hasConvergence is false for the kinds of steps that may only read or wait.
+func hasConvergence(s format.Step) bool {
 	switch s.Do.(type) {
-	case steps.Chaos, steps.Nodes, steps.Workload, steps.Demand, steps.ReplacePods:
+	case steps.Chaos, steps.Nodes, steps.Workload, steps.Demand, steps.Requests, steps.ReplacePods:
 		return true
 	}
 	return s.Name == "up"
