@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api/outlook"
@@ -67,7 +68,8 @@ func longTimers(t Topology) (all []outlook.Due) {
 			usual, isTimer := settings.Timer(d.Name, d.Default)
 			if isTimer && length > max(usual, 30*time.Second) && !slices.Contains(timersLeftOut, d.Name) {
 				what := fmt.Sprintf("%s reacts to the last change, with its %s of %v", c.Program, d.Name, length)
-				all = append(all, outlook.Due{In: 2 * length, AfterChange: true, What: what})
+				scales := strings.HasPrefix(d.Name, "horizontal-pod-autoscaler")
+				all = append(all, outlook.Due{In: 2 * length, AfterChange: true, Scales: scales, What: what})
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // recordConvergence returns the recorder of a run's convergences.
 func recordConvergence(r *run, table *pods.Table) *episodes.Recorder {
 	recorder := episodes.NewRecorder(r.cluster, r.desired, table.WorkloadOf)
-	recorder.HasLifetime = r.work.HasLifetime
+	recorder.HasLifetime, recorder.DueAutoscalers = r.work.HasLifetime, r.endRule.DueAutoscalers
 	recorder.KeepsParts = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return m.Selector != "" })
 	return recorder
 }
@@ -26,9 +26,8 @@ func boundsConvergence(m format.Measure) bool {
 // endingOf says what a run that has ended has not waited for.
 func endingOf(r *run, endedEarly bool) convergence.Ending {
 	now := r.simulation.Now()
-	hasTimedOut := r.started && r.options.Duration == 0 && (now >= r.closing.latest || now == r.limit)
-	isDue := r.store == nil && r.endRule.IsReactionDue()
-	return convergence.Ending{At: now, IsEarly: endedEarly, TimedOut: hasTimedOut, ReactionIsDue: isDue}
+	hasTimedOut := r.options.Duration > 0 || r.started && (now >= r.closing.latest || now == r.limit)
+	return convergence.Ending{At: now, IsEarly: endedEarly, TimedOut: hasTimedOut}
 }
 
 // Changes implements steps.Run.
@@ -60,7 +59,7 @@ func describeSteps(r *run, end *verdict.Result) {
 	index := make(map[string]int, len(r.steps))
 	for i, s := range r.steps {
 		step := verdict.Step{ID: s.ID, Began: pods.Never, Ended: pods.Never}
-		step.Changes, step.AwaitsRepair = s.Disturbs() && r.store == nil, s.holds > 0
+		step.Changes, step.AwaitsRepair, step.EndsGroup = s.Disturbs() && r.store == nil, s.holds > 0, s.EndsGroup
 		if s.HasBegan {
 			step.Began = s.Began
 		}

@@ -23,8 +23,9 @@ type loop struct {
 	uid        types.UID
 	generation int64
 	triggers   []trigger
-	// due is the time of the next poll.
-	due time.Time
+	// due is the time of the next poll, and interval the time between two.
+	due      time.Time
+	interval time.Duration
 	// values are what the last poll has read, by trigger, and active whether that activates the target.
 	values []int64
 	active bool
@@ -92,7 +93,7 @@ func (s *scaledObject) onlyResources() bool {
 func (o *Operator) pollIfDue(t *sim.Task, s *scaledObject, l *loop) {
 	now := o.env.Clock()
 	if !now.Before(l.due) {
-		l.due = now.Add(s.pollingInterval())
+		l.due, l.interval = now.Add(s.pollingInterval()), s.pollingInterval()
 		o.poll(t, s, l)
 	}
 	o.queue.Delay(api.KeyOf(s), pollWait, l.due.Sub(o.env.Clock()))
@@ -151,10 +152,14 @@ func (o *Operator) Outlook(visit func(outlook.Due)) {
 		if !l.coolsUntil.IsZero() {
 			hasCron := slices.ContainsFunc(l.triggers, func(t trigger) bool { return t.window != nil })
 			what := "the cooldown period of scaledobject " + key + " ends"
-			visit(outlook.Due{In: l.coolsUntil.Sub(now), Repeats: hasCron, Scales: true, What: what})
+			visit(outlook.Due{In: l.coolsUntil.Sub(now), Repeats: hasCron, Scales: true, Key: key, What: what})
 		}
+		poll := outlook.Due{In: l.due.Sub(now), Scales: true, Key: key, What: "KEDA polls the triggers of scaledobject " + key}
 		if _, active := o.read(key, l.triggers); l.active != (len(active) > 0) {
-			visit(outlook.Due{In: l.due.Sub(now), Scales: true, What: "KEDA polls the triggers of scaledobject " + key})
+			visit(poll)
+		} else if l.interval > time.Minute { // Only a poll finds that somebody else has scaled the target. A run waits a minute anyway.
+			poll.In, poll.AfterChange = l.interval, true
+			visit(poll)
 		}
 		for i := range l.triggers {
 			if t := &l.triggers[i]; t.window != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 const (
@@ -107,8 +108,9 @@ type attribution struct {
 	ended [(Nodes | Storage) + 1]*attributed
 }
 
-// attribute returns the episodes of a log with their causes. acts must be in order.
-func attribute(log *Log, acts []Touch) []*attributed {
+// attribute returns the episodes of a log with their causes, and the causes of the scalings that are still to come at its end. acts must
+// be in order.
+func attribute(log *Log, acts []Touch, end sim.Time) ([]*attributed, map[*Change]bool) {
 	type event struct {
 		*Trigger
 		of *attributed
@@ -134,7 +136,7 @@ func attribute(log *Log, acts []Touch) []*attributed {
 			a.blameDirectly(x.of, x.Trigger)
 		}
 	}
-	return all
+	return all, a.awaited(log.Scaling, end)
 }
 
 func byOrder(a, b Touch) int { return cmp.Compare(a.Order, b.Order) }

@@ -21,8 +21,9 @@ type Figures struct {
 
 // computed is what the figures of all scopes share.
 type computed struct {
-	end        Ending
-	window     time.Duration
+	end Ending
+	// awaited has the changes to which an autoscaler was still to react.
+	awaited    map[*Change]bool
 	resuming   map[reports.Ref]bool
 	episodes   []*attributed
 	byWorkload map[string][]*attributed
@@ -76,7 +77,7 @@ func (all inProgress) at(m Moment) end {
 
 // Compute returns the figures of a log at the end of its run.
 func Compute(log *Log, end Ending) *Figures {
-	all := &computed{end: end, window: log.Window, resuming: log.Resuming}
+	all := &computed{end: end, resuming: log.Resuming}
 	all.byWorkload, all.byStep = map[string][]*attributed{}, map[string][]*Change{}
 	for _, c := range log.Changes {
 		all.byStep[c.Step] = append(all.byStep[c.Step], c)
@@ -85,7 +86,7 @@ func Compute(log *Log, end Ending) *Figures {
 		}
 	}
 	slices.SortFunc(all.acts, byOrder)
-	all.episodes = attribute(log, all.acts)
+	all.episodes, all.awaited = attribute(log, all.acts, end.At)
 	return all.figures(all.episodes, func(e *Episode) Moment { return e.To })
 }
 
@@ -213,11 +214,9 @@ func (f *Figures) mayStillShow(c *Change, hasShown bool) bool {
 	if len(c.Acts) > 0 {
 		last = c.Acts[len(c.Acts)-1].At
 	}
-	if c.Varied != nil {
-		age := f.end.At.Sub(c.Varied())
-		if f.end.ReactionIsDue && age <= f.window || isCut && age < ScaleUpReaction && (c.Kind == Load || c.Kind == Traffic) {
-			return true
-		}
+	isTooSoon := f.end.TimedOut || isCut && c.Kind != Write
+	if f.awaited[c] || c.Varied != nil && isTooSoon && f.end.At.Sub(c.Varied()) < ScaleUpReaction {
+		return true
 	}
 	return !hasShown && (isCut && f.end.At < last.Add(c.Delay) || f.end.IsEarly && c.Lifted == Never)
 }

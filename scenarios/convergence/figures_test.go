@@ -202,8 +202,7 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 		}},
 		{name: "an autoscaler may undo a step", want: "more=310(5) up=410(6)", log: func(s *script) {
 			up := s.write("up", web, 0, 6).Triggers[0].By
-			s.write("more", web, 100, 105)
-			s.episode(web, 400, 410, scaled(reports.ScaledDown, up))
+			s.episode(web, 400, 410, scaled(reports.ScaledDown, up, s.write("more", web, 100, 105).Triggers[0].By))
 		}},
 		{name: "a step that changes the size is the last input", want: "base=0 less=35", log: func(s *script) {
 			base := s.change("base", Load, 0)
@@ -237,9 +236,9 @@ func TestEpisodesCountForTheirSteps(t *testing.T) {
 			s.change("note", Write, 30)
 			s.episode(reports.Ref{Kind: "HorizontalPodAutoscaler"}, 40, 70, Trigger{Kind: reports.Updated, Owner: web})
 		}},
-		{name: "an autoscaler holds a change back", end: Ending{ReactionIsDue: true}, want: "calm=0+ old=0", log: func(s *script) {
-			s.change("old", Load, 0)
-			s.change("calm", Load, 800)
+		{name: "an autoscaler holds a change back", want: "calm=0+ old=0 other=0", log: func(s *script) {
+			s.Scaling = []Scaling{{web, scaled(reports.ScaledDown, s.change("old", Load, 0), s.change("calm", Load, 800)).Candidates}}
+			s.change("other", Load, 850)
 		}},
 		{name: "an autoscaler may react again", end: Ending{TimedOut: true}, want: "peak=30+ slow=0", log: func(s *script) {
 			s.fault("slow", 0, open, node)

@@ -15,17 +15,23 @@ type Log struct {
 	Episodes []*Episode
 	// Window is the longest time for which an autoscaler of pods holds a change back.
 	Window time.Duration
+	// Scaling has the workloads whose autoscalers still hold a change back, each with the Candidates that its trigger would have.
+	Scaling []Scaling
 	// Resuming has the subjects that would have had another episode if the run had gone on, such as a Job that needs more pods.
 	Resuming map[reports.Ref]bool
+}
+
+// Scaling is a change of a workload's size that is still to come.
+type Scaling struct {
+	Workload   reports.Ref
+	Candidates []Touch
 }
 
 // Ending says when a run has ended, and what it has not waited for.
 type Ending struct {
 	At sim.Time
-	// IsEarly is true if it has not waited for the cluster at all. TimedOut is true if it has done so up to its limit of time.
+	// IsEarly is true if it has not waited for the cluster at all. TimedOut is true if a limit of time has ended it.
 	IsEarly, TimedOut bool
-	// ReactionIsDue is true if an autoscaler of pods, or a component with a long period, was still to react.
-	ReactionIsDue bool
 }
 
 // Moment is a time in a run. Order increases with each moment of a log, and so decides within one instant.

@@ -42,6 +42,18 @@ func (a *attribution) loadsBehind(e *attributed, t *Trigger) []*Change {
 	return all
 }
 
+// awaited returns the changes that would be blamed if autoscalers acted at the end of the run.
+func (a *attribution) awaited(due []Scaling, end sim.Time) map[*Change]bool {
+	all := map[*Change]bool{}
+	for _, s := range due {
+		t := &Trigger{Moment: Moment{end, Never.Order - 1}, Kind: reports.ScaledDown, Candidates: s.Candidates}
+		for _, c := range a.loadsBehind(&attributed{Episode: &Episode{Workload: s.Workload}}, t) {
+			all[c] = true
+		}
+	}
+	return all
+}
+
 func byStart(a, b *Change) int { return cmp.Compare(a.Start.Order, b.Start.Order) }
 
 func (a *attribution) changedPodsSince(x Touch, e *attributed, t *Trigger) (all []*Change) {

@@ -29,7 +29,8 @@ type Due struct {
 	Key, Container string
 	// Repeats is true for what may be due again and again without end, such as a retry or the next turn of a loop.
 	Repeats bool
-	// Scales is true if it may change the replicas of a workload, and Resource does not say so.
+	// Scales is true if it may change the replicas of a workload, and Resource does not say so. Key is then that of a ScaledObject, or
+	// empty for all autoscalers of pods.
 	Scales bool
 	// ThriceIn is the time within which the timer was set for the last three times, up to now. It is 0 if that is not known.
 	ThriceIn time.Duration

@@ -2,6 +2,7 @@ package ending
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
@@ -194,10 +195,19 @@ func isReaction(d outlook.Due) bool {
 	return !d.Repeats && (d.Scales || d.AfterChange || d.Resource == api.HorizontalPodAutoscalers)
 }
 
-// IsReactionDue reports whether such a timer is running.
-func (r *Rule) IsReactionDue() (isDue bool) {
-	r.eachTimer(func(d outlook.Due, at sim.Time) { isDue = isDue || isReaction(d) && at > r.simulation.Now() })
-	return isDue
+// DueAutoscalers returns the autoscalers of pods for which such a timer is running. KEDA's timers count for the autoscaler that it owns.
+func (r *Rule) DueAutoscalers() []*autoscalingv2.HorizontalPodAutoscaler {
+	keys := map[string]bool{}
+	r.eachTimer(func(d outlook.Due, at sim.Time) {
+		if !d.Repeats && (d.Scales || d.Resource == api.HorizontalPodAutoscalers) && at > r.simulation.Now() {
+			keys[d.Key] = true
+		}
+	})
+	all := api.Items[*autoscalingv2.HorizontalPodAutoscaler](r.cluster.Store().List(api.HorizontalPodAutoscalers, "", nil))
+	return slices.DeleteFunc(all, func(hpa *autoscalingv2.HorizontalPodAutoscaler) bool {
+		owner := api.ControllerOf(&hpa.ObjectMeta)
+		return !keys[""] && !keys[api.KeyOf(hpa)] && (owner == nil || !keys[api.Key(hpa.Namespace, owner.Name)])
+	})
 }
 
 // LateReaction describes a reaction to the last change that a long timer may have delayed beyond the run's end, or returns "".

@@ -51,6 +51,7 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 	checkFigures(t, []figureCase{
 		{name: "a group", spec: slowToStop, steps: []string{webStep, drainAll}, figures: []expectedFigure{
 			{measure: of + "maintain, max: 10s", low: 75, high: 120, verdict: reports.Failed},
+			{measure: "metric: convergence_seconds", low: 75, high: 120},
 			{measure: "metric: step_seconds, fault: maintain", low: 75, high: 120},
 		}},
 		{name: "a load and the next step", steps: []string{scaledWeb, peakOnWeb, "{name: calm, load: {pods: app=api, cpu: 10m}}"},

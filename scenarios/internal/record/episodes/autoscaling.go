@@ -1,7 +1,6 @@
 package episodes
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -54,6 +53,19 @@ func (r *Recorder) loadsOn(workload api.Object) (all []convergence.Touch) {
 	return all
 }
 
+func (r *Recorder) dueScalings() (all []convergence.Scaling) {
+	if r.DueAutoscalers == nil || len(r.loads) == 0 {
+		return nil
+	}
+	for _, hpa := range r.DueAutoscalers() {
+		target := hpa.Spec.ScaleTargetRef
+		if _, o, exists := refs.Get(r.cluster.Store(), r.named(target.APIVersion, target.Kind, hpa.Namespace, target.Name)); exists {
+			all = append(all, convergence.Scaling{Workload: r.subjectOf(o), Candidates: r.loadsOn(o)})
+		}
+	}
+	return all
+}
+
 // window returns the longest time for which an autoscaler of pods holds a change back.
 func (r *Recorder) window() time.Duration {
 	settings := r.cluster.Topology().ControllerManager
@@ -94,8 +106,7 @@ func (r *Recorder) scalingInputOf(change *cluster.Change) string {
 		name, _ := o.FieldOf(".spec.scaleTargetRef.name").(string)
 		cooldown, _ := o.FieldOf(".spec.cooldownPeriod").(int64)
 		polling, _ := o.FieldOf(".spec.pollingInterval").(int64)
-		old := change.Old // An annotation pauses it.
-		if name != "" && (old == nil || old.GetGeneration() != o.Generation || !maps.Equal(old.GetAnnotations(), o.Annotations)) {
+		if old := change.Old; name != "" && (old == nil || old.GetGeneration() != o.Generation || pauseOf(old) != pauseOf(o)) {
 			r.longestDelay = max(r.longestDelay, time.Duration(cooldown+polling)*time.Second)
 			return name
 		}
@@ -109,6 +120,11 @@ func (r *Recorder) scalingInputOf(change *cluster.Change) string {
 		return change.New.GetName()
 	}
 	return ""
+}
+
+func pauseOf(scaledObject api.Object) [2]string {
+	all := scaledObject.GetAnnotations()
+	return [2]string{all["autoscaling.keda.sh/paused"], all["autoscaling.keda.sh/paused-replicas"]}
 }
 
 func (r *Recorder) isAutoscaled(workload api.Object) bool {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -32,6 +33,8 @@ type State interface {
 type Recorder struct {
 	// HasLifetime reports whether the scenario is going to delete a new object when its lifetime is over. It may be nil.
 	HasLifetime func(api.Object) bool
+	// DueAutoscalers returns those that still hold a change back. It may be nil.
+	DueAutoscalers func() []*autoscalingv2.HorizontalPodAutoscaler
 	// KeepsParts must be set if a scope is going to read labels.
 	KeepsParts bool
 
@@ -94,7 +97,7 @@ func (r *Recorder) Now() convergence.Moment {
 // Figures returns the figures of the run so far.
 func (r *Recorder) Figures(end convergence.Ending) *convergence.Figures {
 	log := r.log
-	log.Window = r.window()
+	log.Window, log.Scaling = r.window(), r.dueScalings()
 	if end.IsEarly || end.TimedOut {
 		log.Resuming = r.unfinishedJobs()
 	}

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -17,7 +18,8 @@ import (
 
 // Step is what has become of a step.
 type Step struct {
-	ID string
+	// EndsGroup is empty unless it is the last step of a repetition with a name.
+	ID, EndsGroup string
 	// Began and Ended are pods.Never until they have come. A step that has failed has not ended.
 	Began, Ended sim.Time
 	// Changes is true if the step changes the cluster. Any other has a convergence only if an episode counts for it.
@@ -179,7 +181,22 @@ func (r *Result) certainPart(s *scope, t *convergence.Time, own []*Step) reading
 	return x
 }
 
-// convergenceOfStep counts a group from its first change.
+// afterGroup counts the steps of a repetition or a chart from their first change. It returns nil for a single step, and for a scope that
+// has only a part of the run.
+func (r *Result) afterGroup(s *scope, name string) *convergence.Time {
+	if HasPeriod(s.measure) {
+		return nil
+	}
+	all := r.StepsOf(name)
+	changes := changesOf(r.figures(s), false, all...)
+	if len(all) < 2 || len(changes) == 0 {
+		return nil
+	}
+	t := r.figures(s).After(changes...)
+	t.Change = &convergence.Change{Step: name, Start: t.Change.Start}
+	return t
+}
+
 func (r *Result) convergenceOfStep(s *scope) (t *convergence.Time, err error) {
 	id, repairs := s.measure.Fault, s.measure.Metric == catalogue.RepairConvergence
 	all := r.StepsOf(id)
@@ -189,8 +206,8 @@ func (r *Result) convergenceOfStep(s *scope) (t *convergence.Time, err error) {
 	case repairs && slices.ContainsFunc(all, func(step *Step) bool { return step.AwaitsRepair }):
 		return nil, fmt.Errorf("the run ended before the fault of step %s", id)
 	}
-	if changes := changesOf(r.figures(s), false, all...); len(all) > 1 && len(changes) > 0 && !repairs {
-		return r.figures(s).After(changes...), nil
+	if t := r.afterGroup(s, id); t != nil && !repairs {
+		return t, nil
 	}
 	for _, step := range all {
 		t = convergence.Longer(t, r.longest(s, step, repairs))
@@ -211,6 +228,7 @@ func (r *Result) longestOfAll(s *scope) (longest *convergence.Time, err error) {
 		step := &r.Steps[i]
 		if !onlyRepairs {
 			longest = convergence.Longer(longest, r.afterChanges(s, step))
+			longest = convergence.Longer(longest, r.afterGroup(s, cmp.Or(step.EndsGroup, step.ID)))
 		}
 		longest = convergence.Longer(longest, r.longest(s, step, true))
 		isUnfinished := step.Changes && step.Ended == pods.Never && !onlyRepairs && (s.until == pods.Never || step.Began < s.until)
