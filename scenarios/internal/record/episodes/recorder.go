@@ -91,7 +91,7 @@ func NewRecorder(c *cluster.Cluster, state State, workloadOf func(api.Object) re
 // Now returns a new moment, which is later than all so far.
 func (r *Recorder) Now() convergence.Moment {
 	r.order++
-	return convergence.Moment{r.cluster.Simulation().Now(), r.order}
+	return convergence.Moment{At: r.cluster.Simulation().Now(), Order: r.order}
 }
 
 // Figures returns the figures of the run so far.
@@ -104,7 +104,7 @@ func (r *Recorder) Figures(end convergence.Ending) *convergence.Figures {
 	if r.KeepsParts { // The parts of objects that still lag go into copies of their episodes.
 		parts := map[*convergence.Episode][]convergence.Part{}
 		for _, m := range r.lagging { //sim:unordered only the last end of the parts counts
-			parts[m.of.Episode] = append(parts[m.of.Episode], convergence.Part{m.labels, convergence.Never})
+			parts[m.of.Episode] = append(parts[m.of.Episode], convergence.Part{Labels: m.labels, To: convergence.Never})
 		}
 		log.Episodes = slices.Clone(log.Episodes)
 		for i, e := range log.Episodes {
@@ -246,7 +246,7 @@ func (r *Recorder) leave(k lagKey, m member) {
 		if n := len(e.Parts); n > 0 && maps.Equal(e.Parts[n-1].Labels, m.labels) {
 			e.Parts = e.Parts[:n-1]
 		}
-		e.Parts = append(e.Parts, convergence.Part{m.labels, r.Now()})
+		e.Parts = append(e.Parts, convergence.Part{Labels: m.labels, To: r.Now()})
 	}
 	if e.members--; e.members == 0 {
 		r.emptied = append(r.emptied, e)

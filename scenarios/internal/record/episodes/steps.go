@@ -137,7 +137,7 @@ func (f *Firing) Lifts() {
 // touch records the targets of a change. What happens to a host of the control plane concerns the whole cluster.
 func (r *Recorder) touch(at convergence.Moment, c *convergence.Change, targets ...reports.Ref) {
 	for _, target := range targets {
-		if r.log.Touches = append(r.log.Touches, convergence.Touch{at, c, target}); target.Kind != api.Nodes.Kind {
+		if r.log.Touches = append(r.log.Touches, convergence.Touch{Moment: at, Change: c, Target: target}); target.Kind != api.Nodes.Kind {
 			continue
 		}
 		if c.Kind != convergence.Write {
