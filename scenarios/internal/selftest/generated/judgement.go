@@ -114,7 +114,7 @@ func hasConvergence(s format.Step) bool {
 	case steps.Chaos, steps.Nodes, steps.Workload, steps.Demand, steps.Requests, steps.ReplacePods:
 		return true
 	}
-	return s.Name == "up"
+	return s.Manifest != ""
 }
 
 func bound(value float64) format.Bound { return format.Bound{Value: value, Set: true} }
