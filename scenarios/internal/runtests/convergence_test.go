@@ -59,8 +59,9 @@ func TestConvergenceBelongsToTheStepThatCausedIt(t *testing.T) {
 				{measure: of + "peak, max: 10s", low: 15, high: 500, verdict: reports.Failed},
 				{measure: of + "calm"},
 			}},
-		{name: "a stress and its autoscaler", steps: []string{scaledWeb, "{name: stress, after: up+20m, chaos: {kind: StressChaos, spec: " +
-			"{mode: all, duration: 4m, selector: {labelSelectors: {app: web}}, stressors: {cpu: {workers: 1, load: 80}}}}}"},
+		{name: "a stress and its autoscaler", spec: "cluster: {images: {w: {usage: {cpu: 10m, memory: 10Mi}}}}",
+			steps: []string{scaledWeb, "{name: stress, after: up+20m, chaos: {kind: StressChaos, spec: " +
+				"{mode: all, duration: 4m, selector: {labelSelectors: {app: web}}, stressors: {cpu: {workers: 1, load: 80}}}}}"},
 			figures: []expectedFigure{
 				{measure: of + "up", low: 1, high: 90},
 				{measure: of + "stress, max: 10s", low: 15, high: 700, verdict: reports.Failed},
