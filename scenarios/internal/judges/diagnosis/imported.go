@@ -58,7 +58,10 @@ func (v *Removals) unreplaced(t *desired.Tracker) (notes []reports.Note) {
 		lost[i].Objects = append(lost[i].Objects, refs.Of(pod))
 	}
 	for _, f := range judges.Counted(lost) {
-		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeUnreplaced, Subject: f.Subject, Objects: f.Objects, Message: f.Object + " was lost: " + f.Message})
+		notes = append(notes, reports.Note{
+			Kind: reports.Skipped, Code: codeUnreplaced, Subject: f.Subject, Objects: f.Objects,
+			Message: f.Object + " was lost: " + f.Message,
+		})
 	}
 	return notes
 }
