@@ -6,7 +6,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -43,8 +42,18 @@ type turn struct {
 // Configure makes the simulation write its log here. It is for scenarios.Options.Configure.
 func (r *Recorder) Configure(c *sim.Config) { c.Log = &r.log }
 
+// Execution is what a Recorder needs of a scenarios.Execution.
+type Execution[Moment any] interface {
+	RunUntil(context.Context, Moment) error
+	Cluster() *cluster.Cluster
+	Simulation() *sim.Simulation
+	Now() time.Duration
+	Ended() bool
+	Redactor() func(string) string
+}
+
 // Follow runs an execution that was started with Configure up to a moment, or to its end if that comes first.
-func (r *Recorder) Follow(ctx context.Context, e *scenarios.Execution, until scenarios.Moment) error {
+func (r *Recorder) Follow[Moment any](ctx context.Context, e Execution[Moment], until Moment) error {
 	e.Cluster().Store().OnCommit(r.commit)
 	err := e.RunUntil(ctx, until)
 	r.end, r.resources = e.Simulation().Now(), e.Cluster().Store().Resources()
