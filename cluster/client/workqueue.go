@@ -32,6 +32,18 @@ type QueueConfig struct {
 	Metrics *metrics.Registry
 }
 
+// KeyQueue is the interface of a WorkQueue of strings. Use it for the fields of a type that many packages can reach: Go compiles the
+// methods of a generic type again in each package that can reach the type, also through private fields and methods.
+type KeyQueue interface {
+	Add(key string)
+	AddAfter(key string, d time.Duration)
+	AddRateLimited(key string)
+	Delay(key string, why *sim.Wait, d time.Duration)
+	Get(t *sim.Task) (key string, ok bool)
+	Done(key string)
+	Forget(key string)
+}
+
 // WorkQueue hands keys to workers. A key that is added several times before a worker takes it is taken once; one that
 // is added while a worker has it waits until that worker is done, so that no key is worked on twice at once.
 type WorkQueue[K comparable] struct {
