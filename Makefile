@@ -28,9 +28,9 @@ CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster ./scenarios/hunt ./scenarios/h
 CLUSTER_CHECKS = 10
 
 # The program, stripped as in a release, has at most so many bytes, and imports none of FORBIDDEN.
-# `make bench` limits the time that it takes to start.
+# client-go's scheme adds 46 packages to each build. `make bench` limits the time that the program takes to start.
 MAX_BYTES = 130000000
-FORBIDDEN = ^k8s.io/(kubernetes|kubectl)(/|$$)
+FORBIDDEN = ^k8s.io/(kubernetes|kubectl|client-go/kubernetes/scheme)(/|$$)
 
 # TEST is go test, and records skipped tests in SKIPPED. It collects garbage as rarely as the program does. lint has run vet.
 SKIPPED = $(CURDIR)/bin/tools/skipped.txt
