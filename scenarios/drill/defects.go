@@ -9,8 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // This file judges the defects that are only notes. Those that have a Cause are accepted and made strict as weaknesses, in judgeVictim.

@@ -17,7 +17,7 @@ import (
 	"github.com/google/cel-go/interpreter"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/google/cel-go/common/types/traits"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 

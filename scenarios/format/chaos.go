@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // DecodeChaos reads the chaos documents in a file, as kubectl reads manifests: YAML, JSON and the items of lists. Errors are *Error;

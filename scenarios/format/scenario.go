@@ -2,8 +2,8 @@ package format
 
 import (
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
 // APIVersion and Kind are what a scenario file says it is.

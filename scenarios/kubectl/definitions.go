@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // definition is a document with one CustomResourceDefinition, about which there is nothing to report. Decoding a large one takes

@@ -8,9 +8,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Counter adds up the objects and replicas that commands ask for. Its methods return an error if that is more than it allows.

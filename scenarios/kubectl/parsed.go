@@ -4,8 +4,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // The versions of a change and all their runs read the same documents. These caches have nil for a document about which there is

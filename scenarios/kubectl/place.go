@@ -4,7 +4,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // Place returns the path that the object was read from, and its first line. The line is 0 if kustomize or helm wrote the object.

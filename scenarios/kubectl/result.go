@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/eviction"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Touched returns the objects that the last command has changed, tried to change or waited for.

@@ -19,7 +19,7 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		{from: "scenarios/internal/record/health", to: "scenarios/internal/testkit/commits", test: true, ok: true},
 		{from: "scenarios/internal/record/health", to: "scenarios/internal/testkit/commits"},
 		{from: "scenarios/internal/twin/baseline", to: "scenarios/internal/twin", ok: true},
-		{from: "scenarios/internal/stray", to: "scenarios/internal/refs"},
+		{from: "scenarios/internal/stray", to: "scenarios/format/refs"},
 		{from: "scenarios/internal/result/verdict", to: "scenarios/internal/stray"},
 		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},
 		{from: "scenarios/internal/ending", to: "scenarios/internal/judges/desired", ok: true},

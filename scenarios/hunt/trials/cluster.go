@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
 )
 
 // clusters has the dumps that this process has read.

@@ -15,10 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
 	"github.com/fauxkube/fauxkube/cluster/controller/ttlafterfinished"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

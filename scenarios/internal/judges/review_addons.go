@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
 // AssumeAddOns accepts the objects for the usual add-ons of a cluster, with notes. Ingresses and routes are then checked by following

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // Inactive finds the objects of a run that have no effect: those on which nobody acts, whoever created them and also where

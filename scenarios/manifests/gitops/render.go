@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
 // edits are the changes that both tools make to a kustomization.

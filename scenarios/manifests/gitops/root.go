@@ -10,10 +10,10 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 

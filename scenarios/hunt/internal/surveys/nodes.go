@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // joiningNode is a worker that a step or an autoscaler adds. left is 0 if it stays.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // targets are the objects of a scenario that can be patched.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // PlaceOfSetting returns the line of a field below spec.cluster, such as nodePools.gpu.taints or applications[web].leak. It returns

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
 // Readable returns the text of a file without the documents whose flaws are excused. The others keep their lines. A document is flawed

@@ -8,7 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // When helm or kustomize fails, there are no objects that show which values end up in Secrets. So every value that could counts as one.

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/kustomize/api/provider"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // The library names a wrong entry of a kustomization by quoting it. Quotations are hidden, so these functions find its place instead.

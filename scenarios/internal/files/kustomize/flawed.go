@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/format/memo"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/memo"
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
 )
 
 // WithoutFlaws returns a Read with which a kustomization lacks the missing resources, unreadable documents and generators without files

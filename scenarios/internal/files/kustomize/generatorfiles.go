@@ -8,7 +8,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/stream"
+	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
 
 // splitGenerators gives each generator its own entry, if one that may have to be omitted shares a file with others.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
 // played returns the course of a script. The controller creates +NAME or +NAME:LABEL, and deletes -NAME. Somebody else deletes !NAME.

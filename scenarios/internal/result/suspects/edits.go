@@ -3,8 +3,8 @@ package suspects
 import (
 	"fmt"
 
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/refs"
 )
 
 // ofEdits returns a suspect for each field in which a manifest differs from the one before.
