@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/splits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"

@@ -16,8 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/sim"
 )

@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // Users install a chart with other values than those of a target. An edit in a part that these values turn off is thus not judged.

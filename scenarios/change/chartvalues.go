@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // helm does not say which values a chart reads. An edited value matters if the chart differs with the old one.

@@ -7,11 +7,11 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // EditedFiles gives access to both versions of the files, to find out which ones a change edits.

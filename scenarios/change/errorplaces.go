@@ -11,13 +11,13 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // The errors of kustomize and helm name the folder that was built. If only the new version has them, an edit has caused them.

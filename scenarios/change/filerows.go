@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	references "github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // addFiles adds the rows of the changed files that a version has read. patches has the places where kustomizations may edit an object.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/needs"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	references "github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 )

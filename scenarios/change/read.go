@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 
 const deployment = `apiVersion: apps/v1

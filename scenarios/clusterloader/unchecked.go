@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 
 // Checks that are not named after a method.

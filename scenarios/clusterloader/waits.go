@@ -15,7 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
+	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )

@@ -11,9 +11,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"

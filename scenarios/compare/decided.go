@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // decided is a subject of which somebody has said which metric decides.

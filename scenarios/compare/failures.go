@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/jobqueue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/history/closeness"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/steps/closeness"
 )
 
 // RecordedNodes is the candidate that comparisons of autoscalers on a history always have. Its nodes come and go as they really did.

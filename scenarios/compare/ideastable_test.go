@@ -12,9 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // wantStarts checks the seconds at which four jobs start under a candidate. Each job has two members, which fill the only node.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 )

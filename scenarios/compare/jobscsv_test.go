@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // fixedRecords is a subject whose runs all have the same jobs.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/alone"
+	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // What the comparison adds to a scenario, such as convergence, is not among its own measures.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compose"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 func fileWithText(t *testing.T, name, text string) string {

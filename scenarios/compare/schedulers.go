@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
 	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/configs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/configs"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // subject returns the comparison with a size of the pool.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/replay"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
+	"github.com/fauxkube/fauxkube/scenarios/steps/replay"
 )
 
 // InstalledScheduler is a built scheduler with its manifests.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/reach"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/sim"

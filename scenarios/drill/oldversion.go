@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 )
 

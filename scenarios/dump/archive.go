@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // file is a file in a folder or an archive. Its name is relative to that, with slashes.

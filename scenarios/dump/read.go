@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // Read reads a file or a folder. read returns the content of a path, as Scenario.Read does; if it is nil, paths are those of the disk.

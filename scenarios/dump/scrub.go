@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/history"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // Scrub replaces the free text of a dump by keyed hashes, as fauxkube import does, and with anonymize also its names. The key must be

@@ -3,7 +3,7 @@ package expectations
 import (
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

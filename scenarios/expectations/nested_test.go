@@ -14,8 +14,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 )
 
 // nestedDrawer draws loops in up to three levels. pods are the variables of the loops around it. They may hide each other.

@@ -1,6 +1,6 @@
 package expectations
 
-import "github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+import "github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 
 // Quotes is where an expression leaves the objects that its explanation quotes.
 func (v view) Quotes() *freetext.Quotes { return freetext.QuotesOf(v.judge.simulation) }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

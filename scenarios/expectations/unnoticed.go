@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 )
 
 // codePassedEarly is the code of the note about a wait or an eventually that passed on a state from before a fault.

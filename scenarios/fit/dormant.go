@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 )
 
 // dormant is a workload that needs room later: a CronJob, a suspended Job, or one that is scaled to zero.

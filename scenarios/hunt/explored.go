@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 )
 
 // exploration is what the plans of a hunt's seeds have reached. It does not depend on the order of their results.

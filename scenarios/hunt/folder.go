@@ -12,9 +12,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // folder is where hunts in one scenario write: a journal, a page, and three files for each finding. Files that no hunt has written

@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 )
 
 // Codes of the notes about expectations with outsideFaults.

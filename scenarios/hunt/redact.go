@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 )
 
 func redactStory(s *story.Story, hide func(string) string) {

@@ -22,7 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
 	"github.com/fauxkube/fauxkube/scenarios/runlog"
 	"github.com/fauxkube/fauxkube/scenarios/steps"

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 )
 
 // fourReplicas is an application of four replicas, each of which answers ten requests a second. Tests append to its steps.

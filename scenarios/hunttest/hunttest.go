@@ -28,8 +28,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/secrets"
 )
 
 // T is a *testing.T, a *testing.B or a *rapid.T.

@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

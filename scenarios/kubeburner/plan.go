@@ -18,8 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 )
 
 // plan is a configuration as it was rendered with one source of time and random numbers.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 
 // metadata describes the cluster in every document. Simulator is not one of kube-burner's keys.

@@ -22,7 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
 	"github.com/fauxkube/fauxkube/cluster/api/templates"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 )
 
 // maxSet limits the sets from which templates take combinations.

@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons/products"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 )
 

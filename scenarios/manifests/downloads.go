@@ -2,7 +2,7 @@ package manifests
 
 import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // MayBeEmpty reports whether manifests without a workload, or without any object, are accepted.

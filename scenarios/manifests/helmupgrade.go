@@ -13,9 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // Releases follow pkg/action/{upgrade,rollback,validate}.go and Client.Update of Helm v4. A dump lacks Helm's own records, so the

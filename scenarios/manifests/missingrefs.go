@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/volume"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/needs"
 )
 

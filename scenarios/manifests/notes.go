@@ -3,7 +3,7 @@ package manifests
 import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // CodeAssumedSecrets is the code of notes about Secrets that a program in the manifests is assumed to create.

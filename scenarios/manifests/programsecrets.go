@@ -19,8 +19,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	references "github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // programSecrets creates what programs in the manifests would create. Many projects install a Job that creates the Secret with a

@@ -16,12 +16,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 )
 

@@ -1,6 +1,6 @@
 package manifests
 
-import "github.com/fauxkube/fauxkube/scenarios/kubectl"
+import "github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 
 // A dump has no managedFields, so server-side apply cannot tell which fields of its objects come from a manifest. They are written
 // with client-side apply, and a dry run checks the rules of server-side apply. A real one would take over all fields of an object that

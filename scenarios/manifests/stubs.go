@@ -14,8 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	references "github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/format/stream"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // platform is what exists before the manifests are applied: the user's stubs, and what skipped sources are assumed to create.

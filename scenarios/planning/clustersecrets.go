@@ -12,7 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // clusterSecretSpec has fields of the External Secrets Operator's apis/externalsecrets/v1/clusterexternalsecret_types.go.

@@ -9,9 +9,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/expectations"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

@@ -6,10 +6,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // KarpenterImage is the image of the autoscaler real-karpenter. Its program is scenarios/controllers/karpenter. It differs from the

@@ -6,8 +6,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/secrets"
 )
 
 // FollowSecrets collects the values of all Secrets that the store gets, and what warnings quote of pods.

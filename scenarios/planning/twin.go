@@ -13,10 +13,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/clusterautoscaler"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 

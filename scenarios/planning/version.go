@@ -6,7 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 )
 
 // KubernetesOf returns the version that the components of a scenario's cluster report, such as v1.34.0. It follows spec.kubernetes,

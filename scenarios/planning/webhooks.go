@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 )
 
 // describeWebhooks tells the cluster what its webhooks answer. A scenario without steps only describes a cluster, to which clients or other

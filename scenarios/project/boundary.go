@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // candidate is a kustomization, a chart with some values, or a set of manifests that could become a target. It does so unless another

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // A chart for others' use often requires values that its repository does not have. This file writes placeholders for them.

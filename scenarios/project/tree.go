@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // Tree is one version of the files below the project's folder.

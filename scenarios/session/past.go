@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/show"
 )
 
 // Look answers a call from what the store holds now, without an API server, so that no time passes. Watches bring what is there and

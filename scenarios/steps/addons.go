@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // usedAddOns is what the steps' manifests ask of add-ons.

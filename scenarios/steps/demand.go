@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/amounts"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

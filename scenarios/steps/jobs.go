@@ -15,10 +15,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/replay"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/steps/replay"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

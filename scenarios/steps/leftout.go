@@ -3,7 +3,7 @@ package steps
 import (
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"

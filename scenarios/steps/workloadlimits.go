@@ -7,8 +7,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/limits"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/objects"
 )

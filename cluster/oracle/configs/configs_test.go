@@ -39,7 +39,7 @@ type row struct{ class, values string }
 
 func table(t *testing.T, name string) map[string]row {
 	rows := map[string]row{}
-	for line := range strings.Lines(read(t, "../../../scenarios/internal/files/configs/tables/"+name+".txt")) {
+	for line := range strings.Lines(read(t, "../../../scenarios/inputs/configs/tables/"+name+".txt")) {
 		line, _, _ = strings.Cut(line, ": ")
 		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
 			for _, word := range words[1:] {

@@ -17,7 +17,7 @@ import (
 
 var newerRelease = flag.String("newer", "v1.37.2", "the release of k8s.io/kubernetes that the tables of versions are compared with")
 
-const tables = "../../../scenarios/internal/files/versions/"
+const tables = "../../../scenarios/inputs/versions/"
 
 // newer returns the path of a file of that release. It is downloaded outside of this module, which requires an older one.
 func newer(t *testing.T, path string) string {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/pmezard/go-difflib/difflib"
 
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 var program = flag.String("kubectl", "", "the real kubectl; by default it is built")

@@ -13,12 +13,12 @@ import (
 	"k8s.io/kubectl/pkg/describe"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/show"
 )
 
 // objectFiles hold the objects: the first, those that the golden test of get and describe prints too.
-var objectFiles = []string{"../../../scenarios/kubectl/testdata/objects.yaml", "testdata/others.yaml"}
+var objectFiles = []string{"../../../scenarios/inputs/kubectl/testdata/objects.yaml", "testdata/others.yaml"}
 
 // TestDescriptions compares what describe prints of an object with upstream's describers. Kinds that have no form of their
 // own here are left out.

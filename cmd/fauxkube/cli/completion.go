@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
 // addCompletions registers the values of flags that mean the same in all commands, for a command and those below it.

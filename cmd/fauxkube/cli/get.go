@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/show"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

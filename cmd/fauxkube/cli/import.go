@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history/audit"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history/audit"
 )
 
 type importFlags struct {

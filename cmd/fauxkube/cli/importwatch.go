@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // watchForImport reads a live cluster, and records its history. After an interrupt of the recording, it returns what it has.

@@ -19,8 +19,8 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 

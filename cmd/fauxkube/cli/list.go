@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 	"github.com/fauxkube/fauxkube/scenarios/library"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
 	"github.com/fauxkube/fauxkube/sim/rare"
 )

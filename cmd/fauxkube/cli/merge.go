@@ -14,9 +14,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // mergeFlags are the flags, beside those of results, that change no run but only what is made of the runs. merge passes them on to the

@@ -5,7 +5,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // output is what a flag such as --json writes to, or nil if the flag was not given. See outfile.File.

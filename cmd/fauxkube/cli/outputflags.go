@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/library"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // outputFlag is a flag that names a file or a folder to write. outfile.Output explains the fields.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/stubs"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/fit"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/scenarios/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/clusterloader"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 
 // clusterLoader is the perfTool for ClusterLoader2.

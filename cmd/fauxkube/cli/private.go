@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // createPrivate is create for a file that can contain the values of Secrets. End it with commitPrivate.

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // stream is the output of a command. It keeps the first write error, so that commands need not check for errors, but still fail

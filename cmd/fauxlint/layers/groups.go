@@ -15,9 +15,9 @@ var groups = []string{
 
 // importers lists, for a folder of scenarios, folders that import it. No package below it may import them in turn.
 var importers = map[string][]string{
-	"scenarios/format":   {"scenarios/internal/compile", "scenarios/internal/files"},
-	"scenarios/settings": {"scenarios/internal/compile"},
-	"scenarios/usage":    {"scenarios/internal/jobs"},
+	"scenarios/format":          {"scenarios/internal/compile", "scenarios/inputs"},
+	"scenarios/inputs/settings": {"scenarios/internal/compile"},
+	"scenarios/usage":           {"scenarios/inputs/jobs"},
 }
 
 // groupVerdict says why one package of scenarios may not import another, or nothing.

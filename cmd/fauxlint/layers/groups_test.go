@@ -24,7 +24,7 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},
 		{from: "scenarios/internal/ending", to: "scenarios/internal/judges/desired", ok: true},
 		{from: "scenarios/internal/judges/diagnosis", to: "scenarios/internal/ending"},
-		{from: "scenarios/format", to: "scenarios/internal/files/folders"},
+		{from: "scenarios/format", to: "scenarios/inputs/folders"},
 	} {
 		if why := verdict(c.from, c.to, c.test); (why == "") != c.ok {
 			t.Errorf("%s importing %s (test file: %v): verdict %q, want allowed %v", c.from, c.to, c.test, why, c.ok)

@@ -8,7 +8,7 @@ const schedulingHelpers = "k8s.io/component-helpers/scheduling"
 // usersOfHelpers ask another question: which nodes get the pod of a DaemonSet, or form the pool of a job.
 var usersOfHelpers = []string{
 	"scenarios/clusterloader", "scenarios/internal/judges", "scenarios/internal/twin",
-	"scenarios/internal/jobs", "scenarios/internal/jobs/replay",
+	"scenarios/inputs/jobs", "scenarios/steps/replay",
 }
 
 // placementVerdict says why from may not import a package of another module, or nothing.

@@ -37,10 +37,10 @@ var sources = []source{
 	{kind: stepName, pkg: "scenarios/format", typeName: "Step", fields: []string{"Name", "ID"}},
 	{kind: stepName, pkg: "reports", typeName: "Step", fields: []string{"ID"}},
 	{kind: command, pkg: "scenarios/format", typeName: "Commands"},
-	{kind: command, pkg: "scenarios/kubectl", typeName: "Command", fields: []string{"Line"}},
+	{kind: command, pkg: "scenarios/inputs/kubectl", typeName: "Command", fields: []string{"Line"}},
 	{kind: expression, pkg: "scenarios/steps", typeName: "Wait"},
 	{kind: expression, pkg: "scenarios/format", typeName: "Expectation", fields: []string{"Always", "Never", "Eventually", "Finally"}},
-	{kind: expression, pkg: "scenarios/expressions", typeName: "Program", fields: []string{"Text"}},
+	{kind: expression, pkg: "scenarios/inputs/expressions", typeName: "Program", fields: []string{"Text"}},
 	{kind: expression, pkg: "reports", typeName: "Expectation", fields: []string{"Text"}},
 }
 

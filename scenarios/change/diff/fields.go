@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 )
 
 // Field is a field whose value differs between the versions.

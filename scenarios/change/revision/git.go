@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // checkout is a work tree of git. If there is none, root is empty and err says why.

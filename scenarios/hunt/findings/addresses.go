@@ -6,7 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 )
 
 // AddressesOf is how the names of the steps begin that check the addresses of a Service. Its name and InNamespace follow.

@@ -2,7 +2,7 @@ package trials
 
 import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/secrets"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/secrets"
 )
 
 // SecretsOf returns the values of the Secrets in the text of a scenario.

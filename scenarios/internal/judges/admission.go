@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/webhooks"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
 )
 
 // AdmissionJudge reports what admission policies have done.

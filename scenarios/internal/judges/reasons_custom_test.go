@@ -7,9 +7,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 const databases = `apiVersion: apiextensions.k8s.io/v1

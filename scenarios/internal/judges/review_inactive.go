@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/operators"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/operators"
 )
 
 // Inactive finds the objects of a run that have no effect: those on which nobody acts, whoever created them and also where

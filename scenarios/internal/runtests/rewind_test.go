@@ -17,8 +17,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history/audit"
-	"github.com/fauxkube/fauxkube/scenarios/history/rewind"
+	"github.com/fauxkube/fauxkube/scenarios/dump/rewind"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history/audit"
 )
 
 // The tests rewind from 11:00 to 10:00. Their objects are YAML, in which OLD is a day before that time and NEW is shortly after it.

@@ -13,7 +13,7 @@ import (
 
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
 // settingsOfWaits finds the settings that the cluster's source gives to waits. Those of a controller.Pool or of an add-on's rate are

@@ -13,7 +13,7 @@ import (
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
 // together are settings that only matter beside others, which the run to compare with has too.

@@ -16,8 +16,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/history"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 )
 

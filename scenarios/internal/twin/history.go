@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // Lead is how long before its dump the simulation of a replay begins. A twin boots in about 11 s, and waits for the rest.

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/claims"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // A history has objects as the real cluster stored them. This file removes what that cluster had added to the requests, because the

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 )
 
 // Model is a cluster as a simulation begins with it. It is immutable, and so are its objects: any number of runs can share it.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 )
 
 var (

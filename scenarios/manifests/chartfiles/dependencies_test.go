@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 func chartWith(t *testing.T, head, values, template string) *Chart {

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
 // Source is a version of a chart or of a git repository. gitops.RemoteSource has the same fields, and explains them.

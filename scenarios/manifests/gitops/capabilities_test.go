@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 func TestAChartDoesNotSeeWhatIsDefinedAfterIt(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 )
 
 // RemoteSource is a version of a chart or of a git repository, as a manifest names it. Its fields are not validated.

@@ -10,7 +10,7 @@ import (
 	"testing/fstest"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // fakeDownloader answers with one folder, and writes down the questions.

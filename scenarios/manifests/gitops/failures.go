@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
 )
 
 // Failure is an error that concerns only one unit.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 )
 
 // Given downloads the remote parts of a chart or kustomization that the user deploys without Argo CD or Flux.

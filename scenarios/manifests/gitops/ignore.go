@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // Flux leaves out ofGit always, and byDefault unless the source has a rule of its own (artifact/storage in github.com/fluxcd/pkg).

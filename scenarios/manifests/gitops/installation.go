@@ -11,7 +11,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // newestFlux is the minor version of Flux 2 that is imitated.

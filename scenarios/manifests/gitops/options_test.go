@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 func objectFrom(t *testing.T, text string) Object {

@@ -3,7 +3,7 @@ package gitops
 import (
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 func TestAnEditDoesNotReachTheNextReader(t *testing.T) {

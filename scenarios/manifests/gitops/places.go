@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/kustomize"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // The folder plain stands for the tag v1, and no other tag is at hand.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/flaws"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/flaws"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // This file lets the follower go on after the mistakes that the old version of a change has too.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // Unit is an Application, ApplicationSet, Kustomization or HelmRelease with what it applies.

@@ -3,7 +3,7 @@ package gitops
 import (
 	"slices"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/folders"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 )
 
 // This file has what a comparison of two versions must know beyond the objects of units.

@@ -17,8 +17,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // Edit is a change that is made to a copy of a chart, as Argo CD and Flux do before they render it.

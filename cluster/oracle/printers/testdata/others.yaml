@@ -1,4 +1,4 @@
-# Objects of the kinds that scenarios/kubectl/testdata/objects.yaml does not have.
+# Objects of the kinds that scenarios/inputs/kubectl/testdata/objects.yaml does not have.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: web, creationTimestamp: "2026-01-01T00:00:00Z", labels: {a: b}}

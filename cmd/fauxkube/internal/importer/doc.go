@@ -7,5 +7,5 @@
 // The watches are separate, so their versions of objects wait in a buffer, and are put in the order of etcd's revisions. A version has
 // the time of its arrival. If its watch was broken, it has the time that the object's own timestamps show.
 //
-// Scrub hashes a dump with a new key. The allow-lists are in scenarios/internal/files/freetext.
+// Scrub hashes a dump with a new key. The allow-lists are in scenarios/inputs/freetext.
 package importer

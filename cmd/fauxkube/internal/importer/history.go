@@ -12,10 +12,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history"
-	"github.com/fauxkube/fauxkube/scenarios/history/audit"
-	"github.com/fauxkube/fauxkube/scenarios/history/rewind"
-	"github.com/fauxkube/fauxkube/scenarios/history/simkube"
+	"github.com/fauxkube/fauxkube/scenarios/dump/rewind"
+	"github.com/fauxkube/fauxkube/scenarios/dump/simkube"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history/audit"
 )
 
 const codeLogUnused reports.Code = "history-log-unused"

@@ -22,7 +22,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // answer is that to one watch: a status, or events. A watch that is cut ends inside an event.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 const (

@@ -25,7 +25,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
 // historyPolicy has the levels of EKS: no responses to kubelets, for which admin stands here, and no bodies of Secrets and ConfigMaps.

@@ -21,8 +21,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/queue"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )

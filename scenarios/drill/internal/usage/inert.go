@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 )
 
 // This file recognizes the changes on which no trial can depend. Its rules list what is harmless, so anything else is tried.

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/syntax"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	cli "github.com/fauxkube/fauxkube/scenarios/kubectl"
+	cli "github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

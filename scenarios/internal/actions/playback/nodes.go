@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
-	"github.com/fauxkube/fauxkube/scenarios/history"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )

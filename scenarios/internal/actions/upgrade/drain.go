@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/eviction"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/eviction"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -5,8 +5,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // Contents are shared with the scenario and must not be modified.

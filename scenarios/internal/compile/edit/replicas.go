@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
 // Replicas sets the replicas with which one workload is created or applied.

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/outfile"
 )
 
 // CheckFolder returns the error with which Write would refuse a folder. It creates nothing.

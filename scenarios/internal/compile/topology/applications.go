@@ -18,8 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/amounts"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/amounts"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 	"github.com/fauxkube/fauxkube/workloads/generators"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

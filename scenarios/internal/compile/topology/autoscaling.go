@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubeproxy"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/configs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/configs"
 )
 
 // Notes says what the configuration has that is not simulated as it is written.

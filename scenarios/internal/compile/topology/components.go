@@ -16,9 +16,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/configs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/configs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 )
 
 // given are the settings of each component as the scenario has them, to say where one was given that is refused late. Those of

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/configs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/versions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/configs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 )
 
 // Minor returns the version that the scenario asks for, or else its dump, or else its file of kubeadm or kind once Topology has read that.

@@ -8,7 +8,7 @@ import (
 
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/settings"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
 // companions has the settings that must change along with another one of their component.

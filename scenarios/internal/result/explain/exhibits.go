@@ -17,13 +17,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/files/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/show"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl/show"
 )
 
 // Limits keep reports short.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
 	"github.com/fauxkube/fauxkube/sim"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // Scene is a run that has failed.

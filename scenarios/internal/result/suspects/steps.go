@@ -8,9 +8,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // OfSteps returns a suspect for each step that can be left out, the latest first.

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/convergence"
-	"github.com/fauxkube/fauxkube/scenarios/internal/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // Result is the state in which a run has ended.

@@ -14,9 +14,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
-	"github.com/fauxkube/fauxkube/scenarios/kubectl"
 )
 
 // wish is something that a user asks for: fields of a pod and of its container, or a further object.

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	table "github.com/fauxkube/fauxkube/scenarios/settings"
+	table "github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
 const (
