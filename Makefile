@@ -23,7 +23,7 @@ CONTROLLERS = -ldflags=-checklinkname=0 ./controllers
 PACKAGES = ./...
 PROPERTIES = $(shell $(GO) list -f '{{$$p := .ImportPath}}{{range .TestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}{{range .XTestImports}}{{if eq . "pgregory.net/rapid"}}{{$$p}} {{end}}{{end}}' $(PACKAGES))
 # Each case of these property tests runs a whole cluster. `make test` tries CLUSTER_CHECKS of them, and `make check-long` at least 100.
-CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster ./scenarios/hunt ./scenarios/hunttest ./scenarios/internal/record \
+CLUSTER_PROPERTIES = $(shell $(GO) list ./cluster ./scenarios/hunt ./scenarios/hunttest ./scenarios/observe \
   ./scenarios/internal/selftest/generated)
 CLUSTER_CHECKS = 10
 

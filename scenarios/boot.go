@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"

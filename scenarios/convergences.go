@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/cluster/client"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/observe/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
 
 // recordConvergence returns the recorder of a run's convergences.

@@ -22,7 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"

@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/splits"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
 )
 
 // requested follows what a run measures only if one of the scenario's measures asks for it.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/observe/disturbance"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"

@@ -22,7 +22,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/bound"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -19,8 +19,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
 	"github.com/fauxkube/fauxkube/scenarios/library"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 

@@ -9,10 +9,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
 // Names of metrics that appear more than once.

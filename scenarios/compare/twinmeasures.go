@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/replace"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
 
 // undoneMetric guards the other metrics of whole clusters, because work that is not done costs nothing.

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/observe/disturbance"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/observe/disturbance"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

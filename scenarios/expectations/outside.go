@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/disturbance"
+	"github.com/fauxkube/fauxkube/scenarios/observe/disturbance"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

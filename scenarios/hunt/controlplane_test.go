@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/library"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // fixedFault returns a move whose fault is given.

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
+	"github.com/fauxkube/fauxkube/scenarios/observe/knownbugs"
 )
 
 // groundWithEncounters plans as for real programs. The models run, which have the same faults of watches.

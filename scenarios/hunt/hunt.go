@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // Hunt keeps what has been tried and found. It is used from one goroutine.

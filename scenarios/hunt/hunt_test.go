@@ -25,7 +25,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/sim/rare"
 )

@@ -24,7 +24,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 )

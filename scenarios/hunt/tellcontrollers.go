@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 )
 
 // deeds are what real controllers did in a run, and what faults did to them.

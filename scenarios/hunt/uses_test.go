@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 

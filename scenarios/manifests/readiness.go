@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // readiness returns an expectation for each object that must become ready, and one that all others exist. It leaves out the

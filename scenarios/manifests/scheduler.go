@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
 // Installation has the steps that install a scheduler and wait until its programs are ready.

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/playback"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
+	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/steps/replay"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/objects"

@@ -17,7 +17,7 @@ var groups = []string{
 var importers = map[string][]string{
 	"scenarios/format":          {"scenarios/internal/compile", "scenarios/inputs"},
 	"scenarios/inputs/settings": {"scenarios/internal/compile"},
-	"scenarios/usage":           {"scenarios/inputs/jobs"},
+	"scenarios/observe/usage":   {"scenarios/inputs/jobs"},
 }
 
 // groupVerdict says why one package of scenarios may not import another, or nothing.

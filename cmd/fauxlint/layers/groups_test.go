@@ -14,10 +14,10 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		from, to string
 		test, ok bool
 	}{
-		{from: "scenarios/internal/judges", to: "scenarios/internal/record/health", ok: true},
-		{from: "scenarios/internal/record/health", to: "scenarios/internal/judges"},
-		{from: "scenarios/internal/record/health", to: "scenarios/internal/testkit/commits", test: true, ok: true},
-		{from: "scenarios/internal/record/health", to: "scenarios/internal/testkit/commits"},
+		{from: "scenarios/internal/judges", to: "scenarios/observe/health", ok: true},
+		{from: "scenarios/observe/health", to: "scenarios/internal/judges"},
+		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits", test: true, ok: true},
+		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits"},
 		{from: "scenarios/internal/twin/baseline", to: "scenarios/internal/twin", ok: true},
 		{from: "scenarios/internal/stray", to: "scenarios/format/refs"},
 		{from: "scenarios/internal/result/verdict", to: "scenarios/internal/stray"},

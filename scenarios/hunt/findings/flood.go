@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
+	"github.com/fauxkube/fauxkube/scenarios/observe/knownbugs"
 )
 
 // floodPods is by how many the pods must grow in floodInterval before a trial ends for it. Kubernetes would delete them over days, and

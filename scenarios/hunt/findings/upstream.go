@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
+	"github.com/fauxkube/fauxkube/scenarios/observe/knownbugs"
 )
 
 // upstreamBug is a bug that Kubernetes v1.36 still has, and that a hunt can come across in any scenario.

@@ -17,8 +17,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/endstate"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/knownbugs"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/knownbugs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/marks"
 )

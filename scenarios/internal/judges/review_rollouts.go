@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // isHistory reports whether an object is an earlier ReplicaSet of a Rollout. The current one speaks for the Rollout, since it has the labels

@@ -14,8 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // touches records what steps do to an imported cluster. An imported object that no step has written is only a finding if a step has

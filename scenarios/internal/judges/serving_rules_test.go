@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 func toJSON(text string) []byte {

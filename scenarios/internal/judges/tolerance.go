@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Pattern names objects of one kind, such as deployment/default/web or pod/default/job-*.

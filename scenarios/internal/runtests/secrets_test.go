@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
 )
 
 func TestValuesOfSecretsAreInNoReportOrLog(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
 // queueLabel is the label by which a Job names its queue in Kueue.

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
 // Imported is what a twin began with. No job can wait for its cordons and lasting pods to go.

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

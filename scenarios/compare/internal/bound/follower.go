@@ -20,7 +20,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/relaxation"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/addons/products"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Table says what operators do with their pods. It is immutable. A nil *Table is the built-in one.

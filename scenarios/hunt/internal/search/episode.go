@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // An episode is a few moves that meet at one moment. Most weaknesses show more easily the more happens at once, and shrinking

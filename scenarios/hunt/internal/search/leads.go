@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // lead is a promising run, with the gauge that makes it so. The gauge is empty for a run that has reached rare states.

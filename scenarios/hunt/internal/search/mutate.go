@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // mutation is a plan that is being made from a lead. Its first moves have the first claim on the budget.

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 const (

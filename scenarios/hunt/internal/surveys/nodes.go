@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 )
 
 // joiningNode is a worker that a step or an autoscaler adds. left is 0 if it stays.

@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/feedback"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // finder collects the uses of a run.

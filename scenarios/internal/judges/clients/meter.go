@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // PathAnnotation of a Service names the path of a drill's requests to built programs, or is noPath.

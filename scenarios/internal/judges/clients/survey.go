@@ -15,8 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Rate is the number of requests a second through each entry.

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // podReason explains a pod that is neither ready nor ended.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Run is what the explanations need to know beside the report.

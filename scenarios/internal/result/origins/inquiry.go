@@ -8,11 +8,11 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/sentences"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/values"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

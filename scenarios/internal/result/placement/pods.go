@@ -6,8 +6,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
 
 // NewPodTable returns a table with the pods that a cluster begins with.

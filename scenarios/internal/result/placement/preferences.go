@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/usage"
+	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
 // Preferences measures how much of what the pods on nodes prefer is met. It returns nil if they prefer nothing.

@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

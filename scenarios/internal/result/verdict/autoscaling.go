@@ -7,8 +7,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/autoscaler"
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
 
 // FigureOf returns what a measure asks for.

@@ -16,10 +16,10 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
+	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
 
 // The objectives that SIG Scalability has defined for Kubernetes (github.com/kubernetes/community, sig-scalability/slos/slos.md).

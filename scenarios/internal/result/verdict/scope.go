@@ -9,12 +9,12 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/scenarios/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/episodes"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/observe/convergence"
+	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/pods"
 	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

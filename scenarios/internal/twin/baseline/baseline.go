@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
 	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Baseline is immutable. A nil one is that of a cluster that begins empty.

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 )
 
 const callsScenario = `apiVersion: fauxkube.dev/v1alpha1

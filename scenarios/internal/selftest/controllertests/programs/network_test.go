@@ -15,7 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 )
 
 const networkScenario = `apiVersion: fauxkube.dev/v1alpha1

@@ -21,7 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/runlog"
+	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
 )
 
 const scenarioText = `apiVersion: fauxkube.dev/v1alpha1

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/tainteviction"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/record/health"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // This file says which objects lag, and so keep an episode open. That differs from [State], for which a run waits, in two ways. Work that
