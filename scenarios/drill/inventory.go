@@ -18,8 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )

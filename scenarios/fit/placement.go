@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 )
 
 // placement says which pods are on which node. The keys are the names of the nodes.

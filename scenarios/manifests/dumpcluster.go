@@ -21,9 +21,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/rollouts"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 )
 
 // Cluster is a cluster that was imported from a dump, and to which manifests are applied. A nil *Cluster is an empty cluster.

@@ -15,12 +15,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin/baseline"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )

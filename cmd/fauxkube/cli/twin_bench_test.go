@@ -58,7 +58,7 @@ func syntheticCluster(b *testing.B, nodes int, flag string) string {
 	if err != nil {
 		b.Fatal(err)
 	}
-	const writer = "./scenarios/internal/twin/synthetic/write"
+	const writer = "./scenarios/dump/twin/synthetic/write"
 	goCommand(b, file, "run", writer, "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(30*nodes), flag)
 	if err := file.Close(); err != nil {
 		b.Fatal(err)

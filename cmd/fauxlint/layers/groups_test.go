@@ -18,7 +18,7 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		{from: "scenarios/observe/health", to: "scenarios/internal/judges"},
 		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits", test: true, ok: true},
 		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits"},
-		{from: "scenarios/internal/twin/baseline", to: "scenarios/internal/twin", ok: true},
+		{from: "scenarios/dump/twin/baseline", to: "scenarios/dump/twin", ok: true},
 		{from: "scenarios/internal/stray", to: "scenarios/format/refs"},
 		{from: "scenarios/internal/result/verdict", to: "scenarios/internal/stray"},
 		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},

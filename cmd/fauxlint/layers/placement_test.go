@@ -9,10 +9,10 @@ func TestASecondPlacementRuleIsRefused(t *testing.T) {
 		ok       bool
 	}{
 		{"scenarios/drill", affinity, false},
-		{"scenarios/internal/twin/baseline", affinity, false},
+		{"scenarios/dump/twin/baseline", affinity, false},
 		{"cluster/autoscaler/karpenter", affinity, false},
 		{"scenarios/drill", "k8s.io/component-helpers/resource", true},
-		{"scenarios/internal/twin", affinity, true},
+		{"scenarios/dump/twin", affinity, true},
 		{"cluster/kubelet", affinity, true},
 		{"cluster/api/nodefit", affinity, true},
 	} {

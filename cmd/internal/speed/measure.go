@@ -196,7 +196,7 @@ const podsPerNode = 30
 // writeCluster writes a synthetic cluster to a file. flags are for its generator.
 func writeCluster(path string, nodes int, flags ...string) error {
 	var data bytes.Buffer
-	const writer = "./scenarios/internal/twin/synthetic/write"
+	const writer = "./scenarios/dump/twin/synthetic/write"
 	args := []string{"run", writer, "-nodes", strconv.Itoa(nodes), "-pods", strconv.Itoa(nodes * podsPerNode), "-import"}
 	generate := goCommand(append(args, flags...)...)
 	generate.Stdout = &data

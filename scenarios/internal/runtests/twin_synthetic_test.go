@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/history"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin/synthetic"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin/synthetic"
 )
 
 // generate returns a complete dump of a synthetic cluster.

@@ -17,8 +17,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 
 func awkward(t *testing.T) *dump.Dump {

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

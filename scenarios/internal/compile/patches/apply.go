@@ -13,12 +13,12 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin"
 )
 
 // Apply returns a copy of a scenario of FromManifests or FromCluster with patches. Objects of manifests are patched before they are applied.

@@ -8,5 +8,5 @@
 //
 // The package imports nothing of the simulator, so what it generates does not depend on the code that it tests. To write a file:
 //
-//	go run ./scenarios/internal/twin/synthetic/write -nodes 50 -pods 1500 > cluster.json
+//	go run ./scenarios/dump/twin/synthetic/write -nodes 50 -pods 1500 > cluster.json
 package synthetic

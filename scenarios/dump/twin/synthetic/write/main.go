@@ -11,7 +11,7 @@ import (
 	"os"
 
 	"github.com/fauxkube/fauxkube/scenarios/dump"
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin/synthetic"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin/synthetic"
 )
 
 func main() {

@@ -7,7 +7,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/twin/synthetic"
+	"github.com/fauxkube/fauxkube/scenarios/dump/twin/synthetic"
 )
 
 func TestTheExampleClusterIsCurrent(t *testing.T) {
