@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/judges/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/observe/convergence"
 	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
-	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/ending"
+	"github.com/fauxkube/fauxkube/scenarios/judges/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 )

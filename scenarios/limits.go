@@ -9,9 +9,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
+	"github.com/fauxkube/fauxkube/scenarios/judges/expectations"
 )
 
 // codeLimitExceeded is the code of the finding that a workload grew beyond format.MaxReplicas during a run.

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
-	"github.com/fauxkube/fauxkube/scenarios/measures"
+	"github.com/fauxkube/fauxkube/scenarios/judges/measures"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

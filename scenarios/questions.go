@@ -8,9 +8,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/verdict"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/verdict"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

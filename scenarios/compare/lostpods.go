@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
+	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
 )
 
 const codePodsLost reports.Code = "pods-lost"

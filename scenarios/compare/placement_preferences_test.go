@@ -13,7 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/placement"
+	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
 )
 
 // listedObjects has nodes and pods.

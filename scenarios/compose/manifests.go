@@ -2,7 +2,7 @@ package compose
 
 import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"

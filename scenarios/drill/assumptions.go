@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
 // The codes of the notes about assumptions that can make a verdict wrong.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
 // Cause is one reason for harm, with all that it leads to in the trials.

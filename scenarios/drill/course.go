@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/reach"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/sim"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/ending"
 )
 
 // hits returns the outcomes of the workloads that have lost a pod or requests, and of those that are in also.

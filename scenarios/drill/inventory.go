@@ -19,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )

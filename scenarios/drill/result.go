@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
 // Version is the version of the JSON format of a Result.

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
 )
 
 // A cold trial repeats the first run up to drill.begins. A warm one begins with a checkpoint that the first run has taken at that time.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
 // harms returns the worst that the trials have done to the control plane and to workloads, whether or not that fails the drill.

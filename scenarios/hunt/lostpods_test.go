@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/endstate"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

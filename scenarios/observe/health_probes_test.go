@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
 )
 
 // The application begins to answer shortly before the run has waited for ten minutes, and the probe notices that afterwards.

@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges/controllercheck"
 )
 
 // checkControllerFields validates the fields of a scenario that belong to these checks.

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/expectations"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
+	"github.com/fauxkube/fauxkube/scenarios/judges/expectations"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -14,16 +14,16 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		from, to string
 		test, ok bool
 	}{
-		{from: "scenarios/internal/judges", to: "scenarios/observe/health", ok: true},
-		{from: "scenarios/observe/health", to: "scenarios/internal/judges"},
+		{from: "scenarios/judges", to: "scenarios/observe/health", ok: true},
+		{from: "scenarios/observe/health", to: "scenarios/judges"},
 		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits", test: true, ok: true},
 		{from: "scenarios/observe/health", to: "scenarios/internal/testkit/commits"},
 		{from: "scenarios/dump/twin/baseline", to: "scenarios/dump/twin", ok: true},
 		{from: "scenarios/internal/stray", to: "scenarios/format/refs"},
-		{from: "scenarios/internal/result/verdict", to: "scenarios/internal/stray"},
+		{from: "scenarios/judges/verdict", to: "scenarios/internal/stray"},
 		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},
-		{from: "scenarios/internal/ending", to: "scenarios/internal/judges/desired", ok: true},
-		{from: "scenarios/internal/judges/diagnosis", to: "scenarios/internal/ending"},
+		{from: "scenarios/judges/ending", to: "scenarios/judges/desired", ok: true},
+		{from: "scenarios/judges/diagnosis", to: "scenarios/judges/ending"},
 		{from: "scenarios/format", to: "scenarios/inputs/folders"},
 	} {
 		if why := verdict(c.from, c.to, c.test); (why == "") != c.ok {

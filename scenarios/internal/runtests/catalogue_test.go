@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/judges/measures"
 	"github.com/fauxkube/fauxkube/scenarios/library"
-	"github.com/fauxkube/fauxkube/scenarios/measures"
 )
 
 // Whatever a run measures is listed, with its labels: a scenario is checked against the list.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/commits"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

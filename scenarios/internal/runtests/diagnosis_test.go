@@ -8,10 +8,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/diagnosis"
-	jt "github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/diagnosis"
+	jt "github.com/fauxkube/fauxkube/scenarios/judges/judgetest"
 )
 
 // tracked returns a cluster with objects, and a tracker that has followed it from the start.

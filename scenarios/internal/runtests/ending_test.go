@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/ending"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/desired"
-	jt "github.com/fauxkube/fauxkube/scenarios/internal/judges/judgetest"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
+	"github.com/fauxkube/fauxkube/scenarios/judges/ending"
+	jt "github.com/fauxkube/fauxkube/scenarios/judges/judgetest"
 )
 
 // Each case follows Pending as a run does, and has the simulated time after which nothing is pending.

@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/needs"
 )
 

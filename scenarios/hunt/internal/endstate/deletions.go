@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/judges/controllercheck"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
-	"github.com/fauxkube/fauxkube/scenarios/internal/judges/controllercheck"
+	"github.com/fauxkube/fauxkube/scenarios/judges/controllercheck"
 )
 
 // Controllers is what the run without faults shows of the real controllers. Their faults are aimed with it.
