@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // This file has the entries that accept the deletion of an object, or a mistake in it, in one change.

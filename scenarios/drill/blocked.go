@@ -3,7 +3,7 @@ package drill
 import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/change"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 )
 
 // reasonBlocked marks the findings about units that Flux or Argo CD does not apply.

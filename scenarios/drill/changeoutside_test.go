@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 // checkOutside drills a change with and without an old version. reason is a part of why an object is not judged, or empty if the

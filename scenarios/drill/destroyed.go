@@ -9,9 +9,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/change"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // CodeDestroyed is the code of the finding that a change deletes data, or something that remaining objects need.

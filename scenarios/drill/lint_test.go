@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons/products"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 )
 
 func TestAnEntryAcceptsOneMistakeOnce(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // A simulated container passes a probe of any port, so a run cannot show that a change has given a probe the wrong one.

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/reach"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/usage"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // This file limits the drill of a change to the workloads and trials that the change can affect.

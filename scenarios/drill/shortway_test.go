@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 )
 
 var changeCount = flag.Int("changes", 0, "the number of generated changes; by default 2, or 200 with the tag long")

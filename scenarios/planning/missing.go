@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/missing"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/missing"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/needs"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 // Edits are the files that differ from the old version.

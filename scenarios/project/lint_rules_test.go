@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/addons/products"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // ruleCase is a change, as YAML of the old and the new objects.

@@ -17,8 +17,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
-	"github.com/fauxkube/fauxkube/scenarios/change/revision"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 // FollowRenames gives the targets the new paths of files and folders that a change has renamed without updating the project's file.

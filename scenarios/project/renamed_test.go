@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 func TestARenamedFolderIsFollowed(t *testing.T) {

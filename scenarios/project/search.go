@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/fauxkube/fauxkube/scenarios/change/revision"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
 )
 
 // search is a discovery in a version that already has targets, which are called given. Given folders of plain manifests are searched

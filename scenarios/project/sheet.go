@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/lint"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
 // part is a target that was drilled, with the sheet of its own result.

@@ -5,8 +5,8 @@ import (
 	"io"
 	"os"
 
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
-	"github.com/fauxkube/fauxkube/scenarios/change/revision"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
 )
 
 // editsSince returns the files that differ from an old version. The result is not nil.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change/revision"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/helm"
 	"github.com/fauxkube/fauxkube/workloads/inputs"

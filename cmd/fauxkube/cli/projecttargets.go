@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/change"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/download"
 	"github.com/fauxkube/fauxkube/scenarios/project"
 )

@@ -30,12 +30,12 @@ var hostSide = map[string]string{
 	"scenarios/serve": "answers clients over sockets and follows the real clock; package session records each request, so that the run repeats",
 	"scenarios/batch": "spreads whole simulations over the cores",
 
-	"scenarios/change/revision":      "runs git before a simulation begins",
-	"scenarios/inputs/history/audit": "reads and sorts an audit log for fauxkube import",
-	"scenarios/manifests/download":   "gets charts and repositories before a simulation begins",
-	"scenarios/manifests/helm":       "runs helm before a simulation begins",
-	"scenarios/batch/outfile":        "writes the outputs of commands",
-	"scenarios/project":              "finds the targets of a repository, and joins the results of their simulations",
+	"scenarios/manifests/change/revision": "runs git before a simulation begins",
+	"scenarios/inputs/history/audit":      "reads and sorts an audit log for fauxkube import",
+	"scenarios/manifests/download":        "gets charts and repositories before a simulation begins",
+	"scenarios/manifests/helm":            "runs helm before a simulation begins",
+	"scenarios/batch/outfile":             "writes the outputs of commands",
+	"scenarios/project":                   "finds the targets of a repository, and joins the results of their simulations",
 
 	"scenarios/compare/internal/userpolicy/process": "waits for a user's program while simulated time stands still",
 }

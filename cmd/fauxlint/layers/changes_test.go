@@ -7,11 +7,11 @@ func TestTheFoldersThatCheckAChangeHaveAnOrder(t *testing.T) {
 		from, to string
 		allowed  bool
 	}{
-		{"scenarios/change", "scenarios/manifests/gitops", true},
+		{"scenarios/manifests/change", "scenarios/manifests/gitops", true},
 		{"scenarios/project", "scenarios/drill", true},
-		{"scenarios", "scenarios/change", true},
-		{"scenarios/manifests", "scenarios/change/diff", false},
-		{"scenarios/change", "scenarios/lint", false},
+		{"scenarios", "scenarios/manifests/change", true},
+		{"scenarios/manifests", "scenarios/manifests/change/diff", false},
+		{"scenarios/manifests/change", "scenarios/manifests/lint", false},
 		{"scenarios/drill", "scenarios/project", false},
 	} {
 		if why := verdict(c.from, c.to, false); (why == "") != c.allowed {
@@ -21,7 +21,7 @@ func TestTheFoldersThatCheckAChangeHaveAnOrder(t *testing.T) {
 }
 
 func TestPackageChangeHasNoRegularExpressions(t *testing.T) {
-	if outsideVerdict("scenarios/change", "regexp", false) == "" || outsideVerdict("scenarios/manifests", "regexp", false) != "" {
-		t.Error("want regexp to be refused only in scenarios/change")
+	if outsideVerdict("scenarios/manifests/change", "regexp", false) == "" || outsideVerdict("scenarios/manifests", "regexp", false) != "" {
+		t.Error("want regexp to be refused only in scenarios/manifests/change")
 	}
 }

@@ -13,21 +13,21 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 	m := module{fstest.MapFS{
 		"go.mod": {}, "a/a.go": {}, "a/a_test.go": {}, "a/untested/u.go": {}, "a/b/b.go": {}, "a/b/b_test.go": {},
 		"a/b/testdata/p/go.mod": {}, "a/b/testdata/p/p.go": {}, "a/nested/go.mod": {}, "a/nested/n/n.go": {},
-		"scenarios/example_test.go": {}, "scenarios/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/fit/f_test.go": {},
+		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/fit/f_test.go": {},
 	}}
 	for file, want := range map[string]string{
-		"a/b/b.go":             "./a/b",
-		"a/b/pages/page.html":  "./a/b",
-		"a/b/testdata/p/p.go":  "./a/b",
-		"a/untested/u.go":      "./a ./a/untested",
-		"a/deleted/d.go":       "./a",
-		"scenarios/lint/l.go":  "./scenarios ./scenarios/lint ./scenarios/project",
-		"scenarios/steps/s.go": "./scenarios ./scenarios/internal/runtests ./scenarios/steps",
-		"scenarios/fit/f.go":   "./scenarios/fit",
-		"README.md":            documentTests,
-		"go.mod":               "./...",
-		"a/nested/n/n.go":      "",
-		"Makefile":             "",
+		"a/b/b.go":                      "./a/b",
+		"a/b/pages/page.html":           "./a/b",
+		"a/b/testdata/p/p.go":           "./a/b",
+		"a/untested/u.go":               "./a ./a/untested",
+		"a/deleted/d.go":                "./a",
+		"scenarios/manifests/lint/l.go": "./scenarios ./scenarios/manifests/lint ./scenarios/project",
+		"scenarios/steps/s.go":          "./scenarios ./scenarios/internal/runtests ./scenarios/steps",
+		"scenarios/fit/f.go":            "./scenarios/fit",
+		"README.md":                     documentTests,
+		"go.mod":                        "./...",
+		"a/nested/n/n.go":               "",
+		"Makefile":                      "",
 	} {
 		packages, others := m.packagesOf([]string{file})
 		if got := strings.Join(packages, " "); got != want {

@@ -12,12 +12,12 @@ const documentTests = "./cmd/fauxkube/cli"
 
 // testsElsewhere has, for a folder, a package that has tests of it and is not above it.
 var testsElsewhere = map[string]string{
-	"cluster/client/rest": "cluster",
-	"scenarios":           "scenarios/internal/runtests",
-	"scenarios/format":    "scenarios/internal/runtests",
-	"scenarios/lint":      "scenarios/project",
-	"scenarios/manifests": "scenarios/change",
-	"workloads/store":     "workloads",
+	"cluster/client/rest":      "cluster",
+	"scenarios":                "scenarios/internal/runtests",
+	"scenarios/format":         "scenarios/internal/runtests",
+	"scenarios/manifests/lint": "scenarios/project",
+	"scenarios/manifests":      "scenarios/manifests/change",
+	"workloads/store":          "workloads",
 }
 
 // module has the files of the main module.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 // unreadableFiles returns the keys of ConfigMaps that were valid YAML or JSON, as their names say, and no longer are.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 // Rows compare the installations of two versions. This file corrects them where a chart renders an upgrade differently.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/chartfiles"
 )
 

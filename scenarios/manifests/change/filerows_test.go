@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/change/diff"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
 func TestADeletedObjectIsNotPlacedAtTheVersionOfItsChart(t *testing.T) {
