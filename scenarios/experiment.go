@@ -8,10 +8,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins"
+	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"

@@ -6,9 +6,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
 	"github.com/fauxkube/fauxkube/sim"

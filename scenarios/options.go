@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/hosting/recording"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
+	"github.com/fauxkube/fauxkube/scenarios/causes/experiments"
 	"github.com/fauxkube/fauxkube/scenarios/judges/measures"
 	"github.com/fauxkube/fauxkube/sim"
 )

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/explain"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/experiments"
+	"github.com/fauxkube/fauxkube/scenarios/causes/explain"
+	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 )
 
 // longestTraced is the number of the kernel's steps, which take about a minute, from which a run is not repeated for its causes.

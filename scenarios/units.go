@@ -14,10 +14,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

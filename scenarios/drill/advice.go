@@ -6,7 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 

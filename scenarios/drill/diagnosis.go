@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 )
 
 // root is equal for weaknesses that have one cause.

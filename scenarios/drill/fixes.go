@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 

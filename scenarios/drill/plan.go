@@ -11,10 +11,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 )
 

@@ -7,7 +7,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 )
 
 // remedy has the changes that may remove a cause for one workload.

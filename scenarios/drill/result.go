@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/patches"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )

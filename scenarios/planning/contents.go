@@ -4,12 +4,12 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/scenarios/causes/contents"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/contents"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

@@ -4,12 +4,12 @@ import (
 	"maps"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kustomize"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )

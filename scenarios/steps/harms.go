@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

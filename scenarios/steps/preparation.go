@@ -8,13 +8,13 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/secrets"
 	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

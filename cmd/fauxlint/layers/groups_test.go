@@ -21,7 +21,7 @@ func TestGroupsImportOnlyEarlierOnes(t *testing.T) {
 		{from: "scenarios/dump/twin/baseline", to: "scenarios/dump/twin", ok: true},
 		{from: "scenarios/internal/stray", to: "scenarios/format/refs"},
 		{from: "scenarios/judges/verdict", to: "scenarios/internal/stray"},
-		{from: "scenarios/drill", to: "scenarios/internal/result/explain", ok: true},
+		{from: "scenarios/drill", to: "scenarios/causes/explain", ok: true},
 		{from: "scenarios/judges/ending", to: "scenarios/judges/desired", ok: true},
 		{from: "scenarios/judges/diagnosis", to: "scenarios/judges/ending"},
 		{from: "scenarios/format", to: "scenarios/inputs/folders"},

@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/origins/past"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
 )
 
 // deedsOf returns those of a step x that runs commands in the shop.

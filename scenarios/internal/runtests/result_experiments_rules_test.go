@@ -10,9 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/experiments"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/experiments"
+	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

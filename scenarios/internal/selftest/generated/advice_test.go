@@ -13,10 +13,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
+	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/variation"
-	"github.com/fauxkube/fauxkube/scenarios/internal/result/suspects"
 )
 
 // wish is something that a user asks for: fields of a pod and of its container, or a further object.
