@@ -17,7 +17,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/handlers"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/judges/diagnosis"
 	"github.com/fauxkube/fauxkube/scenarios/judges/ending"
@@ -25,6 +24,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
+	"github.com/fauxkube/fauxkube/scenarios/steps/handlers"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

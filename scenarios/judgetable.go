@@ -10,9 +10,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/invariants"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // judgeRow is a row of the table of judges. Its judge sees each commit, can keep the run from ending, and reports at the end.

@@ -8,10 +8,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/judges/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/steps/closeness"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func TestUpstreamsTestsHold(t *testing.T) {

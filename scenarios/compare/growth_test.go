@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // mostGrowth is how many times the processor time may grow when one size of the input grows tenfold.

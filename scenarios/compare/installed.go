@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // AddInstalled adds a candidate that is installed from manifests, and gets the jobs of tables. All candidates then run on whole clusters.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func fileWithText(t *testing.T, name, text string) string {

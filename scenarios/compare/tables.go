@@ -16,11 +16,11 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )

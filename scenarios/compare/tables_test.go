@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/examples"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // onTable returns the subject for a trace on nodes with 8 GPUs.

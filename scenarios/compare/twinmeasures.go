@@ -11,9 +11,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/replace"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
 	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
+	"github.com/fauxkube/fauxkube/scenarios/steps/replace"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

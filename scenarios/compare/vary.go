@@ -16,10 +16,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // The names that Options.Vary takes, besides those of poolField.

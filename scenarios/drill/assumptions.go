@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 )
 
 // The codes of the notes about assumptions that can make a verdict wrong.

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func TestWorkloadsOfOneNodeAreOneFinding(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

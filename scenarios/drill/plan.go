@@ -14,8 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 )
 
 // trial is a planned trial.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 )
 
 func TestAnUpgradeInPlaceGivesPodsTheirNodesBack(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/standin"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

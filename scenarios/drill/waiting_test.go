@@ -10,9 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func finished(t *testing.T, s *scenarios.Scenario) *reports.Report {

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // dumpOf builds the text of a dump.

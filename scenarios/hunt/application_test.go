@@ -9,7 +9,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/surveys"
@@ -18,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // slowWeb has one replica on each of three nodes. They need a minute to start.

@@ -14,12 +14,12 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // maxReasons is how many different reasons for one finding are explained.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // dump returns a twin in which each server has a node of the same name.

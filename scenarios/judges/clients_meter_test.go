@@ -14,8 +14,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

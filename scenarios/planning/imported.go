@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

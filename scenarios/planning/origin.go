@@ -20,9 +20,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // origin is what spec.cluster.from names: a description of a cluster with the text that it is in, or a dump. It is immutable.

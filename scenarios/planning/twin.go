@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // Twin describes an imported cluster as its dump has it, without the changes of spec.cluster.importedPools other than prices. Its

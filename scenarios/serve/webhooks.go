@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/handlers"
+	"github.com/fauxkube/fauxkube/scenarios/steps/handlers"
 )
 
 // caller calls real webhooks, for the live cluster and for its forks.

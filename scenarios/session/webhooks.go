@@ -19,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/webhook"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/handlers"
+	"github.com/fauxkube/fauxkube/scenarios/steps/handlers"
 )
 
 // Webhooks says which webhooks were answered from outside of the simulation. With the operations, it is all that a repetition needs.

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/playback"
+	"github.com/fauxkube/fauxkube/scenarios/steps/playback"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

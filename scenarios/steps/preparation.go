@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/limits"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/secrets"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

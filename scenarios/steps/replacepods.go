@@ -4,7 +4,7 @@ import (
 	"path"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/replace"
+	"github.com/fauxkube/fauxkube/scenarios/steps/replace"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

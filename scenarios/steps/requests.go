@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/amounts"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/upgrade"
+	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

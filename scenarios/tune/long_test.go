@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // The pods of the cluster are spread over four nodes, and fit on one.

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // leftAlone is how long a cluster runs if there is neither a scenario nor a manifest.

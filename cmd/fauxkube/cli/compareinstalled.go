@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/scenarios/compare"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // chartNamespace is where the chart of a scheduler is installed.

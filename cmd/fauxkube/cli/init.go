@@ -16,10 +16,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 

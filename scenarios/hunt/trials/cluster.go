@@ -4,9 +4,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format/memo"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // clusters has the dumps that this process has read.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 const withOwnCosts = `  cluster:

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func TestNodesAreADefaultUntilTheUserChoosesThem(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/internal/actions/replace"
+	"github.com/fauxkube/fauxkube/scenarios/steps/replace"
 )
 
 // The budget of a and b allows one disruption for both, so some of their evictions succeed only when they are tried again.

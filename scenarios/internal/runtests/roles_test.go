@@ -9,11 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

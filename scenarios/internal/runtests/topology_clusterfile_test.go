@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // built describes the cluster of a scenario that may name the file f: its nodes, changed settings, notes and errors, one a line.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 

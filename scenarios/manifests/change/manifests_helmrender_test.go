@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 func TestAChartIsNotAssumedToBeInstalledAlready(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/observe/feedback"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // Facts is a scenario with what its run without faults has shown.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 const awaitedDeployment = `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {name: deadline}, spec: {

@@ -19,10 +19,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 	"github.com/fauxkube/fauxkube/scenarios/hunttest"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // recorded is a run with both calculations.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
 	"github.com/fauxkube/fauxkube/scenarios/internal/selftest/generated"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // splitCases is the number of cases of each generator. The build tag long raises it.

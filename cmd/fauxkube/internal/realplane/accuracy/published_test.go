@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/compose"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/edit"
-	"github.com/fauxkube/fauxkube/scenarios/internal/compile/topology"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
+	"github.com/fauxkube/fauxkube/scenarios/planning/edit"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
 // codeSet is the code of a note that says what Set has changed, where the name alone does not say it.
