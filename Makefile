@@ -359,7 +359,7 @@ measure:
 
 # The comparisons with published results, on data that is not in this repository. FAUXKUBE_OPENB_TRACES, LUBLIN_SWF, CLUSTERLOADER2 and
 # KUBE_BURNER_WORKLOADS say where it is, as in .github/workflows/nightly.yaml. A skipped test fails. ONLY chooses tests by name.
-PUBLISHED = ./workloads ./workloads/gpu/... ./scenarios/compare/alone ./scenarios/clusterloader ./scenarios/kubeburner
+PUBLISHED = ./workloads ./workloads/gpu/... ./scenarios/compare/alone ./scenarios/benchmark/clusterloader ./scenarios/benchmark/kubeburner
 .PHONY: published
 published: SKIPPED = $(CURDIR)/bin/tools/skipped-published.txt
 published: tools

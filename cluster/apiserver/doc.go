@@ -39,6 +39,6 @@
 //
 // # Not modelled
 //
-// Authentication (a request names its user; package scenarios/session authenticates clients from outside), aggregation,
+// Authentication (a request names its user; package scenarios/serve/session authenticates clients from outside), aggregation,
 // and encodings. Request and response bodies are passed by reference, with the size that they would have.
 package apiserver

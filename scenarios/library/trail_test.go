@@ -44,7 +44,7 @@ func TestATrailKeepsTheDigestAndAllocatesLittle(t *testing.T) {
 
 func scenariosForTrails(b *testing.B) []*scenarios.Scenario {
 	b.Chdir("../..") // The large scenario reads a file of another folder.
-	all, err := scenarios.Load("scenarios/speed/pods-3k.yaml")
+	all, err := scenarios.Load("cmd/internal/speed/scenarios/pods-3k.yaml")
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apiserver/pkg/authentication/user"
 
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 )
 
 // open are the paths that need no token: those that say whether the server is there.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 )
 
 // get opens an answer, which ends with ctx.

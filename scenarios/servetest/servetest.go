@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/testend"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
+	"github.com/fauxkube/fauxkube/scenarios/serve/testend"
 )
 
 // Cluster is a simulated cluster that belongs to a test. Its methods end the test with t.Fatal on errors, so call them from the test's

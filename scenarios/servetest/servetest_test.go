@@ -18,8 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 	"github.com/fauxkube/fauxkube/scenarios/servetest"
-	"github.com/fauxkube/fauxkube/scenarios/session"
 )
 
 const crash = `

@@ -25,8 +25,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 	"github.com/fauxkube/fauxkube/scenarios/servetest"
-	"github.com/fauxkube/fauxkube/scenarios/session"
 )
 
 // labeller is a mutating webhook that adds a label with the value that it is given.

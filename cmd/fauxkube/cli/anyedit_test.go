@@ -16,8 +16,8 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 	"pgregory.net/rapid"
 
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 
 // editedRepository is a repository with a change of one value.

@@ -19,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
-	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
 )
 
 // codeTooFewFit is the code of the finding that fewer replicas fit than --at-least requires.

@@ -16,11 +16,11 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 
 // initFlags are the flags of init.

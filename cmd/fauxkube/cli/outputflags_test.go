@@ -13,9 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/calibrate"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/stubs"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
-	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/tune"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
-	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 
 // inputPathFlags take a path that is only read. "COMMAND:NAME" is for a name that is an output elsewhere.

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/kubeburner"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/scenarios/clusterloader"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/clusterloader"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 

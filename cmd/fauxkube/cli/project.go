@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 )
 
 // refusedFlags are flags that do not go with the project's file, and what to do instead.

@@ -8,11 +8,11 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/helm"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 
 // targetChanges tells which targets differ from the old version.

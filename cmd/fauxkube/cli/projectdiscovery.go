@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 
 // targetLoader reads targets as a drill would, but downloads nothing.

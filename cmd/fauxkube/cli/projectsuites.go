@@ -5,7 +5,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 )
 
 // projectSuites returns the arguments for test without any, and the levels of their findings and notes.

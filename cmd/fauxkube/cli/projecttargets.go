@@ -7,9 +7,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/download"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 )
 
 // linkTargets lets the targets know each other, also those that the change removes. It reads no manifest.

@@ -17,7 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/serve"
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 

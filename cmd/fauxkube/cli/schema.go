@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 )
 
 func schemaCommand(a *app) *cobra.Command {

@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 )
 
 func checkStoredProjectFiles(t *testing.T, s programFolder) {

@@ -11,11 +11,11 @@ import (
 	"github.com/fauxkube/fauxkube/reports/trend"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
+	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/tune"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
-	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
-	"github.com/fauxkube/fauxkube/scenarios/project"
-	"github.com/fauxkube/fauxkube/scenarios/tune"
 )
 
 // decodesWhole checks that a T keeps each value of a JSON document.

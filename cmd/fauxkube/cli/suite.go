@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/scenarios/project"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/tune"
+	"github.com/fauxkube/fauxkube/scenarios/compare/tune"
 )
 
 // tuneFlags are the flags of tune.

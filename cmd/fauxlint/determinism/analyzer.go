@@ -35,7 +35,7 @@ var hostSide = map[string]string{
 	"scenarios/manifests/download":        "gets charts and repositories before a simulation begins",
 	"scenarios/manifests/helm":            "runs helm before a simulation begins",
 	"scenarios/batch/outfile":             "writes the outputs of commands",
-	"scenarios/project":                   "finds the targets of a repository, and joins the results of their simulations",
+	"scenarios/drill/project":             "finds the targets of a repository, and joins the results of their simulations",
 
 	"scenarios/compare/internal/userpolicy/process": "waits for a user's program while simulated time stands still",
 }

@@ -8,11 +8,11 @@ func TestTheFoldersThatCheckAChangeHaveAnOrder(t *testing.T) {
 		allowed  bool
 	}{
 		{"scenarios/manifests/change", "scenarios/manifests/gitops", true},
-		{"scenarios/project", "scenarios/drill", true},
+		{"scenarios/drill/project", "scenarios/drill", true},
 		{"scenarios", "scenarios/manifests/change", true},
 		{"scenarios/manifests", "scenarios/manifests/change/diff", false},
 		{"scenarios/manifests/change", "scenarios/manifests/lint", false},
-		{"scenarios/drill", "scenarios/project", false},
+		{"scenarios/drill", "scenarios/drill/project", false},
 	} {
 		if why := verdict(c.from, c.to, false); (why == "") != c.allowed {
 			t.Errorf("%s imports %s: %q", c.from, c.to, why)

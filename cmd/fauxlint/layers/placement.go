@@ -7,7 +7,7 @@ const schedulingHelpers = "k8s.io/component-helpers/scheduling"
 
 // usersOfHelpers ask another question: which nodes get the pod of a DaemonSet, or form the pool of a job.
 var usersOfHelpers = []string{
-	"scenarios/clusterloader", "scenarios/judges", "scenarios/dump/twin",
+	"scenarios/benchmark/clusterloader", "scenarios/judges", "scenarios/dump/twin",
 	"scenarios/inputs/jobs", "scenarios/steps/replay",
 }
 

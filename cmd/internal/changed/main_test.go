@@ -13,7 +13,7 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 	m := module{fstest.MapFS{
 		"go.mod": {}, "a/a.go": {}, "a/a_test.go": {}, "a/untested/u.go": {}, "a/b/b.go": {}, "a/b/b_test.go": {},
 		"a/b/testdata/p/go.mod": {}, "a/b/testdata/p/p.go": {}, "a/nested/go.mod": {}, "a/nested/n/n.go": {},
-		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/fit/f_test.go": {},
+		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/compare/fit/f_test.go": {},
 	}}
 	for file, want := range map[string]string{
 		"a/b/b.go":                      "./a/b",
@@ -21,9 +21,9 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 		"a/b/testdata/p/p.go":           "./a/b",
 		"a/untested/u.go":               "./a ./a/untested",
 		"a/deleted/d.go":                "./a",
-		"scenarios/manifests/lint/l.go": "./scenarios ./scenarios/manifests/lint ./scenarios/project",
+		"scenarios/manifests/lint/l.go": "./scenarios ./scenarios/manifests/lint ./scenarios/drill/project",
 		"scenarios/steps/s.go":          "./scenarios ./scenarios/internal/runtests ./scenarios/steps",
-		"scenarios/fit/f.go":            "./scenarios/fit",
+		"scenarios/compare/fit/f.go":    "./scenarios/compare/fit",
 		"README.md":                     documentTests,
 		"go.mod":                        "./...",
 		"a/nested/n/n.go":               "",

@@ -15,7 +15,7 @@ var testsElsewhere = map[string]string{
 	"cluster/client/rest":      "cluster",
 	"scenarios":                "scenarios/internal/runtests",
 	"scenarios/format":         "scenarios/internal/runtests",
-	"scenarios/manifests/lint": "scenarios/project",
+	"scenarios/manifests/lint": "scenarios/drill/project",
 	"scenarios/manifests":      "scenarios/manifests/change",
 	"workloads/store":          "workloads",
 }

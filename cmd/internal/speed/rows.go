@@ -7,7 +7,7 @@ import (
 )
 
 // inputs is the folder of the scenarios.
-const inputs = "scenarios/speed/"
+const inputs = "cmd/internal/speed/scenarios/"
 
 // maxRatio is the most that the program's processor time may be, as a multiple of the release's.
 const maxRatio = 1.15

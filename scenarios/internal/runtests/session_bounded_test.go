@@ -14,7 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 )
 
 // whole keeps all of an answer.

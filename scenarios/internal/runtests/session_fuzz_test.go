@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 )
 
 // Whatever a client sends is answered once, with a status that HTTP knows, and never with a panic. The seeds reach each decoder: of URLs,

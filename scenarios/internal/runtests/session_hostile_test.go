@@ -18,7 +18,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
-	"github.com/fauxkube/fauxkube/scenarios/session"
+	"github.com/fauxkube/fauxkube/scenarios/serve/session"
 )
 
 // hostileObjects is how many random objects of each kind are sent, unless the variable HOSTILE_OBJECTS says otherwise.

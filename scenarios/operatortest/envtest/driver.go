@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/testend"
+	"github.com/fauxkube/fauxkube/scenarios/serve/testend"
 	"github.com/fauxkube/fauxkube/sim"
 )
 

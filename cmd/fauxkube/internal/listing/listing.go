@@ -14,9 +14,9 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
+	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
-	"github.com/fauxkube/fauxkube/scenarios/project"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
 )
 

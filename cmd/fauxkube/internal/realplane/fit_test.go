@@ -18,7 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
 )
 
 // The real scheduler binds as many further replicas as fit says, and then gives the same reasons for the next one.

@@ -90,7 +90,7 @@ func simulateOnce(t *testing.T, w peerWorkload, flags []string) usage {
 	t.Helper()
 	program, err := filepath.Abs(*peerProgram)
 	check(t, err)
-	c := exec.CommandContext(t.Context(), program, append([]string{"run", "scenarios/speed/peer/" + w.name + ".yaml"}, flags...)...)
+	c := exec.CommandContext(t.Context(), program, append([]string{"run", "cmd/internal/speed/scenarios/peer/" + w.name + ".yaml"}, flags...)...)
 	c.Dir = repository
 	c.Env = []string{"HOME=" + t.TempDir()} // Neither side gets GOGC or GOMAXPROCS.
 	began := time.Now()

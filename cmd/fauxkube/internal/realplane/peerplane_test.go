@@ -19,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 )
 
-// peerPlane is the cluster of scenarios/speed/peer/cluster.yaml, with the real programs. Each workload gets a new one.
+// peerPlane is the cluster of cmd/internal/speed/scenarios/peer/cluster.yaml, with the real programs. Each workload gets a new one.
 type peerPlane struct {
 	*plane
 	t *testing.T

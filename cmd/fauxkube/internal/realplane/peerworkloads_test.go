@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// peerWorkload does with the real programs what scenarios/speed/peer/NAME.yaml does in Fauxkube. Only run is measured.
+// peerWorkload does with the real programs what cmd/internal/speed/scenarios/peer/NAME.yaml does in Fauxkube. Only run is measured.
 type peerWorkload struct {
 	name   string
 	run    func(*peerPlane)

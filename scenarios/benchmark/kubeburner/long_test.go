@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/kubeburner"
 )
 
 // KUBE_BURNER_WORKLOADS is the folder examples/workloads of kube-burner's repository.

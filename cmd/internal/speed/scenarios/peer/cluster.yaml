@@ -9,4 +9,4 @@ spec:
     controllerManager: {extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000}}
     scheduler: {extraArgs: {kube-api-qps: 5000, kube-api-burst: 5000}}
     nodePools:
-    - {name: node, count: 100, zones: [a, b, c], kubelet: {stages: ../../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: node, count: 100, zones: [a, b, c], kubelet: {stages: ../../../../../cluster/kubelet/stages/testdata/fast.yaml}}

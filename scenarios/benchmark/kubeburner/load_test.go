@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/kubeburner"
 	"github.com/fauxkube/fauxkube/scenarios/format"
-	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
 )
 
 func TestBadInputIsRefusedWithItsPlace(t *testing.T) {

@@ -12,8 +12,8 @@ spec:
       extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000, node-cidr-mask-size: 26, node-monitor-grace-period: 5m, node-startup-grace-period: 10m}
     scheduler: {extraArgs: {kube-api-qps: 5000, kube-api-burst: 5000}}
     nodePools:
-    - {name: first, count: 100, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
-    - {name: node, count: 64900, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: first, count: 100, zones: [a, b, c], kubelet: {stages: ../../../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: node, count: 64900, zones: [a, b, c], kubelet: {stages: ../../../../cluster/kubelet/stages/testdata/fast.yaml}}
   steps:
   - forEach: first-*
     steps:

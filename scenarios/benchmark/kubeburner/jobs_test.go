@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/kubeburner"
 )
 
 func TestObjectsAreCreatedAtTheRateAndCollected(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/scenarios/fit"
+	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
 )
 
 func TestTooLittleRoomIsNotShownInGreen(t *testing.T) {

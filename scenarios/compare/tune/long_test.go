@@ -12,7 +12,7 @@ import (
 
 // The pods of the cluster are spread over four nodes, and fit on one.
 func TestSearchesOnATwin(t *testing.T) {
-	twin, err := compose.FromCluster("../compare/testdata/spread.yaml", compose.ClusterOptions{})
+	twin, err := compose.FromCluster("../testdata/spread.yaml", compose.ClusterOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ spec:
     controllerManager: {extraArgs: {kube-api-qps: 1000, kube-api-burst: 1000}}
     scheduler: {extraArgs: {kube-api-qps: 5000, kube-api-burst: 5000}}
     nodePools:
-    - {name: first, count: 100, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
-    - {name: node, count: 900, zones: [a, b, c], kubelet: {stages: ../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: first, count: 100, zones: [a, b, c], kubelet: {stages: ../../../../cluster/kubelet/stages/testdata/fast.yaml}}
+    - {name: node, count: 900, zones: [a, b, c], kubelet: {stages: ../../../../cluster/kubelet/stages/testdata/fast.yaml}}
   steps:
   - forEach: first-*
     steps:

@@ -11,9 +11,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/benchmark/kubeburner"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
-	"github.com/fauxkube/fauxkube/scenarios/kubeburner"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 

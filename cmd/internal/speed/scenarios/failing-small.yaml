@@ -8,7 +8,7 @@ spec:
     controllerManager: {extraArgs: {node-monitor-grace-period: 40s, kube-api-qps: 30, kube-api-burst: 40}}
     images: {registry.example.com/shop: {size: 200Mi, startup: 2s, readyAfter: 3s, termination: 2s}}
   steps:
-  - {name: up, kubectl: apply -f ../examples/shop.yaml}
+  - {name: up, kubectl: apply -f ../../../../scenarios/examples/shop.yaml}
   - {name: ready, kubectl: rollout status deployment/shop}
   - {name: grow, kubectl: scale deployment/shop --replicas=12}
   - {name: crash, after: grow+30s, nodes: {crash: [node-1]}}
