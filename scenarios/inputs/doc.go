@@ -1,2 +1,3 @@
-// Package files groups the packages that read a user's files as kubectl, kustomize, Argo CD and Flux do, and check what they contain.
-package files
+// Package inputs groups the packages that read what users bring: files and folders, kubectl commands, expressions, settings, tables of
+// jobs and histories. They read it as the original tools do, and check what it contains.
+package inputs

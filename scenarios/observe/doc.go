@@ -1,2 +1,2 @@
-// Package record groups the packages that record what happens in a run. They decide nothing: judges and reports read them.
-package record
+// Package observe groups the packages that record what happens in a run. They decide nothing: judges and reports read them.
+package observe

@@ -1,4 +1,4 @@
-package record_test
+package observe_test
 
 import (
 	"fmt"
