@@ -1,6 +1,6 @@
 // Package layers checks the import rules: cmd -> scenarios -> {workloads, reports} -> cluster -> sim. Components of
 // the cluster share only the API: cluster/client and what lies below it. Only the API server talks to the store.
-// The groups of scenarios/internal have an order too, and so do the folders that check a change.
+// The folders of scenarios have an order too.
 package layers
 
 import (
@@ -154,7 +154,7 @@ func verdict(from, to string, test bool) string {
 		return "imports point down: cmd -> scenarios -> {workloads, reports} -> cluster -> sim"
 	}
 	if fromTop == "scenarios" && !test {
-		return cmp.Or(groupVerdict(from, to), changeVerdict(from, to))
+		return folderVerdict(from, to)
 	}
 	if fromTop != "cluster" || test {
 		return ""
