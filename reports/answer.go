@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Answer is what the first screen says about a run. It is for people: programs use the findings.
@@ -91,7 +92,7 @@ func (r *Report) Answer() Answer {
 	if lead := r.Lead(); lead != nil {
 		return r.AnswerTo(lead)
 	}
-	text := fmt.Sprintf("everything held: %s, %s, and all built-in checks", layout.Count(len(r.Expectations), "expectation"), layout.Count(len(r.Measures), "measure"))
+	text := fmt.Sprintf("everything held: %s, %s, and all built-in checks", units.Count(len(r.Expectations), "expectation"), units.Count(len(r.Measures), "measure"))
 	if n := len(r.NotMeasured()); n > 0 {
 		text += fmt.Sprintf("; %d not measured", n)
 	}
@@ -227,18 +228,18 @@ func (m *Measure) Reading() *Reading {
 		return nil
 	}
 	var limits []float64
-	write := layout.Number
+	write := units.Number
 	unit, isTime := m.unit()
 	if isTime {
-		write = layout.Seconds
+		write = units.Seconds
 	} else if period, isMoney := strings.CutPrefix(unit, " $"); isMoney {
-		write, unit = layout.Dollars, period
+		write, unit = units.Dollars, period
 	}
 	for word := range strings.FieldsSeq(m.Bound) {
 		if number, err := strconv.ParseFloat(word, 64); err == nil {
 			limits = append(limits, number)
 		} else if d, err := time.ParseDuration(word); err == nil {
-			limits, write, unit = append(limits, d.Seconds()), layout.Seconds, ""
+			limits, write, unit = append(limits, d.Seconds()), units.Seconds, ""
 		}
 	}
 	r := &Reading{Subject: m.Metric, Value: write(*m.Value, limits...), Bound: m.Bound, Number: m.Value}

@@ -3,7 +3,7 @@ package reports
 import (
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Autoscaling contains the figures by which node autoscalers are compared. They cover the time from the first step to the end of the run.
@@ -34,12 +34,12 @@ func (a *Autoscaling) String() string {
 		text += " at assumed prices"
 	}
 	text += fmt.Sprintf(" with autoscaler %s: %d launched, %d terminated, at most %d at once; %s evicted",
-		a.Autoscaler, a.Launched, a.Terminated, a.PeakNodes, layout.Count(int(a.EvictedPods), "pod"))
+		a.Autoscaler, a.Launched, a.Terminated, a.PeakNodes, units.Count(int(a.EvictedPods), "pod"))
 	if a.Interrupted > 0 {
-		text += ", " + layout.Count(int(a.Interrupted), "spot interruption")
+		text += ", " + units.Count(int(a.Interrupted), "spot interruption")
 	}
 	if a.FailedLaunches > 0 {
-		text += ", " + layout.Count(int(a.FailedLaunches), "launch failure")
+		text += ", " + units.Count(int(a.FailedLaunches), "launch failure")
 	}
 	return text
 }

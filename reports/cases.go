@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // group contains all runs of a scenario.
@@ -89,7 +90,7 @@ func (g *group) notes(selected func(Note) bool, everyText bool) []Note {
 		case len(with) == 1:
 			n.Message = fmt.Sprintf("seed %d: %s", with[0], n.Message)
 		default:
-			n.Message = fmt.Sprintf("seeds %s: %s", layout.Numbers(with), n.Message)
+			n.Message = fmt.Sprintf("seeds %s: %s", units.Numbers(with), n.Message)
 		}
 		rare = append(rare, n)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Controller sums up all starts of a real controller: a built program, see package cluster/foreign.
@@ -100,12 +100,12 @@ func controllersTitle(all []Controller) string {
 
 // String names the controller and its figures.
 func (c *Controller) String() string {
-	text := c.Name() + ": " + layout.Count(c.Starts, "start")
+	text := c.Name() + ": " + units.Count(c.Starts, "start")
 	if len(c.Assertions) > 0 {
-		text += ", " + layout.Count(len(c.Assertions), "assertion")
+		text += ", " + units.Count(len(c.Assertions), "assertion")
 	}
 	if !c.Plain || c.Refused > 0 {
-		text += ", " + layout.Count(int(c.Requests), "request")
+		text += ", " + units.Count(int(c.Requests), "request")
 	}
 	if c.Refused > 0 {
 		text += fmt.Sprintf(", %d refused", c.Refused)

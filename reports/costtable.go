@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // BuiltInCosts is the name of the cost table that the program comes with.
@@ -26,7 +26,7 @@ func (t *CostTable) String() string {
 	case t == nil:
 		return "that of an earlier release, which its reports do not name"
 	case t.Replaced > 0:
-		return fmt.Sprintf("%s with %s replaced (%s)", t.Name, layout.Count(t.Replaced, "row"), t.Fingerprint)
+		return fmt.Sprintf("%s with %s replaced (%s)", t.Name, units.Count(t.Replaced, "row"), t.Fingerprint)
 	}
 	return fmt.Sprintf("%s (%s)", t.Name, t.Fingerprint)
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // tables collects the sections of a sheet, and leaves out empty ones.
@@ -42,7 +42,7 @@ func (t *tables) lines(title string, lines []sheet.Line) {
 	}
 }
 
-func milliseconds(v float64) string { return layout.Seconds(v / 1000) }
+func milliseconds(v float64) string { return units.Seconds(v / 1000) }
 
 // details adds the tables of --verbose.
 func (t *tables) details(r *Report) {
@@ -66,10 +66,10 @@ func (t *tables) details(r *Report) {
 func (t *tables) store(r *Report) {
 	s := r.Store
 	t.folded("Store", []string{"revision", "keys", "leader changes", "fsyncs"},
-		[][]string{{fmt.Sprint(s.Revision), layout.Grouped(s.Keys), layout.Grouped(s.LeaderChanges), layout.Grouped(s.Fsyncs)}})
+		[][]string{{fmt.Sprint(s.Revision), units.Grouped(s.Keys), units.Grouped(s.LeaderChanges), units.Grouped(s.Fsyncs)}})
 	if b := r.Boot; b != nil {
 		t.folded("Boot, not counted above", []string{"duration", "requests", "p99", "CPU", "fsyncs"},
-			[][]string{{layout.Seconds(b.Seconds), fmt.Sprint(b.Requests), milliseconds(b.APICallP99), layout.Seconds(b.CPUSeconds), fmt.Sprint(b.Fsyncs)}})
+			[][]string{{units.Seconds(b.Seconds), fmt.Sprint(b.Requests), milliseconds(b.APICallP99), units.Seconds(b.CPUSeconds), fmt.Sprint(b.Fsyncs)}})
 	}
 }
 
@@ -84,12 +84,12 @@ func (t *tables) simulation(r *Report) {
 			effect = "counts and CPU times lack them"
 		}
 		texts = append(texts, fmt.Sprintf("heartbeats: left out for %s, with %d requests; %s, unless you give --all-heartbeats",
-			layout.Seconds(s.SteadySeconds), s.SkippedRequests, effect))
+			units.Seconds(s.SteadySeconds), s.SkippedRequests, effect))
 	}
 	if text := r.ControllerTime(); text != "" {
 		texts = append(texts, text)
 	}
-	t.sentences("Simulation", sheet.Folded, append(texts, layout.Grouped(int64(r.Host.EventsPerSecond))+" events a second", "outcome: "+r.Outcome)...)
+	t.sentences("Simulation", sheet.Folded, append(texts, units.Grouped(int64(r.Host.EventsPerSecond))+" events a second", "outcome: "+r.Outcome)...)
 }
 
 func (t *tables) timeline(r *Report) {
@@ -197,7 +197,7 @@ func (t *tables) storeLoad(r *Report) {
 	var rows [][]string
 	for _, w := range r.StoreLoad.Windows {
 		rows = append(rows, []string{
-			seconds(w.At), layout.Number(w.PerSecond), fmt.Sprint(w.Failed),
+			seconds(w.At), units.Number(w.PerSecond), fmt.Sprint(w.Failed),
 			milliseconds(w.WriteP50), milliseconds(w.WriteP99), milliseconds(w.ReadP50), milliseconds(w.ReadP99),
 			strings.Join(w.Leaders, ", "), strings.Join(w.Faults, ", "),
 		})
@@ -224,7 +224,7 @@ func (t *tables) costs(r *Report) {
 		if c.Assumed {
 			operation += " (assumed cost)"
 		}
-		rows = append(rows, []string{operation, fmt.Sprint(c.Count), layout.Seconds(c.CPUSeconds), layout.Percent(c.Share)})
+		rows = append(rows, []string{operation, fmt.Sprint(c.Count), units.Seconds(c.CPUSeconds), units.Percent(c.Share)})
 	}
 	t.folded("Simulated CPU, the largest rows", []string{"operation", "count", "CPU", "share"}, rows)
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Episode is a time in which an object was out of its desired state. A convergence ends with its last episode.
@@ -63,7 +63,7 @@ func (e *Episode) String() string {
 		text = "the run ended before " + e.Object() + " had converged"
 	}
 	if trigger := triggerTexts[e.Trigger]; trigger != "" {
-		text += fmt.Sprintf(", after %s at %s", trigger, layout.Moment(e.From))
+		text += fmt.Sprintf(", after %s at %s", trigger, units.Moment(e.From))
 	}
 	if len(e.ProlongedBy) > 0 {
 		text += "; " + stepList(e.ProlongedBy, "and") + " hit it before that"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // CauseBasis says how a cause is known. It is empty in reports of older versions, and if nothing is known.
@@ -187,9 +187,9 @@ func (c *RootCause) notEstablished() string {
 	case e.Experiments == 0:
 		return "not established"
 	case e.OutOfBudget:
-		return "not established within the budget, after " + layout.Count(e.Experiments, "experiment")
+		return "not established within the budget, after " + units.Count(e.Experiments, "experiment")
 	default:
-		return "not established after " + layout.Count(e.Experiments, "experiment")
+		return "not established after " + units.Count(e.Experiments, "experiment")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // SaturationSummary says what was saturated in any of the runs. It returns "" if nothing was, apart from the boot.
@@ -42,7 +43,7 @@ func (r *Report) summarize(s *sheet.Sheet) {
 		s.Reason, s.HarmFirst = r.checked(), true
 		s.Also = unjudgedClients(r)
 		if n := len(r.NotMeasured()); n > 0 {
-			s.Also = append(s.Also, layout.Count(n, "measurement")+" could not be made")
+			s.Also = append(s.Also, units.Count(n, "measurement")+" could not be made")
 		}
 		if figure := r.mainFigure(); figure != "" {
 			s.Reason, s.Also = figure, append([]string{s.Reason}, s.Also...)
@@ -108,14 +109,14 @@ func its(n int, noun string) string {
 	if n == 1 {
 		return "its " + noun
 	}
-	return "its " + layout.Count(n, noun)
+	return "its " + units.Count(n, noun)
 }
 
 // mainFigure is the answer of a run that is about performance: a benchmark, or one that has saturated the control plane.
 // It is empty for other runs.
 func (r *Report) mainFigure() string {
 	if s, found := r.longestMeasured(); found && (SaturationSummary(r) != "" || len(r.Phases) > 0) {
-		text := s.Title + " was " + layout.Seconds(s.Seconds)
+		text := s.Title + " was " + units.Seconds(s.Seconds)
 		for i := range r.Measures {
 			if m := &r.Measures[i]; m.ID == s.Measure && m.Value != nil { // A benchmark may round its times.
 				text = r.NameSteps(m.Reading().Seen)
@@ -130,7 +131,7 @@ func (r *Report) mainFigure() string {
 		return ""
 	}
 	p := slices.MaxFunc(r.Phases, func(a, b Phase) int { return cmp.Compare(a.Max, b.Max) })
-	return fmt.Sprintf("%s took up to %s for the phase “%s”", layout.Count(p.Count, p.Noun), layout.Seconds(p.Max), p.Name)
+	return fmt.Sprintf("%s took up to %s for the phase “%s”", units.Count(p.Count, p.Noun), units.Seconds(p.Max), p.Name)
 }
 
 // shortName is the width of a name that leaves room for a message in the same line.
@@ -210,7 +211,7 @@ func summarizeSuite(s *sheet.Sheet, all []*group, runs []*Report) {
 		all[0].addWorst(s, len(all) == 1)
 	}
 	if total.notRun > 0 {
-		text := layout.Count(total.notRun, "seed") + " did not run"
+		text := units.Count(total.notRun, "seed") + " did not run"
 		s.Also = append(s.Also, inScenarios(all, func(g *group) bool { return countRuns(g.runs).notRun > 0 })+text)
 	}
 	s.Also = append(s.Also, byScenario(all, func(g *group) string { return SaturationSummary(g.runs...) })...)

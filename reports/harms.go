@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Outage is the longest time for which a workload that had served had no replica that serves, although it wanted one.
@@ -22,9 +22,9 @@ type Outage struct {
 // String returns a clause about the outage.
 func (o Outage) String() string {
 	if o.Lasts {
-		return fmt.Sprintf("%s had no serving replica for the last %s", o.Workload, layout.Moment(o.Seconds))
+		return fmt.Sprintf("%s had no serving replica for the last %s", o.Workload, units.Moment(o.Seconds))
 	}
-	return fmt.Sprintf("%s had no serving replica for %s", o.Workload, layout.Moment(o.Seconds))
+	return fmt.Sprintf("%s had no serving replica for %s", o.Workload, units.Moment(o.Seconds))
 }
 
 // Harms returns the bad things that have happened in the run, whether or not they have failed it.
@@ -55,14 +55,14 @@ func (r *Report) lostRequests() []sheet.Harm {
 	if worst.Lost() == 0 {
 		return nil
 	}
-	text := layout.Grouped(worst.Lost()) + " of " + layout.GroupedCount(worst.Decided(), "request")
+	text := units.Grouped(worst.Lost()) + " of " + units.GroupedCount(worst.Decided(), "request")
 	if len(r.Traffic) > 1 {
 		text += " of step " + r.quotedStep(worst.Step)
 	}
 	text += " " + wasOrWere(worst.Lost()) + " lost"
 	others := all.Lost() - worst.Lost()
 	if others > 0 {
-		text += " (and " + layout.Grouped(others) + " of other steps)"
+		text += " (and " + units.Grouped(others) + " of other steps)"
 	}
 	share := float64(all.Lost()) / float64(all.Decided())
 	return []sheet.Harm{{Severity: sheet.Loss, Size: share, Text: text, InReason: others == 0 && r.failsForLossesOf(worst.Step)}}
@@ -137,12 +137,12 @@ const starvingSeconds = 600
 func (r *Report) jobHarms() (all []sheet.Harm) {
 	for _, j := range r.Jobs {
 		if lost, jobs := j.Metrics["jobs_never_fit"]+j.Metrics["jobs_unfinished"], j.Metrics["jobs"]; lost > 0 {
-			text := fmt.Sprintf("%.0f of %s did not finish", lost, layout.Count(int(jobs), "job"))
+			text := fmt.Sprintf("%.0f of %s did not finish", lost, units.Count(int(jobs), "job"))
 			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: lost / max(jobs, lost), Text: text})
 		}
 		longest, mean := j.Metrics["waiting_seconds_max"], j.Metrics["waiting_seconds_mean"]
 		if longest >= max(starvingSeconds, MuchSlower*mean) {
-			text := fmt.Sprintf("a job waited for %s, and the average job for %s", layout.Moment(longest), layout.Moment(mean))
+			text := fmt.Sprintf("a job waited for %s, and the average job for %s", units.Moment(longest), units.Moment(mean))
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: longest, Text: text})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 var web = Ref{Kind: "Deployment", Namespace: "shop", Name: "web"}
@@ -109,7 +110,7 @@ func TestRunsAndSuitesNeverHideTheirWorstHarm(t *testing.T) {
 		}
 		heading, _, _ := strings.Cut(b.String(), "\n\n")
 		heading = layout.OneLine(heading)
-		if mostLost > 0 && !strings.Contains(heading, " "+layout.Grouped(mostLost)+" of 5,000 requests") ||
+		if mostLost > 0 && !strings.Contains(heading, " "+units.Grouped(mostLost)+" of 5,000 requests") ||
 			longest > 0 && !strings.Contains(heading, fmt.Sprintf("no serving replica for %ds", longest)) {
 			t.Fatalf("%d were lost, and the longest outage took %ds:\n%s", mostLost, longest, &b)
 		}
@@ -126,7 +127,7 @@ func drawReadings(t *rapid.T, r *Report) {
 			nil,
 			{Subject: "web", Topic: TopicUnready, Seen: "2 replicas were ready"},
 			{Subject: "customers", Topic: TopicLost, Key: "timeout", Seen: "1 request timed out"},
-			{Subject: "customers", Topic: TopicLost, Seen: layout.Grouped(r.Traffic[0].Failed) + " of 5,000 requests failed"},
+			{Subject: "customers", Topic: TopicLost, Seen: units.Grouped(r.Traffic[0].Failed) + " of 5,000 requests failed"},
 		}).Draw(t, "reading")
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // harms returns the worst harm of each severity in the runs of a scenario. The reason of the suite is about the run lead, which may be nil.
@@ -74,10 +74,10 @@ func (t *tables) addHarms(s *sheet.Sheet, all []*group) {
 func (t *tables) outages(r *Report) {
 	var lines []sheet.Line
 	if s := r.APISilence; s != nil {
-		lines = append(lines, sheet.Line{Text: s.String() + ", from " + layout.Moment(s.From), Status: sheet.Harmed})
+		lines = append(lines, sheet.Line{Text: s.String() + ", from " + units.Moment(s.From), Status: sheet.Harmed})
 	}
 	for _, o := range r.Outages {
-		lines = append(lines, sheet.Line{Text: o.String() + ", from " + layout.Moment(o.From), Status: sheet.Harmed})
+		lines = append(lines, sheet.Line{Text: o.String() + ", from " + units.Moment(o.From), Status: sheet.Harmed})
 	}
 	t.lines("Outages", lines)
 }

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // ShortestAPIOutage is in seconds. The election of a leader of etcd, or the start of an API server, takes less.
@@ -22,9 +22,9 @@ type Silence struct {
 // String returns a clause about the silence.
 func (s Silence) String() string {
 	if s.Lasts {
-		return "no API server answered for the last " + layout.Moment(s.Seconds)
+		return "no API server answered for the last " + units.Moment(s.Seconds)
 	}
-	return "no API server answered for " + layout.Moment(s.Seconds)
+	return "no API server answered for " + units.Moment(s.Seconds)
 }
 
 // failingAPI returns a harm if the API servers have answered most requests with an error for some time after the boot.
@@ -49,7 +49,7 @@ func (r *Report) failingAPI() []sheet.Harm {
 	if seconds < ShortestAPIOutage {
 		return nil
 	}
-	text := "the API servers failed most requests for about " + layout.Moment(seconds)
+	text := "the API servers failed most requests for about " + units.Moment(seconds)
 	return []sheet.Harm{{Severity: sheet.ControlPlaneOutage, Size: seconds, Text: text}}
 }
 
@@ -85,7 +85,7 @@ func (r *Report) unevenLatency(t *Traffic) []sheet.Harm {
 		return nil
 	}
 	const format = "the p99 latency of step %s was %s, and its median %s"
-	text := fmt.Sprintf(format, r.quotedStep(t.Step), layout.Seconds(t.P99), layout.Seconds(t.P50))
+	text := fmt.Sprintf(format, r.quotedStep(t.Step), units.Seconds(t.P99), units.Seconds(t.P50))
 	return []sheet.Harm{{Severity: sheet.Degradation, Size: t.P99, Text: text}}
 }
 
@@ -95,10 +95,10 @@ func (r *Report) slowThroughout(t *Traffic) []sheet.Harm {
 	if t.Succeeded < fewestAnswers || t.P50 < SlowSeconds {
 		return nil
 	}
-	text := fmt.Sprintf("the median latency of step %s was %s", r.quotedStep(t.Step), layout.Seconds(t.P50))
+	text := fmt.Sprintf("the median latency of step %s was %s", r.quotedStep(t.Step), units.Seconds(t.P50))
 	switch fastest := r.fastestLike(t); {
 	case t.P50 >= MuchSlower*fastest.P50:
-		text += fmt.Sprintf(", and that of step %s %s", r.quotedStep(fastest.Step), layout.Seconds(fastest.P50))
+		text += fmt.Sprintf(", and that of step %s %s", r.quotedStep(fastest.Step), units.Seconds(fastest.P50))
 	case t.NeededAtMost != nil && t.P50 >= MuchSlower*(*t.NeededAtMost):
 		text += ", mostly spent waiting"
 	default:
@@ -133,6 +133,6 @@ func (r *Report) slowInterval() []sheet.Harm {
 	if worst < SlowSeconds || worst < MuchSlower*best {
 		return nil
 	}
-	text := fmt.Sprintf("the median latency of requests ranged from %s to %s during the run", layout.Seconds(best), layout.Seconds(worst))
+	text := fmt.Sprintf("the median latency of requests ranged from %s to %s during the run", units.Seconds(best), units.Seconds(worst))
 	return []sheet.Harm{{Severity: sheet.Degradation, Size: worst, Text: text}}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // ReplayedJobs is what became of the table of jobs that a step has replayed.
@@ -30,7 +30,7 @@ type JobWaiting struct {
 func (j ReplayedJobs) causes() []string {
 	var parts []string
 	for _, w := range j.Waiting {
-		parts = append(parts, w.Title+" "+layout.Seconds(w.Seconds))
+		parts = append(parts, w.Title+" "+units.Seconds(w.Seconds))
 	}
 	if len(parts) == 0 {
 		return nil
@@ -43,9 +43,9 @@ func (j ReplayedJobs) String() string { return strings.Join(j.sentences(), "\n")
 
 func (j ReplayedJobs) sentences() []string {
 	m := j.Metrics
-	seconds := func(name string) string { return layout.Seconds(m[name]) }
+	seconds := func(name string) string { return units.Seconds(m[name]) }
 	finished := m["jobs"] - m["jobs_never_fit"] - m["jobs_unfinished"]
-	count := fmt.Sprintf("%s: %.0f of %s finished in %s", j.Trace, finished, layout.Count(int(m["jobs"]), "job"), seconds("makespan_seconds"))
+	count := fmt.Sprintf("%s: %.0f of %s finished in %s", j.Trace, finished, units.Count(int(m["jobs"]), "job"), seconds("makespan_seconds"))
 	if n := m["jobs_never_fit"]; n > 0 {
 		count += fmt.Sprintf("; %.0f can never fit", n)
 	}
@@ -61,7 +61,7 @@ func (j ReplayedJobs) sentences() []string {
 		fmt.Sprintf("mean waiting time %s, completion time %s, bounded slowdown %.2f; fairness %.0f %%",
 			seconds("waiting_seconds_mean"), seconds("completion_seconds_mean"), m["bounded_slowdown_mean"], m["fairness"]),
 		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f",
-			layout.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
+			units.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
 	}, j.causes()...)
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // MeteredComputation ends a sentence about a metered program.
@@ -28,7 +28,7 @@ func (w *Work) add(more Work) {
 
 // String names the instructions and allocations.
 func (w Work) String() string {
-	return layout.GroupedCount(int64(w.Instructions), "instruction") + " and " + layout.GroupedCount(int64(w.Allocations), "allocation")
+	return units.GroupedCount(int64(w.Instructions), "instruction") + " and " + units.GroupedCount(int64(w.Allocations), "allocation")
 }
 
 // MeteredProgram is the work of a program, with its image or the name of its component.

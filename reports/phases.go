@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Phase is how long the objects of a benchmark took for a part of their start, in simulated seconds.
@@ -68,14 +68,14 @@ func (t *tables) phases(r *Report) {
 func (r *Report) rowOf(p *Phase) []sheet.Cell {
 	var cells []sheet.Cell
 	for _, seconds := range p.values() {
-		cells = append(cells, sheet.Cell{Text: layout.Seconds(seconds)})
+		cells = append(cells, sheet.Cell{Text: units.Seconds(seconds)})
 	}
 	for i := range r.Measures {
 		if m := &r.Measures[i]; m.Verdict == Failed && p.Has(m) {
 			cells[p.column(m)] = sheet.Cell{Text: m.amount(), Status: sheet.Failed}
 		}
 	}
-	return append(sheet.Cells(p.Group+": "+p.Name, layout.Count(p.Count, p.Noun)), cells...)
+	return append(sheet.Cells(p.Group+": "+p.Name, units.Count(p.Count, p.Noun)), cells...)
 }
 
 func (c *figureList) phases() {

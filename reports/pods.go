@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Pod is a row of the table of pods. Its times are simulated seconds since the steps began, and nil for what has not happened.
@@ -89,9 +90,9 @@ func (m *Measure) SlowestText() string {
 			text += " after step " + p.Step
 		}
 		if p.Unfinished {
-			all = append(all, text+" (waited "+layout.Seconds(p.Seconds)+" in vain)")
+			all = append(all, text+" (waited "+units.Seconds(p.Seconds)+" in vain)")
 		} else {
-			all = append(all, text+" ("+layout.Seconds(p.Seconds)+")")
+			all = append(all, text+" ("+units.Seconds(p.Seconds)+")")
 		}
 	}
 	return strings.Join(all, ", ")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Repeating says whether the real controllers of a run do the same in another run with the same seed.
@@ -88,7 +89,7 @@ func (d *Difference) String() string {
 		what = d.Field + " of " + d.Request
 	}
 	return fmt.Sprintf("%s does not repeat, likely because of %s; first at %s, %s: %s, and in a second run %s",
-		d.Controller, d.Cause, layout.Clock(time.Duration(d.At*float64(time.Second))), what, d.First, d.Second)
+		d.Controller, d.Cause, units.Clock(time.Duration(d.At*float64(time.Second))), what, d.First, d.Second)
 }
 
 // MayDiffer reports whether another run with the same seed may go differently. r is nil in runs without real controllers, which repeat.

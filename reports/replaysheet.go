@@ -10,9 +10,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // The first lines have room for the errors of so many figures, and for so many kinds of omissions.
@@ -37,16 +37,16 @@ func (all Replays) Summary() (sentences []string) {
 	}
 	if !r.IsWhole() && r.NotJudged == "" {
 		const text = "the run ended early, so only the first %s of the recorded %s are compared"
-		compared := layout.Seconds(r.ComparedSeconds, r.RecordedSeconds)
-		sentences = append(sentences, fmt.Sprintf(text, compared, layout.Seconds(r.RecordedSeconds)))
+		compared := units.Seconds(r.ComparedSeconds, r.RecordedSeconds)
+		sentences = append(sentences, fmt.Sprintf(text, compared, units.Seconds(r.RecordedSeconds)))
 	}
 	if omitted := all.omissions(); len(omitted) > 0 {
 		var parts []string
 		for _, o := range omitted[:min(len(omitted), namedOmissions)] {
-			parts = append(parts, fmt.Sprintf("%s (%s)", o.What, layout.Grouped(int64(o.Count))))
+			parts = append(parts, fmt.Sprintf("%s (%s)", o.What, units.Grouped(int64(o.Count))))
 		}
 		if more := len(omitted) - len(parts); more > 0 {
-			parts = append(parts, "and "+layout.Count(more, "more kind"))
+			parts = append(parts, "and "+units.Count(more, "more kind"))
 		}
 		sentences = append(sentences, "not replayed: "+strings.Join(parts, "; "))
 	}
@@ -106,9 +106,9 @@ func metricNamed(name string) catalogue.Metric {
 
 func replayAmount(metric string, value float64) string {
 	if value = math.Round(1000*value) / 1000; metricNamed(metric).Unit == catalogue.Seconds { // A history counts milliseconds.
-		return layout.Seconds(value)
+		return units.Seconds(value)
 	}
-	return layout.Number(value)
+	return units.Number(value)
 }
 
 // omissions returns the highest count of each kind, the largest first.
@@ -138,7 +138,7 @@ func (all Replays) Sections(suffix string) []sheet.Section {
 	if omitted := all.omissions(); len(omitted) > namedOmissions {
 		var rows [][]string
 		for _, o := range omitted {
-			rows = append(rows, []string{o.What, layout.Grouped(int64(o.Count))})
+			rows = append(rows, []string{o.What, units.Grouped(int64(o.Count))})
 		}
 		t.add("Not replayed"+suffix, sheet.Verbose, []string{"what", "count"}, rows)
 	}
@@ -150,10 +150,10 @@ func (all Replays) table(suffix string) sheet.Section {
 	if len(r.Changes) > 0 {
 		kind = "changed"
 	}
-	s := sheet.Section{Title: fmt.Sprintf("The recording (%s, %s) and the %s replay", r.Source, layout.Seconds(r.ComparedSeconds), kind)}
+	s := sheet.Section{Title: fmt.Sprintf("The recording (%s, %s) and the %s replay", r.Source, units.Seconds(r.ComparedSeconds), kind)}
 	header := []string{"figure", "recorded", "replayed"}
 	if len(all) > 1 {
-		s.Title, header = s.Title+": medians of "+layout.Count(len(all), "seed"), append(header, "range")
+		s.Title, header = s.Title+": medians of "+units.Count(len(all), "seed"), append(header, "range")
 	}
 	hasErrors := len(r.Changes) == 0 && r.NotJudged == ""
 	if hasErrors {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Version is the version of the Report format.
@@ -430,11 +431,11 @@ func (r *Report) Workers(noun string) string {
 	}
 	switch a := r.Autoscaling; {
 	case a != nil && a.PeakNodes > max(first, last):
-		return fmt.Sprintf("up to %s, %d at the end", layout.Count(a.PeakNodes, noun), last)
+		return fmt.Sprintf("up to %s, %d at the end", units.Count(a.PeakNodes, noun), last)
 	case first != last:
-		return fmt.Sprintf("%s at first, %d at the end", layout.Count(first, noun), last)
+		return fmt.Sprintf("%s at first, %d at the end", units.Count(first, noun), last)
 	}
-	return layout.Count(last, noun)
+	return units.Count(last, noun)
 }
 
 // SetHost sets the fields of Host from the run's duration.

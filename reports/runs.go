@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // SuiteSheet returns the result of any number of scenarios and seeds for people. A cause that several seeds share is one finding.
@@ -24,7 +24,7 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 	findings, worstOf := suiteFindings(all)
 	s := &sheet.Sheet{Status: total.verdict().Status(), Findings: findings}
 	summarizeSuite(s, all, runs)
-	s.Extent = fmt.Sprintf("%s, %s simulated", layout.Count(total.all-total.notRun, "run"), layout.Seconds(total.simulated))
+	s.Extent = fmt.Sprintf("%s, %s simulated", units.Count(total.all-total.notRun, "run"), units.Seconds(total.simulated))
 	if len(all) == 1 {
 		s.Subject, s.Question = all[0].name, runs[0].Scenario.Description
 	}
@@ -40,7 +40,7 @@ func SuiteSheet(runs []*Report) *sheet.Sheet {
 		if n.all == 1 && g.runs[0].Seed > 1 { // "seeds: 3" is easily taken for three seeds.
 			seeds += fmt.Sprintf(" (only seed %d)", g.runs[0].Seed)
 		}
-		rows = append(rows, []string{g.name, string(n.verdict()), seeds, layout.Seconds(n.simulated)})
+		rows = append(rows, []string{g.name, string(n.verdict()), seeds, units.Seconds(n.simulated)})
 		notes := g.sheetNotes()
 		for i := range notes {
 			notes[i].Message = prefix + notes[i].Message
@@ -122,7 +122,7 @@ func (n runCounts) String() string {
 	words := []string{" held", " failed", " not decided", " did not run"}
 	for i, count := range []int{n.held, n.failed, n.undecided, n.notRun} {
 		if count > 0 {
-			parts = append(parts, layout.Grouped(int64(count))+words[i])
+			parts = append(parts, units.Grouped(int64(count))+words[i])
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -131,9 +131,9 @@ func (n runCounts) String() string {
 // share counts what failed and what is open, or what held if nothing failed.
 func (n runCounts) share(noun string) string {
 	if n.failed == 0 {
-		return fmt.Sprintf("%d of %s held", n.held, layout.Count(n.all, noun))
+		return fmt.Sprintf("%d of %s held", n.held, units.Count(n.all, noun))
 	}
-	text := fmt.Sprintf("%d of %s failed", n.failed, layout.Count(n.all, noun))
+	text := fmt.Sprintf("%d of %s failed", n.failed, units.Count(n.all, noun))
 	if n.undecided > 0 {
 		text += fmt.Sprintf(", %d not decided", n.undecided)
 	}
@@ -172,7 +172,7 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 				if notRun == nil {
 					notRun = []sheet.Finding{{Text: "seeds " + c.run.Partial}}
 				}
-				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", layout.Count(countRuns(g.runs).notRun, "seed"), g.name))
+				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", units.Count(countRuns(g.runs).notRun, "seed"), g.name))
 				continue
 			}
 			f := overSeeds(g.name, same)
@@ -206,7 +206,7 @@ func overSeeds(scenario string, same []runCause) sheet.Finding {
 	}
 	also := ""
 	if seeds = slices.Compact(seeds); len(seeds) > 1 {
-		also = " (also " + layout.Numbers(seeds[1:]) + ")"
+		also = " (also " + units.Numbers(seeds[1:]) + ")"
 	}
 	f.Text = fmt.Sprintf("%s, seed %d%s: %s", scenario, seeds[0], also, f.Text)
 	return f

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Resource is something that a control plane can run out of.
@@ -108,14 +108,14 @@ func (s *Saturation) String() string {
 	if s.Episodes > 1 {
 		when = fmt.Sprintf("%d times %s, %s in all", s.Episodes, when, moment(s.Seconds))
 	}
-	queue := "with up to " + layout.Count(s.LongestQueue, "request") + " waiting"
+	queue := "with up to " + units.Count(s.LongestQueue, "request") + " waiting"
 	switch s.Resource {
 	case CPU:
 		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), seconds(s.LongestWait))
 	case Disk:
 		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, seconds(s.LongestWait))
 	case Seats:
-		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), layout.Count(int(s.Limit), "seat"), when, queue)
+		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), units.Count(int(s.Limit), "seat"), when, queue)
 	}
 	return fmt.Sprintf("%s was held back by its own rate limit (QPS %g) %s, %s", s.who(), s.Limit, when, queue)
 }
@@ -146,7 +146,7 @@ func (s *Saturation) beside(first *Saturation) string {
 // use says who used the cores.
 func (s *Saturation) use() string {
 	const named, least = 3, .1
-	text := "of its " + layout.Count(int(s.Limit), "core")
+	text := "of its " + units.Count(int(s.Limit), "core")
 	if s.SlowedBy > 0 {
 		text += fmt.Sprintf(", which a fault slowed by %.0f %%", 100*s.SlowedBy)
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the result of the run for people.
@@ -40,14 +40,14 @@ func (r *Report) extent() string {
 	if r.Partial != "" && r.Digest == "" {
 		return ""
 	}
-	text := layout.Seconds(r.SimulatedSeconds) + " simulated"
+	text := units.Seconds(r.SimulatedSeconds) + " simulated"
 	if r.Host.Seconds > 0 {
 		text += " in " + seconds(r.Host.Seconds)
 	}
 	text += ", "
 	if l := r.StoreLoad; l != nil {
-		return text + fmt.Sprintf("%s, %s and %s of watches checked", layout.Count(r.Cluster.EtcdMembers, "store member"),
-			layout.Count(int(l.Answered+l.Failed+l.Refused), "answer"), layout.Count(int(l.Events), "event"))
+		return text + fmt.Sprintf("%s, %s and %s of watches checked", units.Count(r.Cluster.EtcdMembers, "store member"),
+			units.Count(int(l.Answered+l.Failed+l.Refused), "answer"), units.Count(int(l.Events), "event"))
 	}
 	return text + r.Workers("node")
 }
@@ -143,7 +143,7 @@ func (r *Report) whenMet(e *Expectation) string {
 	if e.After == nil || e.At == nil {
 		return "after " + at(e.At)
 	}
-	return layout.Seconds(*e.At-e.After.At) + " after step " + r.quotedStep(e.After.Step)
+	return units.Seconds(*e.At-e.After.At) + " after step " + r.quotedStep(e.After.Step)
 }
 
 // CodeFailpointFired is the code of the note that says how often a failpoint has fired.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const (
@@ -34,10 +34,10 @@ func (s *Split) String() string {
 		if len(named) == 0 {
 			verb = " went to "
 		}
-		named, rest = append(named, layout.Seconds(p.Seconds)+verb+p.Title()), rest-p.Seconds
+		named, rest = append(named, units.Seconds(p.Seconds)+verb+p.Title()), rest-p.Seconds
 	}
 	if rest >= .005*s.Seconds {
-		named = append(named, layout.Seconds(rest)+" to "+OtherWaits)
+		named = append(named, units.Seconds(rest)+" to "+OtherWaits)
 	}
 	if queue := s.InQueue(); queue != "" {
 		return s.whole() + queue + ". In all, " + enumerate(named)
@@ -48,9 +48,9 @@ func (s *Split) String() string {
 // whole begins a sentence about the parts.
 func (s *Split) whole() string {
 	if s.Metric == catalogue.Throughput {
-		return "of the " + layout.Seconds(s.Seconds) + " in which pods were bound, "
+		return "of the " + units.Seconds(s.Seconds) + " in which pods were bound, "
 	}
-	return "of " + layout.Seconds(s.Seconds) + ", "
+	return "of " + units.Seconds(s.Seconds) + ", "
 }
 
 // Title returns the wait, and its object if it has one.
@@ -68,7 +68,7 @@ func (s *Split) InQueue() string {
 	if !found {
 		return ""
 	}
-	return "at least " + layout.Seconds(q.Seconds) + " was a wait in " + q.String()
+	return "at least " + units.Seconds(q.Seconds) + " was a wait in " + q.String()
 }
 
 func enumerate(items []string) string {
@@ -283,13 +283,13 @@ func (t *tables) longestMeasure(r *Report) {
 func (t *tables) splits(r *Report) {
 	var rows [][]string
 	for _, s := range r.MainSplits() {
-		rows = append(rows, []string{s.Title, layout.Seconds(s.Seconds), ""})
+		rows = append(rows, []string{s.Title, units.Seconds(s.Seconds), ""})
 		for i := range s.Parts {
 			p := &s.Parts[i]
-			rows = append(rows, []string{"- " + p.Title(), layout.Seconds(p.Seconds), p.Basis.Title()})
+			rows = append(rows, []string{"- " + p.Title(), units.Seconds(p.Seconds), p.Basis.Title()})
 		}
 		if q, found := s.decidingQueue(); found {
-			rows = append(rows, []string{"of these, in " + q.String(), layout.Seconds(q.Seconds), ""})
+			rows = append(rows, []string{"of these, in " + q.String(), units.Seconds(q.Seconds), ""})
 		}
 	}
 	t.folded("All waits", []string{"figure and its parts", "time", "basis"}, rows)

@@ -9,6 +9,7 @@ import (
 	"github.com/jstemmer/go-junit-report/v2/junit"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // MarshalJSON adds the version, the verdict, and the notes about saturation, each after the name of its subject.
@@ -59,7 +60,7 @@ func (t *Tally) suite(command string) junitSuite {
 		test := junit.Testcase{Name: fmt.Sprintf("%s: %s", f.Code, f.name())}
 		lines := append([]string{f.String()}, f.Details...)
 		if len(f.Seeds) > 0 {
-			lines = append(lines, "seeds: "+layout.Numbers(f.Seeds))
+			lines = append(lines, "seeds: "+units.Numbers(f.Seeds))
 		}
 		if f.Repeat != "" {
 			lines = append(lines, "repeat with: "+f.Repeat)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // AcceptAll begins the note with the flag that accepts all inactive objects.
@@ -14,7 +14,7 @@ func at(s *float64) string {
 	if s == nil {
 		return "-"
 	}
-	return layout.Seconds(*s)
+	return units.Seconds(*s)
 }
 
 // seconds formats a number of seconds.

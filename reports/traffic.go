@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Traffic is what became of the requests of a step.
@@ -84,9 +84,9 @@ type Application struct {
 
 // String sums the requests up in a sentence.
 func (t *Traffic) String() string {
-	text := fmt.Sprintf("%s lost %s of %s requests", t.Step, layout.Grouped(t.Failed), layout.Grouped(t.Sent))
+	text := fmt.Sprintf("%s lost %s of %s requests", t.Step, units.Grouped(t.Failed), units.Grouped(t.Sent))
 	if t.NotJudged != "" && t.Failed == 0 {
-		text = fmt.Sprintf("%s sent %s requests", t.Step, layout.Grouped(t.Sent))
+		text = fmt.Sprintf("%s sent %s requests", t.Step, units.Grouped(t.Sent))
 	}
 	if t.Aggregated > 0 {
 		text += fmt.Sprintf(" (%d %% aggregated)", max(100*t.Aggregated/max(t.Sent, 1), 1))
@@ -98,7 +98,7 @@ func (t *Traffic) String() string {
 				count, causes = count+l.Count, append(causes, l.Cause)
 			}
 		}
-		part := layout.Grouped(count) + " of them"
+		part := units.Grouped(count) + " of them"
 		if count == t.Failed {
 			part = "all"
 		}
@@ -108,7 +108,7 @@ func (t *Traffic) String() string {
 		text += "; its losses are not judged: " + t.NotJudged
 	}
 	if t.Unsent > 0 {
-		text += fmt.Sprintf("; %s were not sent since no client ran", layout.Grouped(t.Unsent))
+		text += fmt.Sprintf("; %s were not sent since no client ran", units.Grouped(t.Unsent))
 	}
 	if t.Succeeded > 0 {
 		text += fmt.Sprintf("; p50 %sms, p99 %sms", ms(t.P50*1000), ms(t.P99*1000))
@@ -163,10 +163,10 @@ func (g *group) traffic(prefix string) (lines []sheet.Line) {
 	for _, o := range all {
 		text := g.runs[0].quoteSteps("step " + o.sum.String())
 		if len(g.runs) > 1 {
-			text = "in " + layout.Count(o.runs, "run") + ", " + text
+			text = "in " + units.Count(o.runs, "run") + ", " + text
 		}
 		if o.fewest < o.most {
-			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", layout.Grouped(o.fewest), layout.Grouped(o.most), o.worst)
+			text += fmt.Sprintf("; a run lost %s to %s, most with seed %d", units.Grouped(o.fewest), units.Grouped(o.most), o.worst)
 		}
 		line := sheet.Line{Text: prefix + text}
 		if o.sum.Lost() > 0 {
@@ -189,15 +189,15 @@ func (o *trafficOverSeeds) add(t *Traffic, seed uint64) {
 func (t *tables) traffic(r *Report) {
 	var steps, applications [][]string
 	var losses []string
-	number := layout.Grouped
+	number := units.Grouped
 	for i := range r.Traffic {
 		sent := r.namedTraffic(i)
 		steps = append(steps, []string{
 			sent.Step, number(sent.Sent), number(sent.Failed), sent.SuccessRate(), number(sent.Retries),
-			layout.Seconds(sent.P50), layout.Seconds(sent.P90), layout.Seconds(sent.P99), layout.Seconds(sent.P999),
+			units.Seconds(sent.P50), units.Seconds(sent.P90), units.Seconds(sent.P99), units.Seconds(sent.P999),
 		})
 		for _, l := range sent.Losses {
-			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", sent.Step, layout.Grouped(l.Count), l.When, l.Cause, layout.Seconds(l.First), layout.Seconds(l.Last))
+			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", sent.Step, units.Grouped(l.Count), l.When, l.Cause, units.Seconds(l.First), units.Seconds(l.Last))
 			if l.After != "" {
 				text += ", after step " + l.After
 			}
@@ -207,7 +207,7 @@ func (t *tables) traffic(r *Report) {
 	}
 	for _, a := range r.Applications {
 		applications = append(applications, []string{
-			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries), layout.Seconds(a.CPU), layout.Seconds(a.Throttled),
+			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries), units.Seconds(a.CPU), units.Seconds(a.Throttled),
 		})
 	}
 	t.folded("Traffic", []string{"step", "sent", "lost", "success", "retries", "p50", "p90", "p99", "p99.9"}, steps)

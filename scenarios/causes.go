@@ -114,7 +114,7 @@ func (r *run) behaveAlike() func(a, b string) bool {
 func (r *run) explanations(findings []reports.Finding) explain.Run {
 	q := questions{run: r, tracer: r.tracer(findings)}
 	return explain.Run{
-		Trace: q.trace, Redact: q.tracer.Redact, FailedBefore: units{r}.failedBefore(), FailedClients: r.controllers.FailedClients(),
+		Trace: q.trace, Redact: q.tracer.Redact, FailedBefore: stepUnits{r}.failedBefore(), FailedClients: r.controllers.FailedClients(),
 	}
 }
 

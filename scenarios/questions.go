@@ -57,9 +57,9 @@ func (q questions) traceStep(f *reports.Finding) *origins.Result {
 	case s == nil:
 		return nil
 	case s.failedRow != nil:
-		return units{r}.causeOf(s)
+		return stepUnits{r}.causeOf(s)
 	case s.Waiting != nil && s.Waiting.Err == nil:
-		return units{r}.orLateWave(s, t.Condition(r.conditionOf(s.Waiting.Program(), true)))
+		return stepUnits{r}.orLateWave(s, t.Condition(r.conditionOf(s.Waiting.Program(), true)))
 	case decision.InputsOf(s.Err) != nil:
 		return t.Failed(s.Err)
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // describeState tells a batch.Observer how far the run has come. What says most about the rest comes first, because a terminal cuts it.
@@ -24,7 +24,7 @@ func describeState(r *run) string {
 	parts = append(parts, describeTime(r))
 	var pods []string
 	for _, phase := range r.phases.Counts() {
-		pods = append(pods, layout.Grouped(int64(phase.Count))+" "+phase.Phase)
+		pods = append(pods, units.Grouped(int64(phase.Count))+" "+phase.Phase)
 	}
 	if len(pods) > 0 {
 		parts = append(parts, "pods "+strings.Join(pods, ", "))
@@ -42,7 +42,7 @@ func describeRunningStep(r *run) string {
 			ended++
 		}
 	}
-	return fmt.Sprintf("%d of %s done", ended, layout.Count(len(r.steps), "step"))
+	return fmt.Sprintf("%d of %s done", ended, units.Count(len(r.steps), "step"))
 }
 
 // longestNamedLimit leaves out the limits that only guard against an endless run.
@@ -61,5 +61,5 @@ func describeTime(r *run) string {
 	case limitMoves, limit > longestNamedLimit:
 		return fmt.Sprintf("%v simulated", now)
 	}
-	return fmt.Sprintf("%v of at most %s simulated", now, layout.ShortClock(limit))
+	return fmt.Sprintf("%v of at most %s simulated", now, units.ShortClock(limit))
 }

@@ -73,7 +73,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 		s.Ended, s.HasEnded = r.simulation.Now(), true
 		r.exhibits.AddStep(s.ID, r.endOf(s), s.Touched)
 		if s.Unit != "" {
-			units{r}.fail(s)
+			stepUnits{r}.fail(s)
 			return
 		}
 		r.fail("step %s failed", s.Title())

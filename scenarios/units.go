@@ -21,11 +21,11 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
-// units lets a run go on after the failure of a step that has a unit, and attributes what follows from that failure to it.
-type units struct{ r *run }
+// stepUnits lets a run go on after the failure of a step that has a unit, and attributes what follows from that failure to it.
+type stepUnits struct{ r *run }
 
 // fail records why a step has failed, and gives up what waits for it.
-func (u units) fail(s *step) {
+func (u stepUnits) fail(s *step) {
 	r := u.r
 	row := r.row(s)
 	q := questions{run: r, tracer: r.tracer(r.exhibits.AddUnready(s.ID, r.desired))}
@@ -44,7 +44,7 @@ func (u units) fail(s *step) {
 }
 
 // holdBack marks the steps that can no longer begin, and gives up their expectations. A step waits only for earlier ones.
-func (u units) holdBack(failed *step) {
+func (u stepUnits) holdBack(failed *step) {
 	stopped := map[*step]bool{failed: true}
 	isStopped := func(id string) bool { return stopped[u.r.byID[id]] }
 	ids := []string{failed.ID, failed.EndsGroup}
@@ -75,7 +75,7 @@ type lacking struct {
 	namespaces map[string]*step
 }
 
-func (u units) lacking() lacking {
+func (u stepUnits) lacking() lacking {
 	l := lacking{creators: map[reports.Ref]*step{}, definitions: map[schema.GroupKind]reports.Ref{}, namespaces: map[string]*step{}}
 	used := &u.r.plan.AddOns
 	add := func(ref reports.Ref, planned *steps.Planned) bool {
@@ -107,7 +107,7 @@ func (u units) lacking() lacking {
 
 // failedBefore returns a function that gives the ID of the failed step from which a finding follows, or "". It returns nil if no step of a
 // unit has failed.
-func (u units) failedBefore() func(*reports.Finding, *reports.RootCause) string {
+func (u stepUnits) failedBefore() func(*reports.Finding, *reports.RootCause) string {
 	if u.r.causes.firstFailed == nil {
 		return nil
 	}
@@ -122,7 +122,7 @@ func (u units) failedBefore() func(*reports.Finding, *reports.RootCause) string 
 }
 
 // stoppedStep returns the step without which there would be no finding, or nil.
-func (u units) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacking) *step {
+func (u stepUnits) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacking) *step {
 	switch {
 	case f.Code == reports.CodeStepNotStarted:
 		return u.r.byID[f.Subject]
@@ -140,7 +140,7 @@ func (u units) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacki
 }
 
 // stepOfExpectation returns the step with whose end an expectation begins, or nil.
-func (u units) stepOfExpectation(id string) *step {
+func (u stepUnits) stepOfExpectation(id string) *step {
 	all := u.r.plan.Scenario.Spec.Expect
 	i := slices.IndexFunc(all, func(e format.Expectation) bool { return e.ID == id })
 	if i < 0 {
@@ -155,7 +155,7 @@ func (u units) stepOfExpectation(id string) *step {
 }
 
 // causeOf returns the cause of a failed step. If the step has lacked an object that only a step behind it creates, it says so.
-func (u units) causeOf(s *step) *origins.Result {
+func (u stepUnits) causeOf(s *step) *origins.Result {
 	traced, l := u.r.causes.ofSteps[s], u.lacking()
 	var missing reports.Ref
 	if traced != nil && traced.Cause.Kind == reports.CauseMissing {
@@ -180,7 +180,7 @@ func (u units) causeOf(s *step) *origins.Result {
 
 // orLateWave returns the cause of a wait outside of all units. It says so if only a step that has not begun creates a missing object.
 // traced may be nil.
-func (u units) orLateWave(s *step, traced *origins.Result) *origins.Result {
+func (u stepUnits) orLateWave(s *step, traced *origins.Result) *origins.Result {
 	if traced == nil || traced.Cause.Kind != reports.CauseMissing || s.Unit != "" {
 		return traced
 	}
@@ -233,7 +233,7 @@ func (s *step) lackedNamespaces() (names []string) {
 
 // invalidObject returns the first object of a step that the API server has found invalid, or nil. Units that have the same mistake, as
 // from a shared base, have the same cause.
-func (u units) invalidObject(s *step) *origins.Result {
+func (u stepUnits) invalidObject(s *step) *origins.Result {
 	for _, leaf := range steps.Leaves(s.Err) {
 		var answer apierrors.APIStatus
 		if !apierrors.IsInvalid(leaf) || !errors.As(leaf, &answer) || answer.Status().Details == nil {

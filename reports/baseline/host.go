@@ -3,8 +3,8 @@ package baseline
 import (
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // host says how the time that the simulation took on the host has changed, over all scenarios.
@@ -19,7 +19,7 @@ func host(pairs []pair) string {
 	case len(changes) == 0:
 		return ""
 	case len(changes) < MinSeeds:
-		return fmt.Sprintf("host time: %s, too few to compare it", layout.Count(len(changes), "run"))
+		return fmt.Sprintf("host time: %s, too few to compare it", units.Count(len(changes), "run"))
 	}
 	low, high := statistics.Interval(changes)
 	if low <= 0 && high >= 0 || byChance(changes) {

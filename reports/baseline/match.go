@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // matching has the seeds that cannot be compared, by the reason.
@@ -91,7 +91,7 @@ func (m *matching) addFailed(p pair) {
 func (s *Scenario) report(m *matching) {
 	if f := m.broke; len(f.seeds) > 0 {
 		s.problem(codeFailedNow, f.seeds, fmt.Sprintf("failed with %s, but held in the baseline: %s", seedList(f.seeds), describe(f.first)))
-		s.broke = fmt.Sprintf("%s now fails with %s: %s", s.Name, layout.Count(len(f.seeds), "seed"), f.first.Text)
+		s.broke = fmt.Sprintf("%s now fails with %s: %s", s.Name, units.Count(len(f.seeds), "seed"), f.first.Text)
 	}
 	if f := m.worse; len(f.seeds) > 0 {
 		text := fmt.Sprintf("has a finding with %s that the baseline lacks: %s", seedList(f.seeds), describe(f.first))

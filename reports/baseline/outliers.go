@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // outlierSignificance is the significance level for outliers. It is less strict than significance, because they must also
@@ -96,7 +96,7 @@ func (s *Scenario) doubt() string {
 	}
 	text += doubtful[0].sentence()
 	if more := len(doubtful) - 1; more > 0 {
-		text += fmt.Sprintf("; and %s", layout.Count(more, "other metric"))
+		text += fmt.Sprintf("; and %s", units.Count(more, "other metric"))
 	}
 	return text
 }

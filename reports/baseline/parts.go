@@ -7,8 +7,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // PartChanges are the parts of a time that account for most of its change.
@@ -62,7 +62,7 @@ func (p *PartChanges) String() string {
 		if c.After < c.Before {
 			verb = "shrank"
 		}
-		before, after := layout.Seconds(c.Before), layout.Seconds(c.After)
+		before, after := units.Seconds(c.Before), units.Seconds(c.After)
 		clauses = append(clauses, fmt.Sprintf("the time for %s %s from %s to %s", c.Wait, verb, before, after))
 	}
 	if p.OfSlowest {
@@ -167,7 +167,7 @@ func (r *Result) partTable() sheet.Section {
 		if c.Regression {
 			s.Shown = sheet.Verbose
 		}
-		rows = append(rows, []string{name, part.Wait.String(), layout.Seconds(part.Before), layout.Seconds(part.After)})
+		rows = append(rows, []string{name, part.Wait.String(), units.Seconds(part.Before), units.Seconds(part.After)})
 	}
 	s.Table = sheet.Table([]string{"metric", "part", "was", "is"}, rows)
 	return s

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // headline is the result in a few words.
@@ -18,7 +18,7 @@ func (r *Result) overall() []string {
 		return []string{"nothing could be compared"}
 	}
 	if n := r.count(); n > 0 {
-		return []string{layout.Count(n, "regression")}
+		return []string{units.Count(n, "regression")}
 	}
 	if all := r.collect((*Scenario).suspects, worstFirst); len(all) > 0 {
 		return []string{r.suspicion(all), r.describe(all)}
@@ -28,14 +28,14 @@ func (r *Result) overall() []string {
 		changed, equal = changed+len(s.Changes), equal+len(s.Equal)
 		figures += len(s.figures)
 	}
-	runs := layout.Count(r.runs(), "run")
+	runs := units.Count(r.runs(), "run")
 	switch work := r.moreWork(); {
 	case slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined):
 		return []string{"some figures were not compared, because their definitions differ", "no other is worse in " + runs}
 	case changed == 0 && figures > 0:
 		return []string{
 			"nothing is worse in " + runs,
-			layout.Count(figures, "figure") + " changed, which `fauxkube report diff --verbose` shows",
+			units.Count(figures, "figure") + " changed, which `fauxkube report diff --verbose` shows",
 		}
 	case changed == 0:
 		return []string{"all simulated metrics of " + runs + " are equal"}

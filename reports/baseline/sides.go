@@ -8,8 +8,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // side describes one of the two reports.
@@ -69,7 +69,7 @@ func (r *Result) sideTable() sheet.Section {
 		{"written", was.written(), is.written()},
 		{"commit", was.host.Commit, is.host.Commit},
 		{"build", was.host.Build, is.host.Build},
-		{"runs", layout.Grouped(int64(was.runs)), layout.Grouped(int64(is.runs))},
+		{"runs", units.Grouped(int64(was.runs)), units.Grouped(int64(is.runs))},
 	}
 	rows = slices.DeleteFunc(rows, func(row []string) bool { return row[1]+row[2] == "" })
 	return sheet.Section{Title: "The two reports", Shown: sheet.Verbose, Table: sheet.Table([]string{"report", "old", "new"}, rows)}

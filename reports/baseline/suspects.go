@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 func (r *Result) hasSuspects() bool {
@@ -16,11 +16,11 @@ func (r *Result) hasSuspects() bool {
 // suspicion counts the suspects, for a heading.
 func (r *Result) suspicion(all []changeIn) string {
 	s := all[0].scenario
-	seeds := layout.Count(len(s.tried), "seed")
+	seeds := units.Count(len(s.tried), "seed")
 	if !s.needsSeeds() {
-		seeds = "a baseline of " + layout.Count(len(s.Seeds), "seed")
+		seeds = "a baseline of " + units.Count(len(s.Seeds), "seed")
 	}
-	return fmt.Sprintf("%s may be worse, but %s cannot tell that from chance", layout.Count(len(all), "metric"), seeds)
+	return fmt.Sprintf("%s may be worse, but %s cannot tell that from chance", units.Count(len(all), "metric"), seeds)
 }
 
 // suspicion names the worst suspect of a scenario that has one.
@@ -28,7 +28,7 @@ func (s *Scenario) suspicion() string {
 	all := s.suspects()
 	text := s.Name + ": " + all[0].sentence()
 	if more := len(all) - 1; more > 0 {
-		text += ", and so " + verb(more) + " " + layout.Count(more, "other metric")
+		text += ", and so " + verb(more) + " " + units.Count(more, "other metric")
 	}
 	return text
 }
@@ -112,11 +112,11 @@ func (r *Result) extraSeeds() []string {
 	if seeds == 0 {
 		return nil
 	}
-	text := "ran " + layout.Count(seeds, "more seed")
+	text := "ran " + units.Count(seeds, "more seed")
 	if len(r.Scenarios) > 1 {
 		text += " of " + nameList(names)
 	}
-	text += ", because " + layout.Count(suspected, "metric") + " looked worse"
+	text += ", because " + units.Count(suspected, "metric") + " looked worse"
 	switch left := suspected - cleared; {
 	case left == 0:
 		text += "; other seeds did not confirm that"

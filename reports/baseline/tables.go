@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // changes returns tables with every change. Each begins with the largest.
@@ -100,7 +100,7 @@ func (c *Change) amountOfChange() string {
 		return text
 	}
 	if c.isPercentage() {
-		return layout.Number(size) + " points " + c.direction()
+		return units.Number(size) + " points " + c.direction()
 	}
 	return c.amount(size) + " " + c.direction()
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics, the worst first. If
@@ -130,9 +130,9 @@ func between(a, b float64) []float64 {
 // evidence formats the number of seeds and the confidence interval.
 func (c *Change) evidence() string {
 	if c.Some != nil {
-		return fmt.Sprintf("with %d of %s: %s", len(c.Some), layout.Count(c.Seeds, "seed"), layout.Numbers(c.Some))
+		return fmt.Sprintf("with %d of %s: %s", len(c.Some), units.Count(c.Seeds, "seed"), units.Numbers(c.Some))
 	}
-	text := layout.Count(c.Seeds, "seed")
+	text := units.Count(c.Seeds, "seed")
 	low, high := math.Abs(c.share(c.Low)), math.Abs(c.share(c.High))
 	if low > high {
 		low, high = high, low
@@ -178,13 +178,13 @@ func (m *Metric) amount(value float64, bounds ...float64) string {
 	case math.IsInf(value, 0):
 		return "never"
 	case m.Unit == unitSeconds && value != 0 && math.Abs(value) < 1:
-		return layout.Seconds(value, bounds...)
+		return units.Seconds(value, bounds...)
 	case m.Unit == unitRequests && len(bounds) == 0:
 		return fmt.Sprintf("%.0f %s", value, m.Unit)
 	case m.Unit == "":
-		return layout.Number(value, bounds...)
+		return units.Number(value, bounds...)
 	}
-	return layout.Number(value, bounds...) + " " + m.Unit
+	return units.Number(value, bounds...) + " " + m.Unit
 }
 
 // percent formats a share.
@@ -207,7 +207,7 @@ func nameList(names []string) string {
 
 func seedList(seeds []uint64) string {
 	if len(seeds) == 1 {
-		return "seed " + layout.Numbers(seeds)
+		return "seed " + units.Numbers(seeds)
 	}
-	return "seeds " + layout.Numbers(seeds)
+	return "seeds " + units.Numbers(seeds)
 }

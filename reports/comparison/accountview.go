@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // mostShownGroups is the number of groups that the first screen has room for. If there are more, it has only the worst.
@@ -63,7 +63,7 @@ func (v jobsView) losses() (lines []string) {
 			parts = append(parts, text)
 		}
 		if f.SlowedJobs > 0 {
-			parts = append(parts, fmt.Sprintf("slowdowns add %s to %s", layout.Seconds(f.SlowedSeconds), meanCount(f.SlowedJobs, "job")))
+			parts = append(parts, fmt.Sprintf("slowdowns add %s to %s", units.Seconds(f.SlowedSeconds), meanCount(f.SlowedJobs, "job")))
 		}
 		if len(parts) > 0 {
 			lines = append(lines, fmt.Sprintf("With %s%s%s, %s.", f.Scheduler, v.suffix, average, strings.Join(parts, "; ")))
@@ -93,14 +93,14 @@ func (v jobsView) interruptions(scheduler string) string {
 	if len(causes) == 0 || lost == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s %s hours are lost in %s", layout.Number(lost), unit, strings.Join(causes, " and "))
+	return fmt.Sprintf("%s %s hours are lost in %s", units.Number(lost), unit, strings.Join(causes, " and "))
 }
 
 func meanCount(n float64, thing string) string {
 	if n == 1 {
 		return "1 " + thing
 	}
-	return layout.Number(n) + " " + thing + "s"
+	return units.Number(n) + " " + thing + "s"
 }
 
 // whoWaited has the mean waiting time of the groups that wait longest with any candidate.
@@ -112,7 +112,7 @@ func (v jobsView) whoWaited() section {
 	}
 	groups := shownGroups(all)
 	for _, g := range groups {
-		row := []string{g.title(), layout.Grouped(int64(g.Jobs))}
+		row := []string{g.title(), units.Grouped(int64(g.Jobs))}
 		for _, f := range all {
 			row = append(row, f.cell(g, func(g *JobGroup) string { return seconds.Figure(g.WaitingMean) }))
 		}
@@ -215,7 +215,7 @@ func (v jobsView) allGroups() section {
 		}
 		times := []string{seconds.Figure(g.WaitingMean), seconds.Figure(g.WaitingP95), seconds.Figure(g.WaitingMax)}
 		times = append(times, seconds.Figure(g.CompletionMean))
-		s.rows = append(s.rows, slices.Concat([]string{g.title(), owners[g], layout.Grouped(int64(g.Jobs))}, times, []string{share, why}))
+		s.rows = append(s.rows, slices.Concat([]string{g.title(), owners[g], units.Grouped(int64(g.Jobs))}, times, []string{share, why}))
 	}
 	return s
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // defaultScheduler is the name of kube-scheduler with its default configuration.
@@ -106,7 +107,7 @@ func (d prose) standingOf(scenario, candidate, baseline string) string {
 	case v.Decision == Equal:
 		return fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title)
 	}
-	return fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, layout.Count(v.Pairs, "seed"))
+	return fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, units.Count(v.Pairs, "seed"))
 }
 
 // reservations says in which other metrics each candidate is worse than the baseline.

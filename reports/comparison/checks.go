@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // failedPrefix begins the metric of a row that names a check that has failed.
@@ -43,13 +44,13 @@ const longestCheck = 80
 
 // fails continues a sentence about a scheduler with the checks that failed.
 func (d *Document) fails(scenario, scheduler string) string {
-	all, seeds := d.failures(scenario, scheduler), layout.Count(len(d.runsOf(scenario, scheduler)), "seed")
+	all, seeds := d.failures(scenario, scheduler), units.Count(len(d.runsOf(scenario, scheduler)), "seed")
 	if len(all) == 0 {
 		return fmt.Sprintf("fails on %d of %s", len(d.failingSeeds(scenario, scheduler)), seeds)
 	}
 	text := fmt.Sprintf("fails \"%s\" on %d of %s", layout.Shorten(all[0].check, longestCheck), all[0].seeds, seeds)
 	if len(all) > 1 {
-		text += ", and " + layout.Count(len(all)-1, "other check")
+		text += ", and " + units.Count(len(all)-1, "other check")
 	}
 	return text
 }

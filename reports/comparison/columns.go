@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // longTime is the number of seconds from which a comparison writes minutes. Shorter times are easier to compare in seconds.
@@ -56,7 +56,7 @@ func (c *cells) title() string {
 
 func (c *cells) value(x float64) string {
 	if c.long {
-		return layout.Seconds(c.metric.shown(x / c.scale))
+		return units.Seconds(c.metric.shown(x / c.scale))
 	}
 	return c.metric.Figure(x / c.scale)
 }

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // harms returns what is bad in a scenario that has a result: work that is left undone, candidates that cannot win, and the price
@@ -41,7 +41,7 @@ func (d *Document) LostWork(scenario, candidate string) (all []sheet.Harm) {
 		if x := d.Summary(scenario, candidate, m.Name, m.JudgedAt); d.CountsLostWork(m) && x != nil && x.Median > 0 {
 			text := fmt.Sprintf("left work undone (%s: %s)", m.Title, m.Amount(x.Median))
 			if m.Name == metricNeverFit {
-				text = "ran without " + layout.Count(int(math.Ceil(x.Median)), "job") + " that can never fit the cluster"
+				text = "ran without " + units.Count(int(math.Ceil(x.Median)), "job") + " that can never fit the cluster"
 			}
 			all = append(all, sheet.Harm{Severity: sheet.Loss, Size: x.Median, Text: text})
 		}
@@ -87,7 +87,7 @@ func (d prose) price(scenario string) []sheet.Harm {
 	v := verdict(m)
 	text := fmt.Sprintf("%s is worse in %s (%s)", winner, m.Title+m.point(), m.against(v.MedianA, v.MedianB))
 	if len(worse) > 1 {
-		text += " and " + layout.Count(len(worse)-1, "other metric")
+		text += " and " + units.Count(len(worse)-1, "other metric")
 	}
 	return []sheet.Harm{{Severity: sheet.Degradation, Size: relativeSize(v), Text: d.where(scenario) + text}}
 }

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Figure writes a value without its unit. It has three significant digits, and no more decimals than the metric.
-func (m *Metric) Figure(x float64) string { return layout.Number(m.shown(x)) }
+func (m *Metric) Figure(x float64) string { return units.Number(m.shown(x)) }
 
 // shown rounds a value to the metric's decimals.
 func (m *Metric) shown(x float64) float64 {
@@ -25,10 +25,10 @@ func (m *Metric) Amount(x float64) string { return m.withUnit(x, m.Unit) }
 
 func (m *Metric) withUnit(x float64, unit string) string {
 	if seconds, isTime := inSeconds(m.shown(x), unit); isTime && math.Abs(seconds) >= longTime || unit == "ms" && math.Abs(seconds) >= 1 {
-		return layout.Seconds(seconds)
+		return units.Seconds(seconds)
 	}
 	if period, isMoney := strings.CutPrefix(unit, "$"); isMoney {
-		return layout.Dollars(m.shown(x)) + period
+		return units.Dollars(m.shown(x)) + period
 	}
 	return strings.TrimSpace(m.Figure(x) + " " + unit)
 }
@@ -134,7 +134,7 @@ func (m *Metric) Advantage(winner, other string, better, worse float64) string {
 	}
 	if strings.HasPrefix(m.Unit, "$") && m.Better == Lower {
 		const format = "%s is %scheaper than %s: %s against %s"
-		return fmt.Sprintf(format, winner, margin, other, m.Amount(better), layout.Dollars(m.shown(worse)))
+		return fmt.Sprintf(format, winner, margin, other, m.Amount(better), units.Dollars(m.shown(worse)))
 	}
 	return fmt.Sprintf("%s is %sbetter than %s in %s: %s", winner, margin, other, m.Title+m.point(), m.against(better, worse))
 }
@@ -144,7 +144,7 @@ func (m *Metric) against(a, b float64) string {
 	x, isTime := inSeconds(m.shown(a), m.Unit)
 	y, _ := inSeconds(m.shown(b), m.Unit)
 	if isTime && max(x, y) >= longTime {
-		return layout.Seconds(x) + " against " + layout.Seconds(y)
+		return units.Seconds(x) + " against " + units.Seconds(y)
 	}
 	unit, _, _ := strings.Cut(m.Unit, " of ")
 	return m.withUnit(a, unit) + " against " + m.withUnit(b, unit)
@@ -191,7 +191,7 @@ func (d prose) contest(scenario string, eligible []string) []string {
 	case v.Decision == Equal:
 		return []string{fmt.Sprintf("no winner: %s and %s do not differ in %s", leader, other, title)}
 	}
-	return []string{fmt.Sprintf("no winner: %s can't tell %s from %s in %s", layout.Count(v.Pairs, "seed"), leader, other, title)}
+	return []string{fmt.Sprintf("no winner: %s can't tell %s from %s in %s", units.Count(v.Pairs, "seed"), leader, other, title)}
 }
 
 // score is the headline of several scenarios.

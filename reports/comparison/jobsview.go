@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // jobsView shows the jobs of a scenario. Its titles end with suffix.
@@ -81,9 +82,9 @@ func (v jobsView) distributions() section {
 			if values == nil {
 				continue
 			}
-			row := []string{v.label(v.scenario, name) + ": " + t.title, layout.Percent(share)}
+			row := []string{v.label(v.scenario, name) + ": " + t.title, units.Percent(share)}
 			for _, p := range []float64{25, 50, 75, 90, 99, 100} {
-				row = append(row, layout.Number(values[slices.Index(jobPercentiles, p)]))
+				row = append(row, units.Number(values[slices.Index(jobPercentiles, p)]))
 			}
 			s.rows = append(s.rows, row)
 		}
@@ -131,7 +132,7 @@ func (v jobsView) changes(candidate string) section {
 	}
 	s := section{title: fmt.Sprintf("Jobs that gained and lost most with %s: completion time, s, seed %d%s", candidate, v.Seeds[0], v.suffix)}
 	if !before.hasEachJob() || !after.hasEachJob() {
-		s.lines = []string{"Not known: resumed and merged runs keep single jobs only for workloads of up to " + layout.Grouped(mostStoredJobs) + ". Run this seed alone to see them."}
+		s.lines = []string{"Not known: resumed and merged runs keep single jobs only for workloads of up to " + units.Grouped(mostStoredJobs) + ". Run this seed alone to see them."}
 		return s
 	}
 	gains, losses, equal := changedJobs(before, after)

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // SchedulingLatency is the distribution of the time from a pod's creation to its binding in one run.
@@ -130,9 +130,9 @@ func (p *pool) curve(x chart.Axis) (points []chart.Point) {
 
 // legend says how many pods a curve stands for.
 func (p *pool) legend() string {
-	pods := layout.GroupedCount(p.pods, "pod")
+	pods := units.GroupedCount(p.pods, "pod")
 	if p.unfinished > 0 {
-		return layout.Grouped(p.unfinished) + " of " + pods + " never got a node"
+		return units.Grouped(p.unfinished) + " of " + pods + " never got a node"
 	}
 	return pods
 }
@@ -187,7 +187,7 @@ func (d plots) latencyCharts(scenario, where string, x chart.Axis) []template.HT
 		return nil
 	}
 	c.Caption = fmt.Sprintf("%s%s: the share of pods that waited at most this time, over %s. Further left is better.",
-		capital(catalogue.Get(catalogue.CreateToSchedule).Title), where, layout.Count(len(d.complete(scenario)), "seed"))
+		capital(catalogue.Get(catalogue.CreateToSchedule).Title), where, units.Count(len(d.complete(scenario)), "seed"))
 	if unfinished {
 		c.Caption += " Pods that never got a node count with the time that they waited."
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // metricNeverFit counts the jobs that a run left out, because its nodes are too few or too small for them.
@@ -43,7 +44,7 @@ func doNotFit(jobs int) string {
 	if jobs == 1 {
 		return "1 job does not fit"
 	}
-	return layout.Count(jobs, "job") + " do not fit"
+	return units.Count(jobs, "job") + " do not fit"
 }
 
 // point is a scenario on a curve.
@@ -151,7 +152,7 @@ func (v pointsView) where(matches func(point) bool) string {
 	case n == len(v.Scenarios) && n > 1:
 		return "at every point"
 	case layout.Width(text) > longestPlaces:
-		return fmt.Sprintf("at %d of %s", n, layout.Count(len(v.Scenarios), "point"))
+		return fmt.Sprintf("at %d of %s", n, units.Count(len(v.Scenarios), "point"))
 	}
 	return "at " + text
 }

@@ -8,11 +8,12 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // sheet has a table for each curve. The details of the points are folded.
 func (v pointsView) sheet(drawn bool) *sheet.Sheet {
-	s := &sheet.Sheet{Status: v.status(), Subject: layout.Count(len(v.Scenarios), "point"), Reason: v.Partial}
+	s := &sheet.Sheet{Status: v.status(), Subject: units.Count(len(v.Scenarios), "point"), Reason: v.Partial}
 	if v.Partial == "" {
 		all := v.result()
 		s.Reason, s.Also = all[0], all[1:]

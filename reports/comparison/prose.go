@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // prose puts the results of a document into sentences.
@@ -27,7 +27,7 @@ func (d prose) conclusion(scenario string) string {
 	case len(order) == 1:
 		s := d.Summary(scenario, order[0], m.Name, m.JudgedAt)
 		return fmt.Sprintf("%s reaches %s%s%s (median of %s). Name another "+d.noun()+" to compare it with.",
-			order[0], m.value(s.Median), m.unit(), m.where(), layout.Count(s.Seeds, "seed"))
+			order[0], m.value(s.Median), m.unit(), m.where(), units.Count(s.Seeds, "seed"))
 	}
 	var level, ahead []string
 	against := d.Against(scenario, order[0], m.Name)
@@ -124,7 +124,7 @@ func (d prose) elsewhere(scenario string, leader, other string, told []*Metric) 
 			parts = append(parts, part.word+" in "+strings.Join(part.list, ", "))
 		}
 	}
-	switch rest := fmt.Sprintf("in %s they are about equal, or the data can't tell", layout.Count(undecided, "other metric")); {
+	switch rest := fmt.Sprintf("in %s they are about equal, or the data can't tell", units.Count(undecided, "other metric")); {
 	case len(parts) == 0 && undecided == 0:
 		return ""
 	case len(parts) == 0:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // reasons says why the leader is ahead in a time: which parts of it are longer with the other candidate, and which settings differ.
@@ -47,7 +48,7 @@ func (d prose) longerParts(scenario, faster, slower string) string {
 	named := 0.0
 	for _, c := range changes[:min(len(changes), mostParts)] {
 		if more := c.After - c.Before; growth > 0 && more >= leastPart*growth {
-			parts = append(parts, layout.Seconds(more)+" more in "+c.String())
+			parts = append(parts, units.Seconds(more)+" more in "+c.String())
 			named += more
 		}
 	}
@@ -55,11 +56,11 @@ func (d prose) longerParts(scenario, faster, slower string) string {
 		return ""
 	}
 	if less := named - growth; less >= leastPart*growth {
-		parts = append(parts, layout.Seconds(less)+" less in "+reports.OtherWaits)
+		parts = append(parts, units.Seconds(less)+" less in "+reports.OtherWaits)
 	}
 	text := strings.Join(parts, ", ")
 	if q, found := reports.ChangedQueue(d.splits(scenario, faster), splits); found && q.After-q.Before >= growth/2 {
-		longer := layout.Seconds(q.After - q.Before)
+		longer := units.Seconds(q.After - q.Before)
 		text = fmt.Sprintf("it waits %s longer in %s. With what it waits for there, %s", longer, q.Wait, text)
 	}
 	return sampleOfSplit(splits[0]) + text

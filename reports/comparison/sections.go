@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // section is a part of the report: some lines of text and a table.
@@ -131,7 +131,7 @@ func (d view) heading() string {
 	for _, s := range d.Scenarios {
 		names = append(names, fmt.Sprintf("%s (%s)", s.Name, s.About))
 	}
-	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, layout.Count(len(d.named()), d.noun()), strings.Join(names, ", "), layout.Count(len(d.Seeds), "seed"))
+	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, units.Count(len(d.named()), d.noun()), strings.Join(names, ", "), units.Count(len(d.Seeds), "seed"))
 }
 
 // PolicyFiles is the value of Compared if the candidates are manifests that say how Jobs are queued.
@@ -244,7 +244,7 @@ func (d view) curves(scenario, suffix string) section {
 		return section{}
 	}
 	s := section{
-		title:  fmt.Sprintf("%s, %s, by %s: mean over %s, sd = standard deviation%s", capital(m.Title), m.Unit, m.Axis, layout.Count(len(d.complete(scenario)), "seed"), suffix),
+		title:  fmt.Sprintf("%s, %s, by %s: mean over %s, sd = standard deviation%s", capital(m.Title), m.Unit, m.Axis, units.Count(len(d.complete(scenario)), "seed"), suffix),
 		header: []string{"scheduler"},
 	}
 	if d.samples[scenario].exact {
@@ -299,7 +299,7 @@ func (d view) judgedCurves(scenario string) []*Metric {
 func (d view) meanCells(scenario, scheduler string, m *Metric, at *float64, deviation bool) []string {
 	cells := []string{"-", "-"}
 	if s := d.Summary(scenario, scheduler, m.Name, at); s != nil {
-		cells = []string{layout.Number(s.Mean), m.Figure(s.Deviation)}
+		cells = []string{units.Number(s.Mean), m.Figure(s.Deviation)}
 	}
 	if !deviation {
 		return cells[:1]
@@ -396,7 +396,7 @@ func (d view) host() section {
 		s.title += " (" + d.HostCost + ")"
 	}
 	for _, h := range d.Host {
-		s.rows = append(s.rows, []string{h.Scheduler, layout.Number(h.Least / 1000), layout.Number(h.Median / 1000), fmt.Sprint(h.Runs)})
+		s.rows = append(s.rows, []string{h.Scheduler, units.Number(h.Least / 1000), units.Number(h.Median / 1000), fmt.Sprint(h.Runs)})
 	}
 	if len(s.rows) == 0 {
 		return section{}

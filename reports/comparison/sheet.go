@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the comparison for people, without charts.
@@ -26,7 +26,7 @@ func (d view) sheet(drawn bool) *sheet.Sheet {
 	if d.varied() {
 		return pointsOf(d.Document).sheet(drawn)
 	}
-	s := &sheet.Sheet{Status: d.status(), Subject: layout.Count(len(d.Scenarios), "scenario"), Reason: d.score(), Digest: d.Outcome}
+	s := &sheet.Sheet{Status: d.status(), Subject: units.Count(len(d.Scenarios), "scenario"), Reason: d.score(), Digest: d.Outcome}
 	s.Extent = d.extent()
 	if len(d.Scenarios) == 1 {
 		s.Subject = d.Scenarios[0].Name
@@ -71,7 +71,7 @@ func (d view) separation() []sheet.Fact {
 }
 
 func (d view) extent() string {
-	return layout.Count(len(d.named()), d.noun()) + ", " + layout.SeedRanges(d.Seeds)
+	return units.Count(len(d.named()), d.noun()) + ", " + units.SeedRanges(d.Seeds)
 }
 
 func (d view) status() sheet.Status {
@@ -168,7 +168,7 @@ func failAlike(a, b []*reports.Tallied) bool {
 func (d view) failureOf(scenario string, candidates []string) sheet.Finding {
 	f := sheet.Finding{Text: d.prefix(scenario) + candidates[0] + " cannot win: it " + d.fails(scenario, candidates[0])}
 	if len(candidates) > 1 {
-		f.Text, f.Affects = d.prefix(scenario)+layout.Count(len(candidates), d.noun())+" cannot win: their runs fail in the same way", candidates
+		f.Text, f.Affects = d.prefix(scenario)+units.Count(len(candidates), d.noun())+" cannot win: their runs fail in the same way", candidates
 	}
 	first := d.tally(scenario, candidates[0]).Findings
 	for i, x := range first {
@@ -176,7 +176,7 @@ func (d view) failureOf(scenario string, candidates []string) sheet.Finding {
 			return x.Cause != nil && y.Cause != nil && x.Cause.Key() == y.Cause.Key()
 		}
 		if !slices.ContainsFunc(first[:i], sameCause) {
-			f.Facts = append(f.Facts, sheet.Fact{Label: layout.SeedRanges(x.Seeds[:1]), Text: x.Finding.String()})
+			f.Facts = append(f.Facts, sheet.Fact{Label: units.SeedRanges(x.Seeds[:1]), Text: x.Finding.String()})
 		}
 	}
 	if len(d.eligible(scenario)) == 0 {
@@ -186,7 +186,7 @@ func (d view) failureOf(scenario string, candidates []string) sheet.Finding {
 	f.Facts = append(f.Facts, sheet.Repeat(first[0].Repeat))
 	for _, s := range candidates {
 		for _, x := range d.tally(scenario, s).Findings {
-			f.Details = append(append(f.Details, fmt.Sprintf("%s, %s: %s", s, layout.SeedRanges(x.Seeds), x.Finding)), x.Details...)
+			f.Details = append(append(f.Details, fmt.Sprintf("%s, %s: %s", s, units.SeedRanges(x.Seeds), x.Finding)), x.Details...)
 		}
 	}
 	return f
@@ -208,7 +208,7 @@ func (d view) notes() []reports.Note {
 		if order := d.eligible(x.Name); len(order) > 1 {
 			m := d.first(x.Name)
 			if v := d.pair(x.Name, m.Name, order[0], d.opponent(x.Name, order)); v.lostByCorrection() && !m.isNegligible(&v) {
-				text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds", layout.Count(len(d.Ranked(x.Name)), d.noun()), order[0], 2*len(d.Seeds))
+				text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds", units.Count(len(d.Ranked(x.Name)), d.noun()), order[0], 2*len(d.Seeds))
 				all.add(x.Name, reports.Note{Code: codeManyPairs, Message: text})
 			}
 		}

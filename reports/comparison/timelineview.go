@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // timelineView draws the runs of a scenario's first seed over time. Its charts have the same scales for all candidates.
@@ -44,7 +44,7 @@ func (v jobsView) overTime() []template.HTML {
 	case len(t.runs) == 0 || slices.ContainsFunc(t.runs, func(r candidateJobs) bool { return r.Timeline == nil }):
 		return t.heatmaps("")
 	case slices.ContainsFunc(t.runs, func(r candidateJobs) bool { return r.Timeline.Gantt == nil }):
-		why := " Single jobs are not drawn: they would take more than " + layout.Grouped(mostRectangles) + " rectangles."
+		why := " Single jobs are not drawn: they would take more than " + units.Grouped(mostRectangles) + " rectangles."
 		return append(t.series(), t.heatmaps(why)...)
 	}
 	return append(t.series(), t.gantts()...)
@@ -182,7 +182,7 @@ func (t *timeline) legend() string {
 		text += " Lines separate the nodes."
 	}
 	if t.Gantt.Flat > 0 {
-		text += fmt.Sprintf(" Not drawn: %s without %ss.", layout.Count(t.Gantt.Flat, "job"), t.unit())
+		text += fmt.Sprintf(" Not drawn: %s without %ss.", units.Count(t.Gantt.Flat, "job"), t.unit())
 	}
 	return text
 }
@@ -225,7 +225,7 @@ func (a *drawnAttempt) describe(unit string) string {
 	if a.Members > 1 {
 		size = fmt.Sprintf("%d members with %s each", a.Members, size)
 	}
-	text := name + ": " + size + ", waited " + layout.Seconds(a.Waited)
+	text := name + ": " + size + ", waited " + units.Seconds(a.Waited)
 	if a.Cut {
 		text += " in all; this attempt was cut short"
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Decision is the result of comparing two schedulers.
@@ -187,7 +187,7 @@ func (m *Metric) nothing(difference float64) bool {
 // sentence returns the verdict as a sentence.
 func (v *Verdict) sentence(m *Metric) string {
 	if v.Decision == Equal {
-		return fmt.Sprintf("There is no difference between %s and %s in %s on %s: %s.", v.A, v.B, m.Title, layout.Count(v.Pairs, "seed"), m.value(v.MedianA)+m.unit()+m.where())
+		return fmt.Sprintf("There is no difference between %s and %s in %s on %s: %s.", v.A, v.B, m.Title, units.Count(v.Pairs, "seed"), m.value(v.MedianA)+m.unit()+m.where())
 	}
 	numbers := v.numbers(m)
 	switch {
@@ -218,7 +218,7 @@ func (v *Verdict) numbers(m *Metric) string {
 		interval = " (95 % interval " + m.span(v.Low, v.High) + ")"
 	}
 	return fmt.Sprintf("%s on the same seed%s; medians %s; ahead on %d of %s, p %s",
-		m.amount(v.Difference), interval, values, v.Ahead, layout.Count(v.Pairs, "seed"), is(probability(v.P)))
+		m.amount(v.Difference), interval, values, v.Ahead, units.Count(v.Pairs, "seed"), is(probability(v.P)))
 }
 
 // amount formats a difference, for example "2.38 points more".
@@ -247,7 +247,7 @@ func (v *Verdict) whyUndecided() string {
 	case v.Exact:
 		return " The lead depends on the schedulers' own random choices."
 	case v.Pairs < leastSeeds:
-		return fmt.Sprintf(" No outcome of %s could: it takes at least %d.", layout.Count(v.Pairs, "seed"), leastSeeds)
+		return fmt.Sprintf(" No outcome of %s could: it takes at least %d.", units.Count(v.Pairs, "seed"), leastSeeds)
 	case v.lostByCorrection():
 		return " Corrected for the number of candidates, p " + is(probability(v.Corrected)) + "."
 	}
@@ -263,7 +263,7 @@ func (v *Verdict) lostByCorrection() bool {
 func (h *Header) Hopeless() string {
 	exact := len(h.Scenarios) > 0 && !slices.ContainsFunc(h.Scenarios, func(s Scenario) bool { return !s.Exact })
 	if len(h.named()) > 1 && len(h.Seeds) < leastSeeds && !exact {
-		return fmt.Sprintf("%s can't tell which is better: it takes at least %d", layout.Count(len(h.Seeds), "seed"), leastSeeds)
+		return fmt.Sprintf("%s can't tell which is better: it takes at least %d", units.Count(len(h.Seeds), "seed"), leastSeeds)
 	}
 	return ""
 }
@@ -292,7 +292,7 @@ func is(probability string) string {
 
 func (m *Metric) value(x float64) string {
 	if math.Abs(x) >= 1000 {
-		return layout.Number(x)
+		return units.Number(x)
 	}
 	text := fmt.Sprintf("%.*f", m.Digits, x)
 	if strings.Trim(text, "-0.") == "" {

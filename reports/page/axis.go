@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // axis maps seconds since the steps began to positions in percent. It is linear between its knots. Idle time takes almost no room.
@@ -78,7 +78,7 @@ func newAxis(r *reports.Report) *axis {
 		last := a.Knots[len(a.Knots)-1]
 		x := round(last.X + scale*(p.from-last.Seconds))
 		a.Knots = append(a.Knots, knot{p.from, x}, knot{p.to, x + cutWidth})
-		a.Cuts = append(a.Cuts, cut{x, cutWidth, "nothing changed from " + layout.Moment(p.from) + " to " + layout.Moment(p.to)})
+		a.Cuts = append(a.Cuts, cut{x, cutWidth, "nothing changed from " + units.Moment(p.from) + " to " + units.Moment(p.to)})
 	}
 	a.Knots = append(a.Knots, knot{end, 100})
 	a.addTicks(chart.Durations.Step((end - a.Idle) / mostTicks))
@@ -202,7 +202,7 @@ func (a *axis) addTicks(step float64) {
 		}
 		for n := math.Ceil(from / own); n*own <= to; n++ {
 			at := time.Duration(math.Round(n * own * float64(time.Second)))
-			a.Ticks = withTick(a.Ticks, newTick(a.at(n*own), layout.ShortClock(at)))
+			a.Ticks = withTick(a.Ticks, newTick(a.at(n*own), units.ShortClock(at)))
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // graph is a chart of a timeline.
@@ -203,14 +203,14 @@ func (v *view) addAPIErrors(s *series) {
 	}
 }
 
-func count(n float64) string { return layout.Grouped(int64(n)) }
+func count(n float64) string { return units.Grouped(int64(n)) }
 
 // rate writes a number of requests a second.
 func rate(perSecond float64) string {
 	if perSecond >= 1000 {
 		return count(math.Round(perSecond)) + "/s"
 	}
-	return layout.Number(perSecond) + "/s"
+	return units.Number(perSecond) + "/s"
 }
 
 // between writes a range, or its only value.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the hunt for people. Its notes have no codes, so all of them are warnings.
@@ -99,7 +99,7 @@ func (f *HuntFinding) facts() []sheet.Fact {
 func (h *Hunt) figures() []sheet.Section {
 	var kinds, marks [][]string
 	for _, k := range h.Kinds {
-		kinds = append(kinds, []string{k.Name, layout.Grouped(int64(k.Count)), layout.Seconds(k.Average), layout.Seconds(k.Most), strconv.FormatUint(k.Seed, 10)})
+		kinds = append(kinds, []string{k.Name, units.Grouped(int64(k.Count)), units.Seconds(k.Average), units.Seconds(k.Most), strconv.FormatUint(k.Seed, 10)})
 	}
 	recovery := sheet.Section{Title: "Time to recover", Shown: sheet.Verbose, Table: sheet.Table([]string{"after", "times", "average", "longest", "with seed"}, kinds)}
 	if len(kinds) > 0 {
@@ -112,7 +112,7 @@ func (h *Hunt) figures() []sheet.Section {
 	for _, m := range h.Marks {
 		runs := "never"
 		if m.Count > 0 {
-			reached, runs = reached+1, layout.Count(m.Count, "run")
+			reached, runs = reached+1, units.Count(m.Count, "run")
 		}
 		marks = append(marks, []string{m.Name, runs})
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // jobLine is a line of Report.JobHistory, with its name in a legend.
@@ -59,16 +59,16 @@ func jobTiles(r *reports.Report, suffix string) (all []sheet.Section) {
 		done := m["jobs"] - leftOut - unfinished
 		tiles := []tile{{Value: count(done) + " of " + count(m["jobs"]), Name: "jobs done"}}
 		if unfinished > 0 {
-			tiles = append(tiles, tile{layout.GroupedCount(int64(unfinished), "job"), "failed or unfinished", true})
+			tiles = append(tiles, tile{units.GroupedCount(int64(unfinished), "job"), "failed or unfinished", true})
 		}
 		if leftOut > 0 {
-			tiles = append(tiles, tile{layout.GroupedCount(int64(leftOut), "job"), "left out: never fit", true})
+			tiles = append(tiles, tile{units.GroupedCount(int64(leftOut), "job"), "left out: never fit", true})
 		}
 		if done > 0 {
 			tiles = append(tiles,
-				tile{Value: layout.Moment(m["waiting_seconds_mean"]), Name: "mean waiting time"},
-				tile{Value: layout.Moment(m["waiting_seconds_max"]), Name: "longest waiting time"},
-				tile{Value: layout.Moment(m["makespan_seconds"]), Name: "from first to last job"})
+				tile{Value: units.Moment(m["waiting_seconds_mean"]), Name: "mean waiting time"},
+				tile{Value: units.Moment(m["waiting_seconds_max"]), Name: "longest waiting time"},
+				tile{Value: units.Moment(m["makespan_seconds"]), Name: "from first to last job"})
 		}
 		all = append(all, sheet.Section{Title: "Jobs of " + r.NameSteps(j.Step) + suffix, HTML: render("tiles", tiles)})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // latency is a latency of one run.
@@ -97,19 +97,19 @@ func plots(r *reports.Report, runs []*reports.Report) (main, others []template.H
 // plot draws the cumulative distribution. A long tail gets a logarithmic axis.
 func (l *latency) plot(others []latency) template.HTML {
 	c := chart.Lines{
-		Caption: fmt.Sprintf("%s, %s%s", l.Title, layout.GroupedCount(l.Count, "sample"), l.omission),
+		Caption: fmt.Sprintf("%s, %s%s", l.Title, units.GroupedCount(l.Count, "sample"), l.omission),
 		Y:       chart.Shares.Axis(0, 1, 2),
 	}
 	least, most := math.Inf(1), 0.0
 	for i, each := range append(others, *l) {
 		s := chart.Series{Color: chart.Faint, Name: "other seeds"}
 		if i == len(others) {
-			s = chart.Series{Name: "p50 " + layout.Seconds(l.P50) + ", p99 " + layout.Seconds(l.P99)}
+			s = chart.Series{Name: "p50 " + units.Seconds(l.P50) + ", p99 " + units.Seconds(l.P99)}
 		}
 		for _, q := range each.quantiles {
 			point := chart.Point{X: q.seconds, Y: q.share, Low: q.share, High: q.share}
 			if i == len(others) && (q.share == .5 || q.share == .99) {
-				point.Tip = layout.Percent(q.share) + " within " + layout.Seconds(q.seconds)
+				point.Tip = units.Percent(q.share) + " within " + units.Seconds(q.seconds)
 			}
 			s.Points, least, most = append(s.Points, point), min(least, q.seconds), max(most, q.seconds)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 var (
@@ -31,7 +32,7 @@ var drawings = sync.OnceValue(func() *template.Template {
 		"wrapping": func(text string) string {
 			return map[bool]string{true: "word", false: "words"}[layout.Width(text) <= 16]
 		},
-		"moment": layout.Moment, "count": layout.Count,
+		"moment": units.Moment, "count": units.Count,
 	}).Parse(drawingsText))
 })
 
@@ -202,7 +203,7 @@ func (g *group) failedSeeds() string {
 	case len(g.runs):
 		return "with all seeds"
 	}
-	return "with seeds " + layout.Numbers(seeds)
+	return "with seeds " + units.Numbers(seeds)
 }
 
 // cause is something that led to the failure.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // phaseCharts has a chart for each kind of object in each job or measurement of a benchmark. Those beyond a threshold come first.
@@ -40,7 +40,7 @@ const farLimit = 3
 
 func phaseChart(r *reports.Report, phases []reports.Phase) (drawn template.HTML, held bool) {
 	c := chart.Percentiles{
-		Caption: fmt.Sprintf("%s: latency of %s by phase", phases[0].Group, layout.Count(phases[0].Count, phases[0].Noun)),
+		Caption: fmt.Sprintf("%s: latency of %s by phase", phases[0].Group, units.Count(phases[0].Count, phases[0].Noun)),
 		Keys: []chart.Key{
 			{Name: "p50", Color: p50Color}, {Name: "p95", Color: p95Color},
 			{Name: "p99", Color: p99Color}, {Name: "max", Color: chart.Faint},
@@ -53,7 +53,7 @@ func phaseChart(r *reports.Report, phases []reports.Phase) (drawn template.HTML,
 	end, held := longest, true
 	for i := range phases {
 		p := &phases[i]
-		bar := chart.PercentileBar{Name: p.Name, Note: "p99 " + layout.Seconds(p.P99), Values: []float64{p.P50, p.P95, p.P99, p.Max}}
+		bar := chart.PercentileBar{Name: p.Name, Note: "p99 " + units.Seconds(p.P99), Values: []float64{p.P50, p.P95, p.P99, p.Max}}
 		for _, rule := range thresholds(r, p) {
 			if rule.At <= farLimit*longest {
 				bar.Rules, end, held = append(bar.Rules, rule), max(end, rule.At), held && rule.Color != chart.Bad

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // folded is a list of which the first screen has only the beginning.
@@ -173,13 +174,13 @@ func valueOf(e *reports.Expectation) (value, bound string) {
 	bound = cmp.Or(map[string]string{"finally": "true at the end"}[e.Kind], e.Kind+" true")
 	switch {
 	case e.Verdict == reports.Held && e.Kind == "eventually" && e.At != nil:
-		return "true at " + layout.Moment(*e.At), bound
+		return "true at " + units.Moment(*e.At), bound
 	case e.Verdict == reports.Held:
 		return bound, bound
 	case e.Verdict == reports.NotSeen, e.At == nil, e.Problem != nil && e.Problem.Code == reports.CodeExpectationError:
 		return "", bound
 	}
-	return fmt.Sprintf("%t at %s", e.Kind == "never", layout.Moment(*e.At)), bound
+	return fmt.Sprintf("%t at %s", e.Kind == "never", units.Moment(*e.At)), bound
 }
 
 func order(state string) int {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const (
@@ -40,7 +40,7 @@ func splitCharts(r *reports.Report) (open, folded sheet.Section) {
 }
 
 func splitChart(s reports.TitledSplit) template.HTML {
-	c := chart.Bars{Caption: s.Title + ": " + strings.ReplaceAll(layout.Seconds(s.Seconds), " ", "\u00a0"), Whole: s.Seconds}
+	c := chart.Bars{Caption: s.Title + ": " + strings.ReplaceAll(units.Seconds(s.Seconds), " ", "\u00a0"), Whole: s.Seconds}
 	rest := 0.0
 	for i := range s.Parts {
 		p := &s.Parts[i]
@@ -49,11 +49,11 @@ func splitChart(s reports.TitledSplit) template.HTML {
 			continue
 		}
 		key := chart.Key{Name: p.Basis.Title(), Color: basisColors[p.Basis]}
-		c.Bars = append(c.Bars, chart.Bar{Name: p.Title(), Note: layout.Seconds(p.Seconds), Value: p.Seconds, Key: key})
+		c.Bars = append(c.Bars, chart.Bar{Name: p.Title(), Note: units.Seconds(p.Seconds), Value: p.Seconds, Key: key})
 	}
 	if rest > 0 {
 		key := chart.Key{Name: reports.OtherWaits, Color: chart.Faint}
-		c.Bars = append(c.Bars, chart.Bar{Name: reports.OtherWaits, Note: layout.Seconds(rest), Value: rest, Key: key})
+		c.Bars = append(c.Bars, chart.Bar{Name: reports.OtherWaits, Note: units.Seconds(rest), Value: rest, Key: key})
 	}
 	if c.Remark = "Basis: " + s.Bases() + "."; s.InQueue() != "" {
 		c.Remark = "Of this time, " + s.InQueue() + ". " + c.Remark

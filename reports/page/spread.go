@@ -9,8 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // spread shows a figure for all seeds of a scenario.
@@ -90,7 +90,7 @@ func (l *spreadList) addReading(key, name string, seed uint64, verdict reports.V
 }
 
 func (l *spreadList) addSeconds(key, name string, seed uint64, seconds float64) {
-	l.add(key, name, sample{seed: seed, value: seconds, text: layout.Seconds(seconds)})
+	l.add(key, name, sample{seed: seed, value: seconds, text: units.Seconds(seconds)})
 }
 
 func (l *spreadList) addRun(r *reports.Report) {
@@ -111,7 +111,7 @@ func (l *spreadList) addRun(r *reports.Report) {
 	}
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		l.add("lost "+t.Step, "Lost requests of "+r.NameSteps(t.Step), sample{seed: r.Seed, value: float64(t.Failed), text: layout.Grouped(t.Failed)})
+		l.add("lost "+t.Step, "Lost requests of "+r.NameSteps(t.Step), sample{seed: r.Seed, value: float64(t.Failed), text: units.Grouped(t.Failed)})
 	}
 	for _, each := range latencies(r) {
 		if each.main {
@@ -173,10 +173,10 @@ func (s *spread) scale() (chart.Scale, bool) {
 	if s.limit != nil {
 		limits = append(limits, *s.limit)
 	}
-	switch number := layout.Number(most.value, limits...); {
-	case most.text == layout.Seconds(most.value, limits...), most.text == layout.Seconds(most.value):
+	switch number := units.Number(most.value, limits...); {
+	case most.text == units.Seconds(most.value, limits...), most.text == units.Seconds(most.value):
 		return chart.Durations, true
-	case most.text == layout.Percent(most.value, limits...):
+	case most.text == units.Percent(most.value, limits...):
 		return chart.Shares, true
 	case most.text == count(most.value):
 		return chart.Scale{Step: chart.Counts.Step, Format: count}, true
@@ -221,6 +221,6 @@ func (s *spread) draw(runs int) {
 		for len(rest) > 0 && at(rest[0].value) == at(first.value) && rest[0].failed == first.failed {
 			seeds, rest = append(seeds, rest[0].seed), rest[1:]
 		}
-		s.Dots = append(s.Dots, dot{at(first.value), fmt.Sprintf("seed %s: %s", layout.Numbers(seeds), first.shown()), first.failed})
+		s.Dots = append(s.Dots, dot{at(first.value), fmt.Sprintf("seed %s: %s", units.Numbers(seeds), first.shown()), first.failed})
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // part is a share of a whole, in percent.
@@ -31,12 +31,12 @@ func starts(stages []reports.Stage) sheet.Section {
 	}
 	var parts []part
 	for i, s := range stages {
-		parts = append(parts, part{Name: stageTexts[s.Name], Text: layout.Seconds(s.Mean / 1000), Share: 100 * s.Mean / total, Index: i})
+		parts = append(parts, part{Name: stageTexts[s.Name], Text: units.Seconds(s.Mean / 1000), Share: 100 * s.Mean / total, Index: i})
 	}
 	return sheet.Section{HTML: render("starts", struct {
 		Parts []part
 		Text  string
-	}{parts, fmt.Sprintf("%s, %s on average", layout.Count(int(stages[0].Pods), "pod"), layout.Seconds(total/1000))})}
+	}{parts, fmt.Sprintf("%s, %s on average", units.Count(int(stages[0].Pods), "pod"), units.Seconds(total/1000))})}
 }
 
 func foldedTable(title string, rows [][]string, header ...string) sheet.Section {
@@ -65,7 +65,7 @@ func clients(requests []reports.Requests) sheet.Section {
 	slices.SortStableFunc(sums, func(a, b *sum) int { return int(b.count - a.count) })
 	var rows [][]string
 	for _, s := range sums {
-		rows = append(rows, []string{s.client, s.verb, layout.Grouped(s.count), layout.Grouped(s.failed), layout.Percent(float64(s.count) / float64(max(total, 1)))})
+		rows = append(rows, []string{s.client, s.verb, units.Grouped(s.count), units.Grouped(s.failed), units.Percent(float64(s.count) / float64(max(total, 1)))})
 	}
 	return foldedTable("API requests by verb", rows, "client", "verb", "requests", "refused", "share")
 }
@@ -86,7 +86,7 @@ func components(costs []reports.Cost) sheet.Section {
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(sums[b], sums[a]) })
 	var rows [][]string
 	for _, name := range names {
-		rows = append(rows, []string{name, layout.Seconds(sums[name]), layout.Percent(sums[name] / max(total, 1e-9))})
+		rows = append(rows, []string{name, units.Seconds(sums[name]), units.Percent(sums[name] / max(total, 1e-9))})
 	}
 	return foldedTable("Simulated CPU by component", rows, "component", "CPU time", "share")
 }
@@ -94,7 +94,7 @@ func components(costs []reports.Cost) sheet.Section {
 func events(r *reports.Report) sheet.Section {
 	var rows [][]string
 	for _, e := range r.Events {
-		rows = append(rows, []string{e.Type, e.Reason, layout.Grouped(e.Count), e.Object, e.Message})
+		rows = append(rows, []string{e.Type, e.Reason, units.Grouped(e.Count), e.Object, e.Message})
 	}
 	s := foldedTable("Events", rows, "type", "reason", "times", "object", "message")
 	for i, e := range r.Events {
@@ -110,7 +110,7 @@ func settings(r *reports.Report) sheet.Section {
 	for _, s := range r.Cluster.Settings {
 		rows = append(rows, []string{s.Component, s.Name, s.Value, s.Default})
 	}
-	return foldedTable(layout.Count(len(rows), "changed setting"), rows, "component", "setting", "value", "default")
+	return foldedTable(units.Count(len(rows), "changed setting"), rows, "component", "setting", "value", "default")
 }
 
 func outputs(r *reports.Report) sheet.Section {
@@ -126,12 +126,12 @@ func outputs(r *reports.Report) sheet.Section {
 // circumstances has the single facts that the tables of a sheet lack.
 func circumstances(r *reports.Report) sheet.Section {
 	rows := [][]string{
-		{"file", r.Scenario.File}, {"Kubernetes", r.Cluster.Kubernetes}, {"pods at the end", layout.Grouped(int64(r.Cluster.PodsAtEnd))},
-		{"size of the store", layout.Number(float64(r.Store.Bytes)/(1<<20)) + " MiB"},
+		{"file", r.Scenario.File}, {"Kubernetes", r.Cluster.Kubernetes}, {"pods at the end", units.Grouped(int64(r.Cluster.PodsAtEnd))},
+		{"size of the store", units.Number(float64(r.Store.Bytes)/(1<<20)) + " MiB"},
 	}
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step), layout.Grouped(t.Unsent) + " not sent, " + layout.Grouped(t.Aggregated) + " aggregated"})
+		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step), units.Grouped(t.Unsent) + " not sent, " + units.Grouped(t.Aggregated) + " aggregated"})
 	}
 	return foldedTable("Scenario and cluster", slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" }), "what", "value")
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // tile is a figure on the first screen. Bad says that it shows a harm.
@@ -30,15 +30,15 @@ func trafficTiles(r *reports.Report, suffix string) (all []sheet.Section) {
 }
 
 func tilesOfStep(r *reports.Report, t *reports.Traffic) []tile {
-	lost := tile{layout.Grouped(t.Lost()), "requests lost", t.Lost() > 0}
+	lost := tile{units.Grouped(t.Lost()), "requests lost", t.Lost() > 0}
 	if lost.Bad {
-		lost.Name = "lost, " + layout.Percent(float64(t.Lost())/float64(t.Decided())) + " of all"
+		lost.Name = "lost, " + units.Percent(float64(t.Lost())/float64(t.Decided())) + " of all"
 	} else if t.NotJudged != "" {
 		lost.Value = "not judged"
 	}
-	all := []tile{{Value: layout.Grouped(t.Sent), Name: "requests sent"}, lost}
+	all := []tile{{Value: units.Grouped(t.Sent), Name: "requests sent"}, lost}
 	if t.Unsent > 0 {
-		all = append(all, tile{layout.Grouped(t.Unsent), "of them not sent", true})
+		all = append(all, tile{units.Grouped(t.Unsent), "of them not sent", true})
 	}
 	if length := lengthOf(r, t); length > 0 {
 		all = append(all, tile{Value: rate(float64(t.Succeeded) / length), Name: "mean throughput"})
@@ -47,13 +47,13 @@ func tilesOfStep(r *reports.Report, t *reports.Traffic) []tile {
 		return all
 	}
 	of := map[bool]string{true: " of the successful", false: " latency"}[t.Lost() > 0]
-	all = append(all, tile{Value: layout.Seconds(t.P50), Name: "p50" + of})
+	all = append(all, tile{Value: units.Seconds(t.P50), Name: "p50" + of})
 	for _, q := range quantilesOf(r, reports.Distribution{Step: t.Step}) {
 		if q.share == .95 {
-			all = append(all, tile{Value: layout.Seconds(q.seconds), Name: "p95" + of})
+			all = append(all, tile{Value: units.Seconds(q.seconds), Name: "p95" + of})
 		}
 	}
-	return append(all, tile{Value: layout.Seconds(t.P99), Name: "p99" + of})
+	return append(all, tile{Value: units.Seconds(t.P99), Name: "p99" + of})
 }
 
 // lengthOf returns how long the requests of a step have lasted, in seconds. Reports of older versions have only the times of the step.

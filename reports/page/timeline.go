@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // timeline is a run over time: what was done to the cluster as bars, and charts of the histories. Positions are in percent of the width.
@@ -58,7 +59,7 @@ const longestLabel = 60
 func newTimeline(r *reports.Report, focus string) *timeline {
 	t := &timeline{axis: newAxis(r), Title: fmt.Sprint("Timeline of seed ", r.Seed), LeftOut: r.BreakdownsLeftOut}
 	if at := failedAt(r); at != nil {
-		t.Failed, t.FailedText = t.at(*at), "failed at "+layout.Moment(*at)
+		t.Failed, t.FailedText = t.at(*at), "failed at "+units.Moment(*at)
 	}
 	t.addBars(r)
 	t.Work, t.Note = append(t.traffic(r), t.jobs(r.JobHistory, len(r.Jobs) > 0)...), trafficNote(r)
@@ -159,5 +160,5 @@ func (b *bar) placeText() {
 }
 
 func clock(seconds float64) string {
-	return layout.Clock(time.Duration(seconds * float64(time.Second)))
+	return units.Clock(time.Duration(seconds * float64(time.Second)))
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // traffic draws the throughput, the errors and the latencies of all steps with requests.
@@ -68,11 +68,11 @@ func (s *series) errors(r *reports.Report) graph {
 	strip := &chart.Strip{Name: "Errors", Summary: "no request failed"}
 	if failed > 0 {
 		t := chart.Track{Name: "failed", Color: chart.Bad, Values: s.rates(reports.LineLost), Filled: true}
-		strip.Summary = fmt.Sprintf("%s failed, up to %s", layout.GroupedCount(failed, "request"), rate(peak(t)))
+		strip.Summary = fmt.Sprintf("%s failed, up to %s", units.GroupedCount(failed, "request"), rate(peak(t)))
 		strip.Tracks = []chart.Track{t}
 	}
 	if unsent > 0 {
-		strip.Summary += fmt.Sprintf("; %s not sent", layout.Grouped(unsent))
+		strip.Summary += fmt.Sprintf("; %s not sent", units.Grouped(unsent))
 		t := chart.Track{Name: "not sent", Color: chart.Mild, Values: s.rates(reports.LineUnsent), Filled: true}
 		strip.Tracks = append(strip.Tracks, t)
 	}
@@ -93,7 +93,7 @@ func (s *series) latency(tracks ...chart.Track) []graph {
 		return nil
 	}
 	strip := &chart.Strip{
-		Name: "Latency", Summary: tracks[0].Name + " up to " + layout.Seconds(most),
+		Name: "Latency", Summary: tracks[0].Name + " up to " + units.Seconds(most),
 		Y: chart.Durations.Axis(0, most, tallSteps), Tall: true, Tracks: tracks,
 	}
 	least := most
@@ -117,7 +117,7 @@ func trafficNote(r *reports.Report) string {
 	if len(r.Traffic) > 1 {
 		text += fmt.Sprintf(" of all %d steps", len(r.Traffic))
 	}
-	text += " in intervals of " + layout.Moment(r.TrafficHistory.Width)
+	text += " in intervals of " + units.Moment(r.TrafficHistory.Width)
 	if slices.ContainsFunc(r.Traffic, func(t reports.Traffic) bool { return t.Aggregated > 0 }) {
 		text += ", partly estimated from samples"
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Page has sections by their place in a page. Each figure element in a page gets a button that saves it as SVG.
@@ -47,7 +48,7 @@ var page = sync.OnceValue(func() *template.Template {
 		"long":     func(reason string) bool { return layout.Width(reason) > longReason },
 		"text":     layout.OneLine,
 		"exact":    layout.Printable,
-		"count":    layout.Count,
+		"count":    units.Count,
 		"headline": (*Sheet).headline,
 		"reason":   (*Sheet).firstSentence,
 		"also":     (*Sheet).otherSentences,

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // WriteMarkdown writes the sheet for a pull request or a job's summary. Defects and warnings come first, since a long summary may be cut.
@@ -35,7 +36,7 @@ func (s *Sheet) WriteMarkdown(w io.Writer) error {
 	}
 	m.facts(filled(s.Next))
 	if details := s.details(); len(details) > 0 {
-		m.folded(Section{Title: layout.Count(len(details), "detail"), Lines: Lines(details...)})
+		m.folded(Section{Title: units.Count(len(details), "detail"), Lines: Lines(details...)})
 	}
 	m.block("%s", s.extent())
 	_, err := io.WriteString(w, m.String())

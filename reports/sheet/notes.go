@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Note is a warning if the reader must see it, and otherwise a detail.
@@ -54,7 +54,7 @@ func (s *Sheet) withRole(roles ...Role) (all []Note) {
 // extent is Extent, with the number of known defects.
 func (s *Sheet) extent() string {
 	if n := len(s.withRole(KnownDefect)); n > 0 {
-		return clauses(s.Extent, layout.Count(n, "known defect"))
+		return clauses(s.Extent, units.Count(n, "known defect"))
 	}
 	return s.Extent
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Screen describes the terminal and the amount of detail.
@@ -83,7 +84,7 @@ func (t *terminal) sheet(s *Sheet) {
 		t.finding(i, &findings[i])
 	}
 	if more := len(s.Findings) - t.findings; more > 0 {
-		t.add("and " + layout.Count(more, "more cause"))
+		t.add("and " + units.Count(more, "more cause"))
 		t.omitted = true
 	}
 	t.apart = true
@@ -206,7 +207,7 @@ func (t *terminal) some(names []string, width int) string {
 		if n < len(names) {
 			t.omitted, rest = true, fmt.Sprintf(" and %d more", len(names)-n)
 			if strings.HasSuffix(text, " more") { //wording:allow It only keeps two counts apart.
-				rest = fmt.Sprintf(", and %s", layout.Count(len(names)-n, "other"))
+				rest = fmt.Sprintf(", and %s", units.Count(len(names)-n, "other"))
 			}
 		}
 		if n <= 1 || layout.Width(text+rest) <= width {
@@ -369,9 +370,9 @@ func (t *terminal) foot(s *Sheet) {
 	switch n := len(s.details()); {
 	case t.Verbose:
 	case n > 0 && t.omitted:
-		more = "--verbose shows more, and " + layout.Count(n, "detail")
+		more = "--verbose shows more, and " + units.Count(n, "detail")
 	case n > 0:
-		more = "--verbose shows " + layout.Count(n, "detail")
+		more = "--verbose shows " + units.Count(n, "detail")
 	case t.omitted:
 		more = "--verbose shows more"
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 //go:embed drawings.html
@@ -19,7 +20,7 @@ var pageText string
 var ChartStyle template.CSS
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"clock": layout.Clock,
+	"clock": units.Clock,
 	"sign": func(line string) string {
 		switch {
 		case strings.HasPrefix(line, "+"):
@@ -96,14 +97,14 @@ func (s *Story) draw() pageData {
 		}
 		data.Bands = append(data.Bands, b)
 	}
-	step := layout.TickStep(end)
+	step := units.TickStep(end)
 	for t := time.Duration(0); t <= end*9/10; t += step {
-		data.Ticks = append(data.Ticks, tick{x(t), layout.ShortClock(t)})
+		data.Ticks = append(data.Ticks, tick{x(t), units.ShortClock(t)})
 	}
 	for _, c := range s.Chances {
 		data.Points = append(data.Points, point{
 			X: x(c.At), Y: 100 - 100*float64(c.Failed)/float64(max(c.Of, 1)), Low: 100 - 100*c.Low, High: 100 - 100*c.High,
-			Text: fmt.Sprintf("%s: %d of %d", layout.Clock(c.At), c.Failed, c.Of),
+			Text: fmt.Sprintf("%s: %d of %d", units.Clock(c.At), c.Failed, c.Of),
 		})
 	}
 	return data

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the whole story with its drawings.
@@ -21,21 +21,21 @@ func (s *Story) Sheet() *sheet.Sheet {
 		found.Facts = append(found.Facts, sheet.Fact{Label: "this bug was planted", Text: bug})
 	}
 	found.Facts = append(found.Facts, sheet.Repeat(s.Repeat))
-	doc := &sheet.Sheet{Status: sheet.Failed, Reason: s.Title, Findings: []sheet.Finding{found}, Extent: "it broke at " + layout.Clock(s.At), Style: ChartStyle}
+	doc := &sheet.Sheet{Status: sheet.Failed, Reason: s.Title, Findings: []sheet.Finding{found}, Extent: "it broke at " + units.Clock(s.At), Style: ChartStyle}
 	for _, text := range s.Saturated {
 		doc.Notes = append(doc.Notes, sheet.Note{Code: "saturated", Text: text, Warning: true})
 	}
 	doc.Sections = slices.Concat([]sheet.Section{{HTML: drawing("timeline", data)}}, list("What happened", s.Timeline), list("What led to it", s.Causes))
 	doc.Sections = append(doc.Sections, reports.PrintedSections(s.Printed, "")...)
 	for _, c := range s.Changes {
-		title := fmt.Sprintf("%s, from %s to %s", c.Object, layout.Clock(c.From), layout.Clock(s.At))
+		title := fmt.Sprintf("%s, from %s to %s", c.Object, units.Clock(c.From), units.Clock(s.At))
 		doc.Sections = append(doc.Sections, sheet.Section{Title: title, Shown: sheet.AsText, Code: strings.Join(c.Lines, "\n")},
 			sheet.Section{Title: title, Shown: sheet.InPage, HTML: drawing("change", c)})
 	}
 	if text := s.inevitability(); text != "" {
 		var rows [][]string
 		for _, c := range s.Chances {
-			rows = append(rows, []string{layout.Clock(c.At), fmt.Sprintf("%d of %d", c.Failed, c.Of)})
+			rows = append(rows, []string{units.Clock(c.At), fmt.Sprintf("%d of %d", c.Failed, c.Of)})
 		}
 		doc.Sections = append(doc.Sections, sheet.Section{
 			Title: "When did it become inevitable?", Lines: sheet.Lines(text), Table: sheet.Table([]string{"other luck from", "runs that failed"}, rows), HTML: drawing("chances", data),
@@ -69,7 +69,7 @@ func (s *Story) Seen() string {
 // Outline returns the timeline and the main causes, for the page of a hunt. That needs ChartStyle.
 func (s *Story) Outline(title string) sheet.Section {
 	return sheet.Section{
-		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + layout.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true), HTML: drawing("timeline", s.draw()),
+		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + units.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true), HTML: drawing("timeline", s.draw()),
 	}
 }
 
@@ -77,7 +77,7 @@ func (s *Story) Outline(title string) sheet.Section {
 func list(title string, events []Event) []sheet.Section {
 	text := sheet.Section{Title: title, Shown: sheet.AsText}
 	for _, e := range events {
-		text.Lines = append(text.Lines, sheet.Line{Text: layout.Clock(e.At) + " " + e.text()})
+		text.Lines = append(text.Lines, sheet.Line{Text: units.Clock(e.At) + " " + e.text()})
 	}
 	return []sheet.Section{text, {Title: title, Shown: sheet.InPage, Table: table(events, false)}}
 }
@@ -94,16 +94,16 @@ func table(events []Event, short bool) [][]sheet.Cell {
 			continue
 		}
 		if left > 0 {
-			rows, left = append(rows, []string{"", layout.Count(left, "more event")}), 0
+			rows, left = append(rows, []string{"", units.Count(left, "more event")}), 0
 		}
-		rows = append(rows, []string{layout.Clock(e.At), e.text()})
+		rows = append(rows, []string{units.Clock(e.At), e.text()})
 	}
 	return sheet.Table([]string{"time", "event"}, rows)
 }
 
 func (e *Event) text() string {
 	if e.Until > 0 {
-		return fmt.Sprintf("%s (until %s)", e.Text, layout.Clock(e.Until))
+		return fmt.Sprintf("%s (until %s)", e.Text, units.Clock(e.Until))
 	}
 	return e.Text
 }

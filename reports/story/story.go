@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Story explains one finding.
@@ -103,5 +103,5 @@ func (s *Story) inevitability() string {
 		}
 	}
 	return fmt.Sprintf("It became inevitable between %s and %s. Of %d runs with other luck from %[1]s on, %[4]d fail. With other luck from %[2]s on, nearly all do.",
-		layout.Clock(before.At), layout.Clock(at), before.Of, before.Failed)
+		units.Clock(before.At), units.Clock(at), before.Of, before.Failed)
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Check is something that must hold, with its result at each value.
@@ -213,7 +213,7 @@ func (d *Document) describeRange(c *Check) string {
 
 // seeds says in a few words how many seeds have a result's verdict.
 func (d *Document) seeds(r *Result) string {
-	all := layout.Count(len(d.Seeds), "seed")
+	all := units.Count(len(d.Seeds), "seed")
 	switch r.Verdict {
 	case reports.Held:
 		return "holds"

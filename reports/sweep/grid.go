@@ -11,8 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // setGrid makes the cells of two axes the document's values.
@@ -39,7 +39,7 @@ func (d *Document) varies(name string) bool {
 }
 
 func (d *Document) gridExtent() string {
-	x, y, seeds := d.Axes[0], d.Axes[1], layout.SeedRanges(d.Seeds)
+	x, y, seeds := d.Axes[0], d.Axes[1], units.SeedRanges(d.Seeds)
 	return fmt.Sprintf("%d values of %s by %d of %s, each cell with %s", len(x.Values), x.Name, len(y.Values), y.Name, seeds)
 }
 
@@ -83,7 +83,7 @@ func (d *Document) describeCells(c *Check) string {
 	case clauses == nil:
 		return "holds in every cell"
 	case held != nil:
-		clauses = append(clauses, "holds in "+layout.Count(len(held), "other cell"))
+		clauses = append(clauses, "holds in "+units.Count(len(held), "other cell"))
 	}
 	return strings.Join(clauses, "; ")
 }

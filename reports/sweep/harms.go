@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // harms returns the losses, the plateaus, the longest outage, and what the control plane has run out of.
@@ -54,7 +54,7 @@ func (d *Document) slowValues() (all []sheet.Harm) {
 		}
 		if worst >= reports.SlowSeconds && worst >= reports.MuchSlower*best {
 			const format = "the mean latency of %s grows from %s to %s at %s"
-			text := fmt.Sprintf(format, f.title, layout.Seconds(best), layout.Seconds(worst), d.setting(at))
+			text := fmt.Sprintf(format, f.title, units.Seconds(best), units.Seconds(worst), d.setting(at))
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: worst, Text: text})
 		}
 	}
@@ -97,7 +97,7 @@ func (d *Document) lossHarm(l *limit) string {
 	if slices.ContainsFunc(d.flows, func(f *flow) bool { return f != l.flow && f.things == l.things }) {
 		things += " of " + l.title
 	}
-	share := layout.Percent(l.worstShare())
+	share := units.Percent(l.worstShare())
 	text := fmt.Sprintf("%s %s %s: %s in the worst run, at %s", things, verb, d.where(l.losing), share, d.Values[l.worst])
 	if len(l.losing) == 1 {
 		text = fmt.Sprintf("%s of the %s %s %s", share, things, verb, d.where(l.losing))

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // load is a step that sends requests for ten seconds. Its rates are per second.
@@ -346,7 +347,7 @@ func TestLostRequestsAreInTheHeading(t *testing.T) {
 			}
 			return
 		}
-		share := layout.Percent(g.share)
+		share := units.Percent(g.share)
 		namesWorst := slices.ContainsFunc(g.worst, func(v string) bool {
 			return strings.Contains(harm.Text, share+" in the worst run, at "+v) ||
 				strings.Contains(harm.Text, share+" of ") && strings.Contains(harm.Text, "="+v)

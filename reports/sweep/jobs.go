@@ -6,8 +6,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const (
@@ -68,7 +68,7 @@ func leastLeftOut(r *reports.Report, step int, runs [][]*reports.Report) (value 
 }
 
 func leftOutText(j reports.ReplayedJobs) string {
-	return fmt.Sprintf("%s: %.0f of %s can never fit", j.Trace, j.Metrics[neverFit], layout.Count(int(j.Metrics[allJobs]), "job"))
+	return fmt.Sprintf("%s: %.0f of %s can never fit", j.Trace, j.Metrics[neverFit], units.Count(int(j.Metrics[allJobs]), "job"))
 }
 
 // tallyJobs adds the findings of fewerJobs to a tally. Jobs that are left out without such a finding get a note.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // limitFindings explains the limits. Jobs that do not finish have a finding of a check, a note or a curve instead.
@@ -51,7 +51,7 @@ func (d *Document) lossFacts(l *limit) (all []sheet.Fact) {
 	}
 	r := l.worstAt(l.worst)
 	text := fmt.Sprintf("%s with seed %d lost %s of %s requests%s",
-		d.setting(l.worst), r.run.Seed, layout.Grouped(r.lost), layout.Grouped(r.all), r.mainLoss())
+		d.setting(l.worst), r.run.Seed, units.Grouped(r.lost), units.Grouped(r.all), r.mainLoss())
 	return append(all, sheet.Fact{Label: "worst run", Text: text})
 }
 
@@ -75,5 +75,5 @@ func (r *reading) mainLoss() string {
 	case r.lost:
 		return ", all " + how
 	}
-	return fmt.Sprintf(", %s of them %s", layout.Grouped(count), how)
+	return fmt.Sprintf(", %s of them %s", units.Grouped(count), how)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the result for people, without charts.
@@ -25,7 +25,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		Status: d.Verdict.Status(), Subject: d.Scenario, Question: d.Question,
 		Reason: "the scenario " + d.describeRange(d.Whole), Also: d.aboutLimit(o.limits), HarmFirst: true,
 		Harms: slices.Clone(d.Harms), Findings: append(d.causes(), d.limitFindings(o.limits)...),
-		Extent: fmt.Sprintf("%s of %s, each with %s", layout.Count(len(d.Values), "value"), d.Name, layout.SeedRanges(d.Seeds)),
+		Extent: fmt.Sprintf("%s of %s, each with %s", units.Count(len(d.Values), "value"), d.Name, units.SeedRanges(d.Seeds)),
 	}
 	d.stateIdle(s)
 	effect := d.effectSection(o.stateEffect(s))
@@ -217,7 +217,7 @@ func (d *Document) findings() sheet.Section {
 	s := sheet.Section{Title: "All findings", Shown: sheet.Folded}
 	for i, t := range d.Tallies {
 		for _, f := range t.Findings {
-			text := fmt.Sprintf("%s, seeds %s: %s", d.setting(i), layout.Numbers(f.Seeds), f.Finding)
+			text := fmt.Sprintf("%s, seeds %s: %s", d.setting(i), units.Numbers(f.Seeds), f.Finding)
 			s.Lines = append(s.Lines, sheet.Line{Text: text, Details: f.Details, Command: f.Repeat})
 		}
 	}

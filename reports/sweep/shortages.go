@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // shortage is something that a run's record shows to be saturated.
@@ -116,13 +116,13 @@ func applicationShortage(a reports.Application) (s shortage, found bool) {
 		if a.ForNodeCPU > a.ForCPULimit {
 			s = shortage{name: "the CPU of the nodes that run " + a.Name, advice: "larger nodes, or replicas on more nodes"}
 		}
-		s.evidence = "the workers waited for CPU time during " + layout.Percent(cpu) + " of their work"
+		s.evidence = "the workers waited for CPU time during " + units.Percent(cpu) + " of their work"
 	case !queued:
 		return s, false
 	case waitsForCalls(a):
 		s = shortage{name: "the calls of " + a.Name}
 		s.advice = "faster answers to them, a higher pool.max if they have a pool, or a higher concurrency if they have none"
-		s.evidence = "its workers waited for calls during " + layout.Percent(a.ForCalls/a.Busy) + " of their work"
+		s.evidence = "its workers waited for calls during " + units.Percent(a.ForCalls/a.Busy) + " of their work"
 	default:
 		s = shortage{name: "the workers of " + a.Name, evidence: queueText(a), advice: "more replicas, or a higher concurrency"}
 	}
@@ -130,8 +130,8 @@ func applicationShortage(a reports.Application) (s shortage, found bool) {
 }
 
 func queueText(a reports.Application) string {
-	full := fmt.Sprintf("the full queue rejected %s of %s requests", layout.Grouped(a.Rejected), layout.Grouped(a.Received))
-	wait := "requests waited " + layout.Seconds(a.ForWorker/float64(max(a.Received-a.Rejected, 1))) + " for a worker on average"
+	full := fmt.Sprintf("the full queue rejected %s of %s requests", units.Grouped(a.Rejected), units.Grouped(a.Received))
+	wait := "requests waited " + units.Seconds(a.ForWorker/float64(max(a.Received-a.Rejected, 1))) + " for a worker on average"
 	switch {
 	case a.Rejected == 0:
 		return wait
@@ -181,7 +181,7 @@ func jobShortages(j reports.ReplayedJobs) []shortage {
 		s, isResource := jobResources[comparison.WaitingCause(w.Cause)]
 		if isResource && w.Seconds > j.Metrics[meanWait]/2 {
 			s.evidence = fmt.Sprintf("jobs waited %s on average, and %s of that for this reason",
-				layout.Seconds(j.Metrics[meanWait]), layout.Seconds(w.Seconds))
+				units.Seconds(j.Metrics[meanWait]), units.Seconds(w.Seconds))
 			return []shortage{s}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/setup"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Event is something about a report other than a shift of a figure.
@@ -34,7 +34,7 @@ func (g *group) failures() []Event {
 	if len(g.failed) == 0 {
 		return nil
 	}
-	return []Event{{CodeFailed, fmt.Sprintf("%d of %s did not hold; %s", len(g.failed), layout.Count(len(g.seeds), "run"), g.finding)}}
+	return []Event{{CodeFailed, fmt.Sprintf("%d of %s did not hold; %s", len(g.failed), units.Count(len(g.seeds), "run"), g.finding)}}
 }
 
 // changesSince returns what differs from an earlier group, except for figures that both have.
@@ -69,7 +69,7 @@ func (g *group) changesSince(before *group) (all []Event) {
 		add(CodeOtherCosts, "another cost table, which alone changes latencies and CPU times: it is %s, and was %s", g.costs, before.costs)
 	}
 	if !slices.Equal(before.seeds, g.seeds) {
-		add(CodeOtherSeeds, "other seeds: %s", layout.Numbers(g.seeds))
+		add(CodeOtherSeeds, "other seeds: %s", units.Numbers(g.seeds))
 	}
 	if (g.mayDiffer || before.mayDiffer) && min(len(g.seeds), len(before.seeds)) < baseline.MinSeeds {
 		add(reports.CodeMayNotRepeat, "a real controller is not known to repeat: with fewer than %d seeds, a shift can be chance", baseline.MinSeeds)

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the result for people, without charts.
@@ -30,7 +31,7 @@ const firstCharts = 2
 
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	s := &sheet.Sheet{Status: d.Verdict.Status(), Reason: d.answer(), Findings: d.findings()}
-	s.Extent = layout.Count(len(d.Scenarios), "scenario") + " in " + layout.Count(len(d.Reports), "report")
+	s.Extent = units.Count(len(d.Scenarios), "scenario") + " in " + units.Count(len(d.Reports), "report")
 	// The scenario that has had trouble most recently comes first.
 	for i, scenario := range slices.SortedStableFunc(slices.Values(d.Scenarios), func(a, b *Scenario) int { return b.lastTrouble() - a.lastTrouble() }) {
 		figures := scenario.figureTable()
@@ -126,7 +127,7 @@ func (d *Document) answer() string {
 	case len(lost) > 0:
 		return "the last report lacks some or all figures of " + abridge(lost)
 	case unusable > 0:
-		return fmt.Sprintf("the trend is incomplete: %s cannot be used", layout.Count(unusable, "file"))
+		return fmt.Sprintf("the trend is incomplete: %s cannot be used", units.Count(unusable, "file"))
 	case !d.comparesLastReport():
 		return "no trend yet for the last report: none of its scenarios is in an earlier one"
 	case len(suspect) > 0:
@@ -218,7 +219,7 @@ func (s *Scenario) sentences(shifts []Shift, most int) (all []string) {
 		all = append(all, text)
 	}
 	if more := len(shifts) - most; more > 0 {
-		all = append(all, "and "+layout.Count(more, "more figure"))
+		all = append(all, "and "+units.Count(more, "more figure"))
 	}
 	return all
 }
@@ -229,7 +230,7 @@ func (s *Scenario) sentence(shift *Shift) string {
 	switch size := shift.size(); {
 	case math.IsInf(size, 0) || math.IsNaN(size) || shift.After == 0:
 	case size >= 2:
-		text += " (" + layout.Number(float64(shift.After/shift.Before)) + " times)"
+		text += " (" + units.Number(float64(shift.After/shift.Before)) + " times)"
 	default:
 		text += fmt.Sprintf(" (%+.0f %%)", math.Copysign(100*size, float64(shift.After-shift.Before)))
 	}
@@ -237,7 +238,7 @@ func (s *Scenario) sentence(shift *Shift) string {
 		text += ", for " + shift.MoreWork
 	}
 	if shift.Seeds != nil {
-		text += ", with the seeds " + layout.Numbers(shift.Seeds)
+		text += ", with the seeds " + units.Numbers(shift.Seeds)
 	}
 	if shift.FewSeeds {
 		text += ", which may be chance"
@@ -268,7 +269,7 @@ func (d *Document) history(s *Scenario, drawn bool) (history, all sheet.Section)
 		history.Lines = append(history.Lines, sheet.Line{Text: "other inputs, but no figure is marked: report " + strings.Join(edited, ", ")})
 	}
 	if len(history.Lines) == 0 {
-		history.Lines = sheet.Lines("nothing, in " + layout.Count(len(s.Entries), "report"))
+		history.Lines = sheet.Lines("nothing, in " + units.Count(len(s.Entries), "report"))
 	}
 	if drawn {
 		all.Charts = d.charts(s, func(c *baseline.Curve) bool { return shifted[c] && !curves.IsShown(c) })

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Options say how Run runs its jobs. They correspond to the flags --jobs, --shard and --journal.
@@ -44,7 +44,7 @@ func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Con
 	}
 	part := len(list.Part())
 	if part == 0 && len(jobs) > 0 {
-		return nil, fmt.Errorf("--shard %s has nothing to run: there are more shards than the %s", o.Shard, layout.Count(len(jobs), "run"))
+		return nil, fmt.Errorf("--shard %s has nothing to run: there are more shards than the %s", o.Shard, units.Count(len(jobs), "run"))
 	}
 	if part < len(jobs) {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeShard, Message: fmt.Sprintf("shard %s has %d of %d runs; the verdict says nothing about the others", o.Shard, part, len(jobs))})
@@ -79,7 +79,7 @@ func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Con
 func journalNotes(o Options, replaced *Stored, resumed int) []reports.Note {
 	switch {
 	case resumed > 0:
-		return []reports.Note{{Kind: reports.Remark, Code: CodeResumed, Message: fmt.Sprintf("resumed: %s had %s", o.Journal, layout.Count(resumed, "finished run"))}}
+		return []reports.Note{{Kind: reports.Remark, Code: CodeResumed, Message: fmt.Sprintf("resumed: %s had %s", o.Journal, units.Count(resumed, "finished run"))}}
 	case replaced == nil:
 		return nil
 	}
@@ -89,6 +89,6 @@ func journalNotes(o Options, replaced *Stored, resumed int) []reports.Note {
 	}
 	return []reports.Note{{
 		Kind: reports.Remark, Code: CodeJournalReplaced,
-		Message: fmt.Sprintf("not resumed: %s had %s of %s; it is now %s", o.Journal, layout.Count(len(replaced.Lines), "finished run"), why, replaced.Path),
+		Message: fmt.Sprintf("not resumed: %s had %s of %s; it is now %s", o.Journal, units.Count(len(replaced.Lines), "finished run"), why, replaced.Path),
 	}}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
@@ -208,7 +208,7 @@ func exactEstimates(t *jobs.Table) []reports.Note {
 	if count == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("estimates are the true durations for %d of the trace's %s, which have none", count, layout.Count(len(t.Jobs), "job"))
+	text := fmt.Sprintf("estimates are the true durations for %d of the trace's %s, which have none", count, units.Count(len(t.Jobs), "job"))
 	return []reports.Note{{Kind: reports.Assumed, Code: codeEstimatesExact, Subject: t.Name, Message: text}}
 }
 
@@ -273,7 +273,7 @@ func unfinishedJobs(r *alone.Result) []reports.Finding {
 		return nil
 	}
 	record := &r.Records[first]
-	text := fmt.Sprintf("%d of %s did not finish: %s", count, layout.Count(len(r.Records), "job"), asks(record.Job))
+	text := fmt.Sprintf("%d of %s did not finish: %s", count, units.Count(len(r.Records), "job"), asks(record.Job))
 	last := jobs.OtherCause // The run has ended with nothing else on the nodes, so the job's last hold is what stops it.
 	if n := len(record.Waits); n > 0 {
 		last = record.Waits[n-1].Cause
@@ -313,5 +313,5 @@ func neverFitNotes(t *jobs.Table, where string, never []*jobs.Job) []reports.Not
 		return nil
 	}
 	return []reports.Note{{Kind: reports.Skipped, Code: codeJobsNeverFit, Subject: t.Name, Message: fmt.Sprintf(
-		"%s cannot hold %d of %s: %s", where, len(never), layout.Count(len(t.Jobs), "job"), asks(never[0]))}}
+		"%s cannot hold %d of %s: %s", where, len(never), units.Count(len(t.Jobs), "job"), asks(never[0]))}}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/jobqueue"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -196,7 +196,7 @@ func (o *RunOptions) noteConfounded(all []contender, runs []comparison.Run) {
 	note := reports.Note{Kind: reports.Remark, Code: comparison.CodeDifferInBoth}
 	note.Message = pairs[0] + " differ in both order and placement, so the result does not show which of the two matters"
 	if len(pairs) > 1 {
-		note.Message += "; so do " + layout.Count(len(pairs)-1, "more pair")
+		note.Message += "; so do " + units.Count(len(pairs)-1, "more pair")
 	}
 	if len(added) > 0 && o.With != nil {
 		note.Subject = o.command(append(slices.Clip(all), added...))

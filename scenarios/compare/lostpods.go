@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
@@ -67,7 +67,7 @@ func (l *lostPods) findings() []reports.Finding {
 	}
 	slices.Sort(l.keys)
 	f := reports.Finding{Source: reports.SourceRun, Code: codePodsLost, Object: "imported pods", Message: fmt.Sprintf(
-		"%s that ran at import completed or were preempted, so the nodes carry less than the real ones: %s", layout.Count(len(l.keys), "pod"), format.Abridge(l.keys))}
+		"%s that ran at import completed or were preempted, so the nodes carry less than the real ones: %s", units.Count(len(l.keys), "pod"), format.Abridge(l.keys))}
 	for _, key := range l.keys {
 		f.Objects = append(f.Objects, refs.To(api.Pods, key))
 	}

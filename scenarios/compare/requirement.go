@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
@@ -68,7 +68,7 @@ func (r *requirement) isMetBy(value float64) bool {
 // amount writes a value of the metric.
 func (r *requirement) amount(value float64) string {
 	if r.Unit == "s" {
-		return layout.Seconds(value, r.limit)
+		return units.Seconds(value, r.limit)
 	}
 	return r.Figure(value)
 }

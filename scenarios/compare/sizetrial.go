@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
@@ -20,11 +20,11 @@ func (s *sizer) subject(count int) (*Arrivals, error) {
 	}
 	w, err := s.given.timelines[0].resized(s.setting(), strconv.Itoa(count))
 	if err != nil {
-		return nil, fmt.Errorf("with %s: %w", layout.Count(count, "node"), err)
+		return nil, fmt.Errorf("with %s: %w", units.Count(count, "node"), err)
 	}
 	t, err := newTimeline(w, s.options.Loads[0], &s.options)
 	if err != nil {
-		return nil, fmt.Errorf("with %s: %w", layout.Count(count, "node"), err)
+		return nil, fmt.Errorf("with %s: %w", units.Count(count, "node"), err)
 	}
 	s.sized[count] = &Arrivals{options: s.options, timelines: []*timeline{t}, candidates: s.given.candidates}
 	return s.sized[count], nil
@@ -32,7 +32,7 @@ func (s *sizer) subject(count int) (*Arrivals, error) {
 
 // try runs a scheduler with a size. The first seed runs alone, because it shows most sizes to be too small.
 func (s *sizer) try(ctx context.Context, scheduler string, count int) (*SizeTrial, error) {
-	what := fmt.Sprintf("%s with %s", scheduler, layout.Count(count, "node"))
+	what := fmt.Sprintf("%s with %s", scheduler, units.Count(count, "node"))
 	if s.Progress != nil {
 		s.Progress(what)
 	}
@@ -77,7 +77,7 @@ func neverFitting(t *jobs.Table) (never []*jobs.Job) {
 }
 
 func neverFitReason(never, all int, first *jobs.Job) string {
-	return fmt.Sprintf("%d of %s can never fit: %s", never, layout.Count(all, "job"), asks(first))
+	return fmt.Sprintf("%d of %s can never fit: %s", never, units.Count(all, "job"), asks(first))
 }
 
 // mayComeToFit reports whether a larger pool could hold some jobs. It cannot if it has a node for each member of one.
@@ -122,7 +122,7 @@ func (s *sizer) judge(t *SizeTrial, r *comparison.Run) {
 		t.Waiting = waiting
 	}
 	if never, _ := valueOf(r, "jobs_never_fit"); never > 0 {
-		t.failFor(fmt.Sprintf("%s can never fit", layout.Count(int(never), "job")), true)
+		t.failFor(fmt.Sprintf("%s can never fit", units.Count(int(never), "job")), true)
 	}
 	if len(r.Findings) > 0 {
 		t.broken = t.Holds && r.Findings[0].Code == CodeSchedulerFailed

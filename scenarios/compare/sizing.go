@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -219,7 +219,7 @@ func (a *search) bisect(ctx context.Context) error {
 			return nil
 		}
 		left := bits.Len(uint(a.Enough.Nodes - failing - 1))
-		ctx := batch.InStage(ctx, "at most "+layout.Count(left, "size")+" left")
+		ctx := batch.InStage(ctx, "at most "+units.Count(left, "size")+" left")
 		t, err := a.visit(ctx, (failing+a.Enough.Nodes+1)/2)
 		if err != nil {
 			return err

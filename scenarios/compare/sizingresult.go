@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 
@@ -100,8 +100,8 @@ func (t *SizeTrial) allNotes() []reports.Note {
 	if lost == 0 {
 		return notes
 	}
-	hours := layout.Number(lost / float64(t.Seeds))
-	text := fmt.Sprintf("with %s, preemptions or failures lose %s %s hours in a run", layout.Count(t.Nodes, "node"), hours, unit)
+	hours := units.Number(lost / float64(t.Seeds))
+	text := fmt.Sprintf("with %s, preemptions or failures lose %s %s hours in a run", units.Count(t.Nodes, "node"), hours, unit)
 	return append(notes, reports.Note{Kind: reports.Remark, Code: codeWorkLost, Message: text})
 }
 
@@ -125,7 +125,7 @@ func (s *sizer) header() *Sizing {
 	r.method = "One exact replay decides for each size."
 	if !t.exact {
 		r.method = fmt.Sprintf("A size must hold with each of %s, and the table has the worst. Seeds vary %s.",
-			layout.Count(len(r.Seeds), "seed"), t.varies())
+			units.Count(len(r.Seeds), "seed"), t.varies())
 	}
 	return r
 }
@@ -221,8 +221,8 @@ func (s *Sizing) Sheet() *sheet.Sheet {
 		}
 		page.Status = sheet.Done
 		page.Reason = fmt.Sprintf("with %s, the pool %s needs %s to keep %s",
-			strings.Join(names, " or "), s.Pool, layout.Count(best[0].Enough.Nodes, "node"), goal)
-		page.Also = []string{"it has " + layout.Count(s.Today, "node") + " today"}
+			strings.Join(names, " or "), s.Pool, units.Count(best[0].Enough.Nodes, "node"), goal)
+		page.Also = []string{"it has " + units.Count(s.Today, "node") + " today"}
 		if !slices.ContainsFunc(best, func(a *SizeAnswer) bool { return !a.Enough.QueueGrows }) {
 			page.Also = append(page.Also, "the queue still grows, so a longer trace needs more nodes")
 		}
@@ -233,7 +233,7 @@ func (s *Sizing) Sheet() *sheet.Sheet {
 		}
 	}
 	page.Sections = []sheet.Section{s.answers(), s.oneFewer(), s.trials()}
-	page.Extent = layout.Count(len(s.Answers), "scheduler") + ", " + layout.SeedRanges(s.Seeds)
+	page.Extent = units.Count(len(s.Answers), "scheduler") + ", " + units.SeedRanges(s.Seeds)
 	reports.AddNotes(page, s.namedNotes()...)
 	return page
 }
@@ -264,7 +264,7 @@ func (s *Sizing) answers() sheet.Section {
 	slices.SortStableFunc(found, func(a, b *SizeAnswer) int { return cmp.Compare(a.Enough.Nodes, b.Enough.Nodes) })
 	var rows [][]string
 	for _, a := range found {
-		use, cost := layout.Number(math.Round(a.Enough.UsePercent)), layout.Number(math.Round(100*a.Enough.DollarsPerHour)/100)
+		use, cost := units.Number(math.Round(a.Enough.UsePercent)), units.Number(math.Round(100*a.Enough.DollarsPerHour)/100)
 		rows = append(rows, append(s.row(a.Scheduler, a.Enough), use, cost))
 	}
 	if len(rows) > 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
@@ -223,11 +223,11 @@ func (w *workload) capacity() (sum jobs.Resources) {
 }
 
 func (w *workload) size() string {
-	c, nodes := w.capacity(), layout.Count(len(w.table.Nodes), "node")
+	c, nodes := w.capacity(), units.Count(len(w.table.Nodes), "node")
 	if c.GPUs == 0 {
-		return nodes + ", " + layout.Count(int(c.MilliCPU/1000), "core")
+		return nodes + ", " + units.Count(int(c.MilliCPU/1000), "core")
 	}
-	return nodes + ", " + layout.Count(int(c.GPUs), "GPU")
+	return nodes + ", " + units.Count(int(c.GPUs), "GPU")
 }
 
 // recordedLoad is loadOnNodes for the nodes that the user gave, so that jobs come equally fast at all sizes of a cluster.
@@ -249,6 +249,6 @@ func (w *workload) loadOnNodes() float64 {
 }
 
 func asks(j *jobs.Job) string {
-	return strings.TrimSpace(fmt.Sprintf("job %q asks for %s with cpus %g, memory %.4g GiB, gpus %g %s", j.Name, layout.Count(int(j.Members), "member"),
+	return strings.TrimSpace(fmt.Sprintf("job %q asks for %s with cpus %g, memory %.4g GiB, gpus %g %s", j.Name, units.Count(int(j.Members), "member"),
 		float64(j.Each.MilliCPU)/1000, float64(j.Each.MemoryBytes)/(1<<30), float64(j.Each.Amounts().GPU)/gpu.Whole, j.Each.GPUModels))
 }

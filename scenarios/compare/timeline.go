@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -91,7 +91,7 @@ func newTimeline(w *workload, text string, o *Options) (*timeline, error) {
 	}
 	span = time.Duration(float64(span) / t.pace)
 	t.delay = jobs.Delay(all, span)
-	t.about = fmt.Sprintf("%s, %s in %s", w.size(), layout.Count(len(all), "job"), roughly(span))
+	t.about = fmt.Sprintf("%s, %s in %s", w.size(), units.Count(len(all), "job"), roughly(span))
 	if t.pace != 1 {
 		t.about += fmt.Sprintf(", %.4g times as fast as recorded", t.pace)
 	}
@@ -148,7 +148,7 @@ func roughly(d time.Duration) string {
 	case d > 2*time.Hour:
 		return fmt.Sprintf("%.0f hours", d.Hours())
 	}
-	return layout.Count(int(math.Round(d.Minutes())), "minute")
+	return units.Count(int(math.Round(d.Minutes())), "minute")
 }
 
 // varies says what the seeds change.
@@ -176,7 +176,7 @@ func (t *timeline) variesJobs() string {
 	}
 	text := fmt.Sprintf("durations by up to %d %% and %s", jobs.JitterPercent, order)
 	if t.window < len(t.table.Jobs) {
-		return fmt.Sprintf("the window of %s, %s", layout.Count(t.window, "job"), text)
+		return fmt.Sprintf("the window of %s, %s", units.Count(t.window, "job"), text)
 	}
 	return text
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
@@ -177,7 +177,7 @@ func (c *imported) about() string {
 	for i := range c.Pools {
 		nodes += len(c.Pools[i].Nodes)
 	}
-	text := layout.Count(nodes, "node") + " and " + layout.Count(c.Pods, "pod")
+	text := units.Count(nodes, "node") + " and " + units.Count(c.Pods, "pod")
 	switch c.placement {
 	case Afresh:
 		text += ", placed afresh"
@@ -185,7 +185,7 @@ func (c *imported) about() string {
 		text += ", replaced one by one"
 	}
 	if c.History != nil {
-		text += ", with a history of " + layout.Seconds(c.History.End.Duration().Seconds())
+		text += ", with a history of " + units.Seconds(c.History.End.Duration().Seconds())
 	}
 	return text
 }

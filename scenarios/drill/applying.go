@@ -12,8 +12,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/transition"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
@@ -34,7 +34,7 @@ func (d *drill) judgeChange(store *cluster.Store, t *tracker) {
 		}
 		s := &t.standings[i]
 		found := weakness{workload: old, outcome: &Outcome{Lowest: s.lowest}, harm: HarmOutage}
-		text := fmt.Sprintf("applying the change preempts %s, and %d of %d serve at the lowest", layout.Count(len(s.preempted), "pod"), s.lowest, old.Replicas)
+		text := fmt.Sprintf("applying the change preempts %s, and %d of %d serve at the lowest", units.Count(len(s.preempted), "pod"), s.lowest, old.Replicas)
 		switch now, exists := d.inventory.index[old.Name]; {
 		case !exists || d.inventory.workloads[now].isPassive():
 			found.harm, found.outcome.Lowest, text = HarmDown, 0, fmt.Sprintf("the change leaves it without a ready pod; it had %d", old.Replicas)

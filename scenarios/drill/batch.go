@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -100,7 +100,7 @@ func (d *drill) stopped(planned int) {
 	d.result.partial = true
 	d.add(reports.Finding{
 		Source: reports.SourceRun, Code: reports.CodeStopped, Undecided: true,
-		Message: fmt.Sprintf("the drill stopped after %d of %s", d.result.Trials, layout.Count(planned, "trial")),
+		Message: fmt.Sprintf("the drill stopped after %d of %s", d.result.Trials, units.Count(planned, "trial")),
 	})
 }
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
@@ -108,7 +108,7 @@ func seenIn(c *Cause) string {
 		trials[0] += " (" + first.Target + ")"
 	}
 	if first.LostRequests > 0 {
-		trials[0] += " with " + layout.Grouped(int64(first.LostRequests)) + " requests lost"
+		trials[0] += " with " + units.Grouped(int64(first.LostRequests)) + " requests lost"
 	}
 	return strings.Join(trials, ", ")
 }

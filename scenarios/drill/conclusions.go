@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -223,7 +223,7 @@ func (d *drill) noteConclusions() {
 	}
 	if saved := c.Covered - len(c.Trials); saved > 0 {
 		add(CodeEquivalentTrials, "", fmt.Sprintf("equivalent trials ran once: the loss of %s is covered by that of another node with the same pool, zone, size, labels, taints and pods",
-			layout.Count(saved, "node")))
+			units.Count(saved, "node")))
 	}
 	for _, w := range r.Workloads {
 		if i := slices.IndexFunc(w.Outcomes, func(o Outcome) bool {
@@ -271,16 +271,16 @@ func (p SinglePoint) String() string {
 
 // String returns a sentence about the upgrade.
 func (u Upgrade) String() string {
-	text := fmt.Sprintf("the upgrade of the pool %s (%s, surge %d) ", u.Pool, layout.Count(u.Nodes, "node"), u.Surge)
+	text := fmt.Sprintf("the upgrade of the pool %s (%s, surge %d) ", u.Pool, units.Count(u.Nodes, "node"), u.Surge)
 	if u.InPlace {
-		text = fmt.Sprintf("the upgrade of the pool %s (%s, in place) ", u.Pool, layout.Count(u.Nodes, "node"))
+		text = fmt.Sprintf("the upgrade of the pool %s (%s, in place) ", u.Pool, units.Count(u.Nodes, "node"))
 	}
 	took := time.Duration(u.Seconds * float64(time.Second)).Round(time.Second)
 	switch {
 	case u.Unfinished != "":
 		return text + "does not finish: " + u.Unfinished
 	case u.Blocked > 0:
-		return text + fmt.Sprintf("is blocked at %s; it would otherwise take %v", layout.Count(u.Blocked, "node"), took)
+		return text + fmt.Sprintf("is blocked at %s; it would otherwise take %v", units.Count(u.Blocked, "node"), took)
 	}
 	return text + "takes " + took.String()
 }

@@ -6,8 +6,8 @@ import (
 	"html/template"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
@@ -107,7 +107,7 @@ func (t *drawnTrial) charts() []template.HTML {
 	lost := sheet.TimeChart{Caption: fmt.Sprintf("Requests lost so far, of %d a second", clients.Rate), Since: t.since, End: end}
 	add := func(c *course, name string, status sheet.Status) {
 		serving.Curves = append(serving.Curves, sheet.Curve{Name: name, Status: status, Points: corners(c.Serving)})
-		name = cmp.Or(name, "in all") + ": " + layout.Grouped(int64(c.lost()))
+		name = cmp.Or(name, "in all") + ": " + units.Grouped(int64(c.lost()))
 		lost.Curves = append(lost.Curves, sheet.Curve{Name: name, Status: status, Points: fromZero(c.Lost)})
 	}
 	if t.after == nil {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/operators"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
@@ -89,7 +89,7 @@ func (d *drill) report(c *Cause) {
 		}
 	}
 	if isTotal(f.Code) {
-		f.Subject, f.Object, f.Message = c.subject, placeOf(c.Trials[0])+" "+c.subject, "its loss takes "+layout.Count(len(c.Workloads), "workload")+" down"
+		f.Subject, f.Object, f.Message = c.subject, placeOf(c.Trials[0])+" "+c.subject, "its loss takes "+units.Count(len(c.Workloads), "workload")+" down"
 		c.Effect = fmt.Sprintf("the loss of the only %s takes %s down", placeOf(c.Trials[0]), someOf(c.Workloads))
 	}
 	d.advise(c)

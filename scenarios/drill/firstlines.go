@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
@@ -56,7 +56,7 @@ func (v *overview) reason() string {
 	case v.Compared && len(v.Workloads) == 1:
 		return "the change does not make the workload worse"
 	case v.Compared:
-		return "the change makes none of " + layout.Count(len(v.Workloads), "workload") + " worse"
+		return "the change makes none of " + units.Count(len(v.Workloads), "workload") + " worse"
 	}
 	has := func(is func(Harm) bool) bool {
 		return slices.ContainsFunc(v.Workloads, func(w *workloadRow) bool { return is(w.gravest) })

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 var (
@@ -27,7 +27,7 @@ func (r *Result) Page() (*sheet.Sheet, error) {
 	if r.NotReady != nil || r.Trials == 0 {
 		return s, nil
 	}
-	functions := template.FuncMap{"harm": Harm.words, "grouped": layout.GroupedCount, "count": layout.Count}
+	functions := template.FuncMap{"harm": Harm.words, "grouped": units.GroupedCount, "count": units.Count}
 	t, err := template.New("drill").Funcs(functions).Parse(drawingsText)
 	if err != nil {
 		return nil, err

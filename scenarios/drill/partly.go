@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
@@ -99,7 +99,7 @@ func (r *Result) withFirstRun(s *sheet.Sheet) {
 	case r.Trials == 0:
 		s.Also = []string{"no fault was tried"}
 	case len(s.Findings) > 0:
-		s.Also = []string{"the trials of the other parts have found " + layout.Count(len(s.Findings), "more cause")}
+		s.Also = []string{"the trials of the other parts have found " + units.Count(len(s.Findings), "more cause")}
 	default:
 		s.Also = []string{"the other parts were tried"}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/causes/patches"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/repair"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
@@ -144,7 +144,7 @@ func (o *Options) worstFirst() bool { return o.StopAtFailure || o.MaxTrials > 0 
 // cutShort records that planned trials are not run.
 func (d *drill) cutShort(trials int, why string) {
 	d.cluster.LeftOut += trials
-	d.result.leaveOut(layout.Count(trials, "trial"), why)
+	d.result.leaveOut(units.Count(trials, "trial"), why)
 }
 
 // leaveOutAll is leaveOut with one entry for several things.

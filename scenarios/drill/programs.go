@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
@@ -128,7 +128,7 @@ func (a *attempt) judgeAnswers(ctx context.Context) error {
 	if isOver() {
 		return nil
 	}
-	what := "still fails requests " + layout.ShortClock(answersWithin) + " after all workloads have recovered"
+	what := "still fails requests " + units.ShortClock(answersWithin) + " after all workloads have recovered"
 	for _, f := range a.meter.Failing() {
 		a.result.Findings = append(a.result.Findings, findingOfFault(f, "AfterRecovery", what))
 	}

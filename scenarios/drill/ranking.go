@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // A table of up to fewRows is shown in full. Otherwise it is folded, after the worst trial of each of the worstWorkloads.
@@ -83,7 +83,7 @@ func (r *Result) warnings() (sentences []string) {
 		}
 	}
 	if inPool > 0 {
-		sentences = append(sentences, "Not counted: the loss of a pool takes all replicas of "+layout.Count(inPool, "workload")+"; only spot pools are expected to be lost as a whole.")
+		sentences = append(sentences, "Not counted: the loss of a pool takes all replicas of "+units.Count(inPool, "workload")+"; only spot pools are expected to be lost as a whole.")
 	}
 	for _, b := range r.Cluster.Blockers {
 		if b.Unhealthy && !slices.Contains(unhealthy, b.Workload) {
@@ -135,7 +135,7 @@ func mostHarmedFirst(a, b *workloadRow) int {
 }
 
 func (c *cell) lostText(w *Workload) string {
-	switch count := layout.Grouped(int64(c.LostRequests)); {
+	switch count := units.Grouped(int64(c.LostRequests)); {
 	case w.LossesNotJudged == "":
 		return count
 	case c.LostRequests > 0:

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // someOf names the first of some workloads.
@@ -96,7 +96,7 @@ func eventOf(o *Outcome) string {
 }
 
 func clock(seconds float64) string {
-	return layout.ShortClock(max(time.Duration(seconds*float64(time.Second)).Round(time.Second), time.Second))
+	return units.ShortClock(max(time.Duration(seconds*float64(time.Second)).Round(time.Second), time.Second))
 }
 
 // effectOf says what the trial of a weakness does to its workload, which it calls name.
@@ -119,10 +119,10 @@ func effectOf(w *weakness, name string) string {
 	case w.harm == HarmBlocks:
 		return "a roll-out of " + name + " never finishes"
 	case w.harm == HarmInterrupted && o.avoidable.Unfinished+o.avoidable.Errors > 0 && o.avoidable.by(w.kind) < o.LostRequests:
-		all, own := layout.Count(o.LostRequests, "request"), layout.Grouped(int64(o.avoidable.by(w.kind)))
+		all, own := units.Count(o.LostRequests, "request"), units.Grouped(int64(o.avoidable.by(w.kind)))
 		return fmt.Sprintf("%s loses %s for %s, %s of them through this defect", event, all, name, own)
 	case w.harm == HarmInterrupted:
-		return fmt.Sprintf("%s loses %s for %s", event, layout.Count(o.avoidable.by(w.kind), "request"), name)
+		return fmt.Sprintf("%s loses %s for %s", event, units.Count(o.avoidable.by(w.kind), "request"), name)
 	case w.kind == CauseMajority:
 		return fmt.Sprintf("%s leaves %s without a majority %s", event, name, lasts)
 	case w.harm != HarmOutage && o.lacking() < replicas:
@@ -138,7 +138,7 @@ func figureOf(kind CauseKind, o *Outcome, replicas int) string {
 	switch {
 	case kind == CauseLostRequests, kind == CauseSlowBalancer, kind == CauseEarlyReady, kind == CauseOpenRequests,
 		kind == CauseErrorAnswers:
-		text := layout.Count(o.avoidable.by(kind), "request") + " lost"
+		text := units.Count(o.avoidable.by(kind), "request") + " lost"
 		if o.avoidable.by(kind) < o.LostRequests {
 			text += " for this reason"
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the result for people. Page adds the drawings.
@@ -35,7 +35,7 @@ func (r *Result) trialsSheet() *sheet.Sheet {
 	r.addNotes(s)
 	s.Harms = r.harms(s.Heading())
 	if r.patchFolder != "" {
-		s.Next = append(s.Next, sheet.Fact{Label: "wrote", Text: fmt.Sprintf("%s to the kustomize component %s", layout.Count(len(r.patches), "change"), r.patchFolder)})
+		s.Next = append(s.Next, sheet.Fact{Label: "wrote", Text: fmt.Sprintf("%s to the kustomize component %s", units.Count(len(r.patches), "change"), r.patchFolder)})
 	} else if len(r.patches) > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "hint", Text: "--patches FOLDER writes the changes as a kustomize component"})
 	}
@@ -195,12 +195,12 @@ func (r *Result) extent() string {
 			hosts++
 		}
 	}
-	text := layout.Count(r.Trials, "trial") + " on " + layout.Count(r.Nodes-hosts, "node")
+	text := units.Count(r.Trials, "trial") + " on " + units.Count(r.Nodes-hosts, "node")
 	if hosts > 0 {
-		text += " and " + layout.Count(hosts, "control-plane host")
+		text += " and " + units.Count(hosts, "control-plane host")
 	}
 	if delete(zones, ""); len(zones) > 1 {
-		text += " in " + layout.Count(len(zones), "zone")
+		text += " in " + units.Count(len(zones), "zone")
 	}
 	if c.Covered > len(c.Trials) {
 		text += fmt.Sprintf(" (%d with their equivalents)", c.Covered)
@@ -209,7 +209,7 @@ func (r *Result) extent() string {
 		text += fmt.Sprintf(", and %d with changes", r.FixTrials)
 	}
 	if n := r.Change.unaffected(); n > 0 {
-		text += "; " + layout.Count(n, "unaffected workload") + " not tried"
+		text += "; " + units.Count(n, "unaffected workload") + " not tried"
 	}
 	return text
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
@@ -137,10 +137,10 @@ func (w *weakness) asHarm() sheet.Harm {
 	o, name := w.outcome, w.workload.Name
 	switch {
 	case !w.harm.isSerious():
-		text := fmt.Sprintf("%s costs %s %s", eventOf(o), name, layout.GroupedCount(int64(o.LostRequests), "request"))
+		text := fmt.Sprintf("%s costs %s %s", eventOf(o), name, units.GroupedCount(int64(o.LostRequests), "request"))
 		before, isScaledDown := w.workload.lostBefore[o.Trial]
 		if isScaledDown {
-			text = fmt.Sprintf("with fewer replicas, %s instead of %s", text, layout.Grouped(int64(before)))
+			text = fmt.Sprintf("with fewer replicas, %s instead of %s", text, units.Grouped(int64(before)))
 		}
 		isSudden := slices.Contains([]TrialKind{NodeLoss, ZoneLoss, PoolLoss}, trialKinds[o.Trial])
 		return sheet.Harm{Severity: sheet.Loss, Size: w.extent(), Text: text, Unpreventable: isSudden && !isScaledDown}

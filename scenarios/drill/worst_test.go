@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 )
 
@@ -45,7 +46,7 @@ func anyResult(t *rapid.T) (r *Result, worst []string) {
 		worst = append(worst, " down for ")
 	}
 	if mostLost > longest*clients.Rate {
-		worst = append(worst, ". "+layout.GroupedCount(int64(mostLost), "request"))
+		worst = append(worst, ". "+units.GroupedCount(int64(mostLost), "request"))
 	}
 	return r, worst
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const (
@@ -34,7 +34,7 @@ func (d *Dump) Notes() (notes []reports.Note) {
 			for _, gap := range kind {
 				namespaces = append(namespaces, gap.Namespace)
 			}
-			where = " in " + layout.Count(len(namespaces), "namespace") + " (" + some(namespaces, 8) + ")"
+			where = " in " + units.Count(len(namespaces), "namespace") + " (" + some(namespaces, 8) + ")"
 		}
 		where += ", because the list " + kind[0].reason()
 		kindsBy[where] = append(kindsBy[where], kind[0].Kind)
@@ -65,7 +65,7 @@ func (d *Dump) Notes() (notes []reports.Note) {
 	for _, g := range d.Guesses {
 		message := "the start of the history is not exact: " + g.What
 		if len(g.Objects) > 0 {
-			message += fmt.Sprintf(" (%s: %s)", layout.Count(len(g.Objects), "object"), some(g.Objects, 5))
+			message += fmt.Sprintf(" (%s: %s)", units.Count(len(g.Objects), "object"), some(g.Objects, 5))
 		}
 		add(codeRewound, g.What, message)
 	}

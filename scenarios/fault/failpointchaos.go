@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -119,7 +119,7 @@ func (i *Injected) failpointNotes() (all []reports.Note) {
 	bySite := map[string]int{}
 	i.countFirings(bySite)
 	for _, name := range slices.Sorted(maps.Keys(bySite)) {
-		all = append(all, reports.Note{Kind: reports.Remark, Code: reports.CodeFailpointFired, Subject: name, Message: name + " fired " + layout.Count(bySite[name], "time")})
+		all = append(all, reports.Note{Kind: reports.Remark, Code: reports.CodeFailpointFired, Subject: name, Message: name + " fired " + units.Count(bySite[name], "time")})
 	}
 	return all
 }

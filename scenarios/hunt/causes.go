@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/observe/runlog"
@@ -176,7 +176,7 @@ func (t *teller) unknownTo(p *host.Process, related map[string]bool) string {
 	for _, known := range client.KnownTo(p) {
 		for _, turn := range t.log.After(known.Resource, known.Revision, t.end-late) {
 			if related[turn.Object] || related[turn.Owner] {
-				missed = append(missed, fmt.Sprintf("%s (%s)", turn.Text, layout.Clock(turn.At)))
+				missed = append(missed, fmt.Sprintf("%s (%s)", turn.Text, units.Clock(turn.At)))
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
@@ -30,7 +30,7 @@ func (h *Hunt) controllerNotes() (notes []reports.Note) {
 		}
 	}
 	text := fmt.Sprintf("tried by themselves: %d of %d faults that aim at the controller's %s and %s", tried, len(h.ground.Aimed),
-		layout.Count(len(c.Writes), "write"), layout.Count(len(c.Watched), "watched resource"))
+		units.Count(len(c.Writes), "write"), units.Count(len(c.Watched), "watched resource"))
 	if tried < len(h.ground.Aimed) {
 		notes = append(notes, findings.Skipped("aimed-faults", "", "%s; --seeds %d tries all", text, 2*len(h.ground.Aimed)))
 	} else {
@@ -63,12 +63,12 @@ func (h *Hunt) endStateNotes() (notes []reports.Note) {
 	objects, varying := c.Reference.Extent()
 	notes = append(notes, reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: fmt.Sprintf(
 		"the end state was compared with that without faults in %d of %d runs: %s that the controller writes, and what it deletes",
-		h.compared, h.Tried, layout.Count(objects, "object"))})
+		h.compared, h.Tried, units.Count(objects, "object"))})
 	notes = append(notes, findings.Skipped("end-state-masked", "",
 		"not compared: messages, entries under the name of a node, and which time, UID, address, node or zone a field has; only that it has one"))
 	for _, why := range slices.Sorted(maps.Keys(h.uncompared)) {
 		notes = append(notes, findings.Skipped("end-state-unchecked", why, "not checked: the end state in %s, because %s",
-			layout.Count(h.uncompared[why], "run"), why))
+			units.Count(h.uncompared[why], "run"), why))
 	}
 	if len(varying) > 0 {
 		text := strings.Join(varying[:min(len(varying), mostVarying)], ", ")

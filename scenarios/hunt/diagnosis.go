@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 )
@@ -194,7 +195,7 @@ func (d *diagnosis) recentStep() string {
 		began := api.Deref(s.Started, 0)
 		isOwn := !s.Waits && !slices.Contains(d.added, s.ID) && began >= uses.LateStart.Seconds()
 		if isOwn && began < at && at-began <= shortly && !slices.Contains(known, s.ID) {
-			return fmt.Sprintf("step %s began %s before the failure", d.report.NameSteps(s.ID), layout.Moment(at-began))
+			return fmt.Sprintf("step %s began %s before the failure", d.report.NameSteps(s.ID), units.Moment(at-began))
 		}
 	}
 	return ""
@@ -217,7 +218,7 @@ func listEvents(events []story.Event) string { return strings.Join(describeEvent
 
 func describeEvents(events []story.Event) (texts []string) {
 	for _, e := range events {
-		texts = append(texts, fmt.Sprintf("“%s” at %s", layout.Cut(layout.OneLine(e.Text), longestEvent), layout.Moment(e.At.Seconds())))
+		texts = append(texts, fmt.Sprintf("“%s” at %s", layout.Cut(layout.OneLine(e.Text), longestEvent), units.Moment(e.At.Seconds())))
 	}
 	return texts
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
@@ -146,7 +146,7 @@ func (o *Outcome) noteOutages(result *drill.Result) {
 	o.Outage = fmt.Sprintf("%s was down for %v in the drill", name, timeline.Seconds(longest.RecoverySeconds).Round(time.Second))
 	message := fmt.Sprintf("%s (%s), which is no failure because it has only one replica", o.Outage, longest.Trial)
 	if down > 1 {
-		message += "; the same happened to " + layout.Count(down-1, "other workload")
+		message += "; the same happened to " + units.Count(down-1, "other workload")
 	}
 	o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: codeDownInDrill, Subject: name, Message: message})
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
@@ -40,6 +40,6 @@ func (e *excusedOutages) notes() []reports.Note {
 	if more := len(e.workloads) - mostNamed; more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
 	}
-	return []reports.Note{findings.Skipped(judges.CodeExcused, "", "in %s, as with seed %d, %s %s", layout.Count(e.runs, "run"),
+	return []reports.Note{findings.Skipped(judges.CodeExcused, "", "in %s, as with seed %d, %s %s", units.Count(e.runs, "run"),
 		e.first.Seed, names, judges.Excuse)}
 }

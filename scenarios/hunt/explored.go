@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/webhooks"
@@ -66,7 +66,7 @@ func (h *Hunt) explored() string {
 	}
 	kinds := len(slices.DeleteFunc(h.Figures(), func(k *KindFigures) bool { return k.Count == 0 }))
 	text := fmt.Sprintf("%d of %d kinds of faults and operations, and %s", kinds, kinds+len(h.untried()),
-		layout.Count(len(e.first), "state"))
+		units.Count(len(e.first), "state"))
 	latest := slices.Max(slices.Collect(maps.Values(e.first))) //sim:unordered a maximum
 	idle := len(slices.DeleteFunc(slices.Clone(e.seeds), func(seed uint64) bool { return seed <= latest }))
 	const fewest = 10

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // String counts the findings, and says what keeps the hunt from being complete.
@@ -24,7 +25,7 @@ func (o *Outcome) summarize(s *sheet.Sheet) {
 	if len(s.Findings) > 0 {
 		all = slices.Concat(o.worstFailure(), o.obstacles())
 		if len(s.Findings) > 1 {
-			all = append(all, "the hunt has "+layout.Count(len(s.Findings), "finding"))
+			all = append(all, "the hunt has "+units.Count(len(s.Findings), "finding"))
 		}
 	}
 	s.Reason, s.Also = all[0], all[1:]
@@ -43,7 +44,7 @@ func (o *Outcome) sentences() []string {
 	}
 	switch {
 	case count[""] > 0:
-		all = append(all, o.found(layout.Count(count[""], "failure")))
+		all = append(all, o.found(units.Count(count[""], "failure")))
 	case len(o.Findings) > 0:
 		all = append(all, o.found("no failure that counts"))
 	case o.err == nil:
@@ -51,7 +52,7 @@ func (o *Outcome) sentences() []string {
 	}
 	for _, c := range excuses {
 		if n := count[c.excuse]; n > 0 {
-			all = append(all, fmt.Sprintf(c.format, layout.Count(n, "failure")))
+			all = append(all, fmt.Sprintf(c.format, units.Count(n, "failure")))
 		}
 	}
 	if count[""] == 0 && len(o.obstacles()) == 0 {
@@ -83,7 +84,7 @@ func (o *Outcome) obstacles() []string {
 
 func (o *Outcome) found(what string) string { return "the hunt found " + what + " in " + o.runs() }
 
-func (o *Outcome) runs() string { return layout.Count(o.Tally().Runs, "run") + o.ofShard() }
+func (o *Outcome) runs() string { return units.Count(o.Tally().Runs, "run") + o.ofShard() }
 
 func (o *Outcome) ofShard() string {
 	if o.options.Shards == 0 {
@@ -116,7 +117,7 @@ func (o *Outcome) worstFailure() []string {
 		text = f.Object + " failed"
 	}
 	if runs > 0 {
-		text += fmt.Sprintf(", in %d of %s%s", runs, layout.Count(o.Hunt.Tried, "run"), o.ofShard())
+		text += fmt.Sprintf(", in %d of %s%s", runs, units.Count(o.Hunt.Tried, "run"), o.ofShard())
 	}
 	if f.Shrunk == nil || f.Shrunk.Unsure {
 		return []string{text}

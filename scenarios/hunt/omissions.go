@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
@@ -59,7 +59,7 @@ func (h *Hunt) notes() (notes []reports.Note) {
 	if h.LeftOut > 0 {
 		notes = append(notes, findings.Skipped("recovery-unchecked", "",
 			"not checked: whether the cluster recovers in %s that ended with a finding which --only leaves out",
-			layout.Count(h.LeftOut, "run")))
+			units.Count(h.LeftOut, "run")))
 	}
 	return slices.Concat(h.excused.notes(), h.notesOfVanished(), notes, h.controllerNotes(), h.serviceNotes(), h.programNotes(),
 		h.judgedNotes(),
@@ -108,7 +108,7 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 	}
 	if len(g.Joining) > 0 {
 		notes = append(notes, findings.Skipped("joining-nodes", "",
-			"not tried: drains, taints and zone outages of the %s that joined after the start", layout.Count(len(g.Joining), "node")))
+			"not tried: drains, taints and zone outages of the %s that joined after the start", units.Count(len(g.Joining), "node")))
 	}
 	if !g.StoreAlone && h.Tried > 0 && h.budget.Nodes > 0 && !h.tookNode && len(g.Scenario.Spec.Hunt.Faults) == 0 {
 		notes = append(notes, findings.Skipped("no-node-lost", "", "not tried: the loss of a node; none had a fault in any run"))
@@ -150,11 +150,11 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 	}
 	if h.repeats > 0 {
 		notes = append(notes, findings.Skipped("drill-repeated", "",
-			"not shown: %s of trials that the drill has too; they may hide others", layout.Count(h.repeats, "finding")))
+			"not shown: %s of trials that the drill has too; they may hide others", units.Count(h.repeats, "finding")))
 	}
 	if untried := h.untried(); len(untried) > 0 {
 		notes = append(notes, findings.Skipped("faults-untried", "",
-			"not tried with these seeds: %s of faults, such as %s", layout.Count(len(untried), "kind"),
+			"not tried with these seeds: %s of faults, such as %s", units.Count(len(untried), "kind"),
 			plans.Quoted(untried[:min(len(untried), 2)])))
 	}
 	for _, k := range h.Figures() {

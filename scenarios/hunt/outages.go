@@ -10,8 +10,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/story"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -68,7 +68,7 @@ func (o *outages) add(node string, at time.Duration) {
 // events returns the outages as events of a story.
 func (o *outages) events() (all []story.Event) {
 	for _, out := range o.all {
-		text := fmt.Sprintf("NotReady: %s (%s)", listNodes(out.nodes), layout.Count(len(out.nodes), "node"))
+		text := fmt.Sprintf("NotReady: %s (%s)", listNodes(out.nodes), units.Count(len(out.nodes), "node"))
 		switch len(out.running) {
 		case 0:
 		case len(out.nodes):

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/page"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/plans"
 	"github.com/fauxkube/fauxkube/sim/marks"
@@ -52,13 +52,13 @@ func (o *Outcome) Page() *page.Hunt {
 
 func (o *Outcome) addFigures(p *page.Hunt) {
 	h := o.Hunt
-	simulated := cmp.Or(strings.TrimSuffix(timeline.Seconds(h.Simulated).Round(time.Minute).String(), "0s"), layout.Seconds(h.Simulated))
-	p.Summary = fmt.Sprintf("%s in %v, %s simulated", layout.Count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
+	simulated := cmp.Or(strings.TrimSuffix(timeline.Seconds(h.Simulated).Round(time.Minute).String(), "0s"), units.Seconds(h.Simulated))
+	p.Summary = fmt.Sprintf("%s in %v, %s simulated", units.Count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
 	if o.Resumed > 0 {
-		p.Summary = layout.Count(o.Resumed, "earlier run") + " and " + p.Summary
+		p.Summary = units.Count(o.Resumed, "earlier run") + " and " + p.Summary
 	}
 	if o.Drilled > 0 {
-		p.Summary += ", and a drill of " + layout.Count(o.Drilled, "run")
+		p.Summary += ", and a drill of " + units.Count(o.Drilled, "run")
 	}
 	for _, k := range h.Figures() {
 		if k.Settled > 0 {
@@ -87,7 +87,7 @@ func (o *Outcome) pageFinding(f *Found) page.HuntFinding {
 	}
 	switch {
 	case f.group != nil:
-		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, layout.Numbers(f.Seeds))
+		row.Count = fmt.Sprintf("%d of %d runs, seed %s", f.Runs, o.Hunt.Tried, units.Numbers(f.Seeds))
 	case o.Hunt != nil && o.Drilled == 0 && o.options.Split.OfOtherBuild():
 		row.Count = "a run of this build without faults"
 	case o.Hunt != nil:

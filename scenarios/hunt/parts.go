@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/search"
@@ -67,7 +67,7 @@ func (o *Outcome) timeNotes() []reports.Note {
 	}
 	least := slices.Min(counts)
 	return []reports.Note{{Kind: reports.Remark, Code: "seeds-of-shards", Message: fmt.Sprintf("the shards had time for %s: at most %d each, and shard %d/%d for %d",
-		layout.Count(len(seeds), "seed"), slices.Max(counts), slices.Index(counts, least)+1, len(counts), least)}}
+		units.Count(len(seeds), "seed"), slices.Max(counts), slices.Index(counts, least)+1, len(counts), least)}}
 }
 
 // notInParts returns the first trial of next that has to run, or nil. It counts those before it, whose results are known.
@@ -89,7 +89,7 @@ func (h *Hunt) notInParts(ctx context.Context, next func() *trials.Trial) *trial
 // extent says what the trials took: the host's time, or a number of shards.
 func (o *Outcome) extent() string {
 	if shards := o.options.Split.Merged(); shards > 0 {
-		return layout.Count(shards, "shard")
+		return units.Count(shards, "shard")
 	}
 	return o.Took.Round(100 * time.Millisecond).String()
 }

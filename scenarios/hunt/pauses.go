@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 )
@@ -38,5 +38,5 @@ func (h *Hunt) pauseNotes() []reports.Note {
 	}
 	return []reports.Note{findings.Skipped(reports.CodeChecksPaused, "trials",
 		"%s paused while faults made exceptions to their guarantees; the lowest shares of the runs' time in which they judged: %s",
-		layout.Count(len(checks), "check"), strings.Join(lowest, ", "))}
+		units.Count(len(checks), "check"), strings.Join(lowest, ", "))}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 )
@@ -62,6 +62,6 @@ func (h *Hunt) noteOfManagersEnd() reports.Note {
 	}
 	objects, _ := end.Reference.Extent()
 	const text = "the end state of %s was compared with that without faults in %d of %d runs"
-	message := fmt.Sprintf(text, layout.Count(objects, "object"), h.compared, h.Tried)
+	message := fmt.Sprintf(text, units.Count(objects, "object"), h.compared, h.Tried)
 	return reports.Note{Kind: reports.Remark, Code: "end-state-compared", Message: message}
 }

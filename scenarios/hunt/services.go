@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
@@ -76,7 +76,7 @@ func (h *Hunt) serviceNotes() (notes []reports.Note) {
 	}
 	if n := h.services.unfinished; n > 0 {
 		notes = append(notes, findings.Skipped(reports.CodeProgramUnfinished, "",
-			"not judged: a client's exit code in %s in which it did not finish", layout.Count(n, "run")))
+			"not judged: a client's exit code in %s in which it did not finish", units.Count(n, "run")))
 	}
 	s := h.ground.Services
 	if s == nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -80,7 +81,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	}
 	o.summarize(s)
 	if seeds := o.options.Seeds; len(seeds) > 0 {
-		s.Extent = layout.SeedRanges(seeds) + ": " + s.Extent
+		s.Extent = units.SeedRanges(seeds) + ": " + s.Extent
 	}
 	if o.Hunt != nil && o.Hunt.Varied > 0 {
 		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
@@ -129,13 +130,13 @@ func (o *Outcome) history() (texts []string) {
 			why = fmt.Sprintf("the last hunt was done by another build (%s)", e.Build)
 		}
 		texts = append(texts, why+": beginning anew", fmt.Sprintf("its journal has %s with %s, and is kept as %s",
-			layout.Count(e.Runs, "run"), layout.Count(e.Findings, "finding"), e.Path))
+			units.Count(e.Runs, "run"), units.Count(e.Findings, "finding"), e.Path))
 	}
 	if o.Resumed > 0 {
-		texts = append(texts, "going on after "+layout.Count(o.Resumed, "run")+" with these seeds; --fresh begins anew")
+		texts = append(texts, "going on after "+units.Count(o.Resumed, "run")+" with these seeds; --fresh begins anew")
 	}
 	if n := o.Hunt.Others(); n > 0 {
-		texts = append(texts, layout.Count(n, "run")+" of earlier hunts with other seeds do not count here")
+		texts = append(texts, units.Count(n, "run")+" of earlier hunts with other seeds do not count here")
 	}
 	if o.EarlierFolder != "" {
 		texts = append(texts, "what earlier hunts found is in "+o.EarlierFolder)
@@ -181,8 +182,8 @@ func SheetOf(outcomes []*Outcome) *sheet.Sheet {
 			n.Text = o.Scenario + ": " + n.Text
 			all.Notes = append(all.Notes, n)
 		}
-		if all.Extent = layout.Count(runs, "run"); len(o.options.Seeds) > 0 {
-			all.Extent = layout.SeedRanges(o.options.Seeds) + ": " + all.Extent
+		if all.Extent = units.Count(runs, "run"); len(o.options.Seeds) > 0 {
+			all.Extent = units.SeedRanges(o.options.Seeds) + ": " + all.Extent
 		}
 	}
 	all.Reason = fmt.Sprintf("all %d scenarios held under faults", len(held))

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/keda"
 	"github.com/fauxkube/fauxkube/cluster/load"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -78,7 +78,7 @@ func (j *KEDAJudge) findScaledObjects(found *Found) {
 	if len(unchecked) > 0 {
 		found.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: codeSourcesUnchecked, Objects: unchecked,
-			Message: "KEDA scales " + layout.Count(len(unchecked), "workload") + " by triggers whose addresses, queries and credentials are not checked",
+			Message: "KEDA scales " + units.Count(len(unchecked), "workload") + " by triggers whose addresses, queries and credentials are not checked",
 		})
 	}
 	for _, v := range unread {

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -187,7 +187,7 @@ func noteController(found *Found, c *reports.Controller, a *containers.Controlle
 		found.AddNote(controllerNote(reports.Remark, codeControllerRejected, c, "sent writes that the API refused: "+format.Abridge(rejected)))
 	}
 	for _, e := range c.Exits {
-		exits = append(exits, strings.TrimSuffix(fmt.Sprintf("%s with code %d: %s", layout.Count(e.Times, "time"), e.Code, e.Message), ": "))
+		exits = append(exits, strings.TrimSuffix(fmt.Sprintf("%s with code %d: %s", units.Count(e.Times, "time"), e.Code, e.Message), ": "))
 	}
 	if len(exits) > 0 {
 		found.AddNote(controllerNote(reports.Remark, codeControllerExited, c, "exited "+strings.Join(exits, "; ")))
@@ -198,7 +198,7 @@ func noteController(found *Found, c *reports.Controller, a *containers.Controlle
 }
 
 func describeRejection(x containers.Rejection) string {
-	text := fmt.Sprintf("%s %s (%d %s, %s): %s", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), layout.Count(int(x.Count), "time"), x.Message)
+	text := fmt.Sprintf("%s %s (%d %s, %s): %s", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), units.Count(int(x.Count), "time"), x.Message)
 	return strings.TrimSuffix(text, ": ")
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -76,7 +76,7 @@ func (j *ControllersJudge) findFailingControllers(found *Found) {
 				Code: reports.CodeControllerExits, Subject: s.Controller,
 				Object: j.Name(s.Controller), Objects: []reports.Ref{refs.To(api.Pods, s.Pod)},
 				Message: strings.TrimSuffix(fmt.Sprintf("keeps exiting: %s, last with code %d after %v: %s",
-					layout.Count(x.exits, "time"), s.Exit.Code, s.Ended.Sub(s.Began).Round(time.Second), s.Exit.Message), ": "),
+					units.Count(x.exits, "time"), s.Exit.Code, s.Ended.Sub(s.Began).Round(time.Second), s.Exit.Message), ": "),
 			})
 		}
 	}

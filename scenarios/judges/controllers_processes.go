@@ -6,7 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -57,7 +57,7 @@ func (j *ControllersJudge) CheckProcesses(found *Found) {
 		if a.UnreadAssertions > 0 {
 			found.Add(reports.Finding{
 				Code: codeAssertionUnread, Subject: c.Image, Object: c.Name(), Undecided: true,
-				Message: "wrote " + layout.Count(a.UnreadAssertions, "assertion") + " that cannot be decoded",
+				Message: "wrote " + units.Count(a.UnreadAssertions, "assertion") + " that cannot be decoded",
 			})
 		}
 		var unsatisfied []string

@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
@@ -65,7 +65,7 @@ func (j *ControllersJudge) findExits(found *Found, p *containers.Program) {
 	}
 	last := exits[len(exits)-1]
 	describe := func(times int) string {
-		return fmt.Sprintf("%s, last with code %d: %s", layout.Count(times, "time"), last.Exit.Code, last.Exit.Message)
+		return fmt.Sprintf("%s, last with code %d: %s", units.Count(times, "time"), last.Exit.Code, last.Exit.Message)
 	}
 	found.AddNote(reports.Note{
 		Kind: reports.Remark, Code: codeControllerExited, Subject: last.Controller,

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 )
 
@@ -32,12 +32,12 @@ func (j *SchedulesJudge) Figures() (rows []reports.Schedule) {
 // Report implements judges.Reporter.
 func (j *SchedulesJudge) Report() (findings []reports.Finding, notes []reports.Note) {
 	for _, x := range j.All {
-		text := fmt.Sprintf("step %s: the schedule %q fired %s", x.Title, x.Schedule, layout.Count(x.Fired, "time"))
+		text := fmt.Sprintf("step %s: the schedule %q fired %s", x.Title, x.Schedule, units.Count(x.Fired, "time"))
 		if x.Forbidden > 0 {
-			text += fmt.Sprintf("; %s the previous fault still lasted", layout.Count(x.Forbidden, "time"))
+			text += fmt.Sprintf("; %s the previous fault still lasted", units.Count(x.Forbidden, "time"))
 		}
 		if x.Missed > 0 {
-			text += fmt.Sprintf("; %s it could not be injected", layout.Count(x.Missed, "time"))
+			text += fmt.Sprintf("; %s it could not be injected", units.Count(x.Missed, "time"))
 		}
 		note := reports.Note{Kind: reports.Remark, Code: reports.CodeScheduleFired, Subject: x.Step, Message: text}
 		if x.OutOfWork && j.Endless != "" {

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/authorization"
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
@@ -42,7 +42,7 @@ func (j *PermissionsJudge) NoteRefusals(found *Found) {
 	for _, refusal := range j.Cluster.Refusals() {
 		found.AddNote(reports.Note{
 			Kind: reports.Remark, Code: codeComponentForbidden, Subject: refusal.User,
-			Message: fmt.Sprintf("a component lacked a permission for %s; the first: %v", layout.Count(refusal.Count, "request"), refusal.First),
+			Message: fmt.Sprintf("a component lacked a permission for %s; the first: %v", units.Count(refusal.Count, "request"), refusal.First),
 		})
 	}
 }
@@ -91,7 +91,7 @@ func (j *PermissionsJudge) noteUncheckedPermissions(found *Found) {
 	if bindings := j.untriedBindings(); len(bindings) > 0 {
 		found.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: "permissions-not-checked", Objects: bindings,
-			Message: "programs in pods do not run, so permissions that they lack are not found: " + layout.Count(len(bindings), "role binding"),
+			Message: "programs in pods do not run, so permissions that they lack are not found: " + units.Count(len(bindings), "role binding"),
 		})
 	}
 }

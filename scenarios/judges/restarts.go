@@ -12,7 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/sim"
@@ -111,7 +111,7 @@ func (j RestartsJudge) note(s *health.Series, kind reports.NoteKind, code report
 	ref := s.Workload.Ref
 	return reports.Note{
 		Kind: kind, Code: code, Subject: strings.TrimSpace(ref.String() + " " + s.Last.Container), Objects: []reports.Ref{ref},
-		Message: fmt.Sprintf("%s: %s (seen %s); %s", refs.Title(ref), j.lastDeath(s), layout.Count(s.Count, "time"), outcome),
+		Message: fmt.Sprintf("%s: %s (seen %s); %s", refs.Title(ref), j.lastDeath(s), units.Count(s.Count, "time"), outcome),
 	}
 }
 

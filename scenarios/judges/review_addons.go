@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/networkpolicy"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -152,7 +152,7 @@ func (e excused) notes() (all []reports.Note) {
 				kinds = append(kinds, kind)
 			}
 		}
-		n.Message += ": " + layout.Count(len(n.Objects), "object") + " (" + strings.Join(kinds, ", ") + ")"
+		n.Message += ": " + units.Count(len(n.Objects), "object") + " (" + strings.Join(kinds, ", ") + ")"
 	}
 	return all
 }

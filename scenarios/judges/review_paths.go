@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -68,7 +68,7 @@ func (i *Inactive) follow(found *ingress.Inspection, tolerated *Tolerated) (brok
 		if len(t.notes) > 0 {
 			text = "the backends of %s have ready endpoints"
 		}
-		t.notes = append(t.notes, remark(codeRouteReaches, "", text, layout.Count(reached, "path")))
+		t.notes = append(t.notes, remark(codeRouteReaches, "", text, units.Count(reached, "path")))
 	}
 	return broken, t.notes
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -38,8 +38,8 @@ func (o *outage) finding(w *workload) reports.Finding {
 	case w.provides != "":
 		code, text = clients.CodeDependencyDown, text+" "+w.provides
 	}
-	if text += " for " + layout.Seconds(o.to.Sub(o.from).Seconds()); o.lost > 0 {
-		text += ", which lost " + layout.Count(o.lost, "request")
+	if text += " for " + units.Seconds(o.to.Sub(o.from).Seconds()); o.lost > 0 {
+		text += ", which lost " + units.Count(o.lost, "request")
 	}
 	cause := causes[o.reason]
 	if o.reason == reasonRollOut && rollOutTakes(w.Object, o.size) == 1 {

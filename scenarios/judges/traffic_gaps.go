@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -211,7 +212,7 @@ func (j *TrafficJudge) findLateSteps(found *Found) {
 	}
 	if len(late) > 0 {
 		noteTraffic(found, reports.Skipped, reports.CodeStepTooLate, "", nil,
-			"no request was sent during or after %s: %s", layout.Count(len(late), "step"), layout.Cut(strings.Join(late, ", "), longestList))
+			"no request was sent during or after %s: %s", units.Count(len(late), "step"), layout.Cut(strings.Join(late, ", "), longestList))
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
@@ -78,7 +78,7 @@ func (m *Movements) Notes(started bool) []reports.Note {
 	if pods := m.preempted; len(pods) > 0 && from.Replay == nil {
 		notes = append(notes, reports.Note{
 			Kind: reports.Remark, Code: codePreempted, Objects: pods,
-			Message: fmt.Sprintf("the scheduler preempted %s of the dump: %s", layout.Count(len(pods), "pod"), format.Abridge(keysOf(pods))),
+			Message: fmt.Sprintf("the scheduler preempted %s of the dump: %s", units.Count(len(pods), "pod"), format.Abridge(keysOf(pods))),
 		})
 	}
 	if missing := from.RolesNotDumped; m.Plan.AsksPermissions && len(missing) > 0 {
@@ -107,14 +107,14 @@ func (m *Movements) note() reports.Note {
 		all  []reports.Ref
 	}{{"created", m.created}, {"deleted", m.deleted}} {
 		if names := keysOf(pods.all); len(names) > 0 {
-			parts = append(parts, fmt.Sprintf("%s %s (%s)", pods.verb, layout.Count(len(names), "pod"), format.Abridge(names)))
+			parts = append(parts, fmt.Sprintf("%s %s (%s)", pods.verb, units.Count(len(names), "pod"), format.Abridge(names)))
 		}
 	}
 	if m.nodesAdded > 0 {
-		parts = append(parts, "added "+layout.Count(m.nodesAdded, "node"))
+		parts = append(parts, "added "+units.Count(m.nodesAdded, "node"))
 	}
 	if m.nodesRemoved > 0 {
-		parts = append(parts, "removed "+layout.Count(m.nodesRemoved, "node"))
+		parts = append(parts, "removed "+units.Count(m.nodesRemoved, "node"))
 	}
 	n := reports.Note{Kind: reports.Remark, Code: codeLeftAlone, Subject: "unchanged", Message: "left alone, the cluster created and deleted no node and no pod, other than those of Jobs"}
 	if len(parts) > 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
@@ -63,8 +63,8 @@ func (h *playedHistory) length() time.Duration { return h.replay.Recording.End.D
 func (*playedHistory) Disturbs() bool { return true }
 
 func (h *playedHistory) String() string {
-	changes := layout.Count(len(h.replay.Recording.Changes), "recorded change")
-	return fmt.Sprintf("replay %s in %s", changes, layout.Seconds(h.length().Seconds()))
+	changes := units.Count(len(h.replay.Recording.Changes), "recorded change")
+	return fmt.Sprintf("replay %s in %s", changes, units.Seconds(h.length().Seconds()))
 }
 
 func (h *playedHistory) Perform(r Run, t *sim.Task, s *Step) (string, error) {

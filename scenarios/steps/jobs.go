@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
@@ -188,7 +188,7 @@ type replayedJobs struct {
 func (*replayedJobs) Disturbs() bool { return true }
 
 func (j *replayedJobs) String() string {
-	return fmt.Sprintf("replay %s of %s", layout.Count(len(j.Table.Jobs), "job"), j.Table.Name)
+	return fmt.Sprintf("replay %s of %s", units.Count(len(j.Table.Jobs), "job"), j.Table.Name)
 }
 
 func (j *replayedJobs) Perform(r Run, t *sim.Task, s *Step) (string, error) {
@@ -310,7 +310,7 @@ func (w *Work) IsReplaying() bool { return slices.ContainsFunc(w.steps, isReplay
 // EndedJobs says how many jobs of the step's table have ended. It is empty unless the step has begun to replay one.
 func (s *Step) EndedJobs() string {
 	if j, ok := s.Operation.(*replayedJobs); ok && j.player != nil {
-		return fmt.Sprintf("%d of %s ended", j.player.EndedJobs(), layout.Count(len(j.Table.Jobs), "job"))
+		return fmt.Sprintf("%d of %s ended", j.player.EndedJobs(), units.Count(len(j.Table.Jobs), "job"))
 	}
 	return ""
 }

@@ -3,7 +3,7 @@ package steps
 import (
 	"path"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/steps/replace"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -43,5 +43,5 @@ func (replacement) Disturbs() bool { return true }
 func (p replacement) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	evicted, notes := replace.Pods(t, r.Cluster(), string(p))
 	s.Notes, s.ChangedNothing = append(s.Notes, notes...), evicted == 0
-	return "evicted " + layout.Count(evicted, "pod"), nil
+	return "evicted " + units.Count(evicted, "pod"), nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
@@ -112,7 +112,7 @@ func (s *Step) Reading(in *cluster.Cluster, row *reports.Step) (reading *reports
 		}
 	}
 	if reading != nil {
-		reading.When = "after a wait of " + layout.Moment(in.Simulation().Now().Sub(s.Began).Seconds())
+		reading.When = "after a wait of " + units.Moment(in.Simulation().Now().Sub(s.Began).Seconds())
 	}
 	return reading
 }
@@ -130,7 +130,7 @@ func undrained(objects []reports.Ref) *reports.Reading {
 		return nil
 	}
 	node := "node " + objects[0].Name
-	return &reports.Reading{Subject: node, Seen: layout.Count(len(pods), "pod") + " remained on " + node, Wanted: "none was wanted"}
+	return &reports.Reading{Subject: node, Seen: units.Count(len(pods), "pod") + " remained on " + node, Wanted: "none was wanted"}
 }
 
 // CodeChangedNothing is the code of a note about a step that found everything as it wanted it.

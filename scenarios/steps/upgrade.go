@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
@@ -82,5 +82,5 @@ func (u poolUpgrade) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	if err == nil && len(blocks) > 0 {
 		err = errors.New(strings.Join(slices.Compact(blocks), "; "))
 	}
-	return "replaced " + layout.Count(len(work.Replaced), "node"), err
+	return "replaced " + units.Count(len(work.Replaced), "node"), err
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -310,7 +310,7 @@ func compareOn(ctx context.Context, a *app, f *compareFlags, subject compare.Sub
 		err = failure
 	}
 	if resumed > 0 {
-		r.sheet.Extent += ", resumed after " + layout.Count(resumed, "run")
+		r.sheet.Extent += ", resumed after " + units.Count(resumed, "run")
 	}
 	err = errors.Join(err, r.sheet.WriteTerminal(a.out, a.layout(isQuiet(a.command), isVerbose(a.command))))
 	if err != nil {
@@ -328,7 +328,7 @@ func replacedJournalNotes(start compare.Start) []reports.Note {
 	if old.Head.Build != batch.Build() {
 		whose = "another build (" + old.Head.Build + ")"
 	}
-	text := fmt.Sprintf("not resumed: the journal had %s of %s; it is now %s", layout.Count(len(old.Lines), "finished run"), whose, old.Path)
+	text := fmt.Sprintf("not resumed: the journal had %s of %s; it is now %s", units.Count(len(old.Lines), "finished run"), whose, old.Path)
 	return []reports.Note{{Kind: reports.Remark, Code: batch.CodeJournalReplaced, Message: text}}
 }
 

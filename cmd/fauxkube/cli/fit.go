@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
@@ -189,7 +190,7 @@ func runFit(ctx context.Context, a *app, f *fitFlags, workload string, tally *re
 		return nil, err
 	}
 	if tally.Notes = room.Notes; room.More < int(f.atLeast) || f.atLeast > 0 && room.Short() {
-		message := fmt.Sprintf("there is room for %s, and --at-least requires %d", layout.Count(room.More, "further replica"), f.atLeast)
+		message := fmt.Sprintf("there is room for %s, and --at-least requires %d", units.Count(room.More, "further replica"), f.atLeast)
 		if room.Short() {
 			message = fmt.Sprintf("only %d of the %d replicas that the manifests want fit", room.Replicas+room.More, room.Wanted)
 		}

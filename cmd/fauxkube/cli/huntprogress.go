@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/progress"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
 )
 
@@ -24,7 +25,7 @@ func printFound(w io.Writer, scenario string) func(*hunt.Found) {
 func noteFindings(display *progress.Display) func(hunt.Phase, *hunt.Outcome) {
 	return func(phase hunt.Phase, o *hunt.Outcome) {
 		if h := o.Hunt; phase == hunt.Trying {
-			display.Note(layout.Count(len(h.Groups()), "finding") + ", " + layout.Count(len(h.Marks()), "rare state"))
+			display.Note(units.Count(len(h.Groups()), "finding") + ", " + units.Count(len(h.Marks()), "rare state"))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/importer"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
@@ -14,7 +15,7 @@ import (
 // watchForImport reads a live cluster, and records its history. After an interrupt of the recording, it returns what it has.
 func watchForImport(ctx context.Context, a *app, f *importFlags) (*dump.Dump, error) {
 	if f.watch > history.Longest.Duration() {
-		return nil, fmt.Errorf("--watch: %s is longer than 31 days, which is the most that a history may last", layout.ShortClock(f.watch))
+		return nil, fmt.Errorf("--watch: %s is longer than 31 days, which is the most that a history may last", units.ShortClock(f.watch))
 	}
 	cluster, d, err := fetchForImport(ctx, a, f)
 	if err != nil {
@@ -24,7 +25,7 @@ func watchForImport(ctx context.Context, a *app, f *importFlags) (*dump.Dump, er
 	return d, cluster.Watch(ctx, d, importer.WatchOptions{
 		Length: f.watch,
 		Began: func() {
-			fmt.Fprintf(a.err, "recording for %s. Ctrl-C ends the recording early and writes the file.\n", layout.ShortClock(f.watch))
+			fmt.Fprintf(a.err, "recording for %s. Ctrl-C ends the recording early and writes the file.\n", units.ShortClock(f.watch))
 			count = batch.Begin(ctx, batch.Stage{Name: "recording", Unit: "event", For: f.watch})
 		},
 		Progress: func(events int, broken error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/kubejob"
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -201,7 +202,7 @@ func (r *remote) fill(ctx context.Context, split *batch.Split) error {
 	if r.job.Attached {
 		verb = "attached to"
 	}
-	r.say(fmt.Sprintf("%s the Job %s with %s, in the namespace %s of the context %s", verb, r.job.Name(), layout.Count(r.job.Shards(), "shard"), r.client.Namespace, r.flags.context))
+	r.say(fmt.Sprintf("%s the Job %s with %s, in the namespace %s of the context %s", verb, r.job.Name(), units.Count(r.job.Shards(), "shard"), r.client.Namespace, r.flags.context))
 	outcome, err := r.job.Wait(ctx, time.Duration(r.flags.startTimeout), r.showProgress(ctx))
 	if errors.Is(err, kubejob.ErrDeleted) {
 		r.job = nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -120,7 +121,7 @@ func mergeParts(ctx context.Context, a *app, parts []*batch.Part, flags []string
 		return abortMerge(a, errors.Join(problem, fmt.Errorf("%s has a command that this build cannot merge: %s", parts[at], layout.Command(shared...))))
 	}
 	if problem == nil && isTerminal(a.err.file) && !slices.Contains(flags, "--quiet=true") {
-		fmt.Fprintf(a.err, "merging %s of: fauxkube %s\n", layout.Count(len(parts), "shard"), layout.Command(shared...))
+		fmt.Fprintf(a.err, "merging %s of: fauxkube %s\n", units.Count(len(parts), "shard"), layout.Command(shared...))
 	}
 	err := runSplit(ctx, a, split, shared, flags)
 	if status(err) == statusBadInput && problem == nil && !split.Matched() {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -73,7 +74,7 @@ func replaySession(ctx context.Context, a *app, path, scenario string) error {
 	}
 	s := sessionSheet(nil, replayed.Report)
 	s.Digest = replayed.Report.Digest
-	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began", replayed.Requests, layout.Seconds(replayed.Until.Seconds()))
+	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began", replayed.Requests, units.Seconds(replayed.Until.Seconds()))
 	if opening := replayed.Opening; opening != nil {
 		for _, f := range opening.SheetFindings(findingsNotIn(replayed.Report, opening.Findings())) {
 			f.Text = "before clients connected: " + f.Text

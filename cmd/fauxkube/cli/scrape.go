@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/openmetrics"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
@@ -67,7 +67,7 @@ func (j *job) scrape() *openmetrics.Recorder {
 func noteLeftOut(r *reports.Report) {
 	for _, l := range r.Latencies {
 		if l.Name == catalogue.PodStartup && l.Unfinished > 0 {
-			message := "the start-up times in the exported series lack " + layout.GroupedCount(l.Unfinished, "pod") +
+			message := "the start-up times in the exported series lack " + units.GroupedCount(l.Unfinished, "pod") +
 				" that never ran, and the scheduler's times lack those that got no node"
 			r.AddNote(reports.Note{Kind: reports.Skipped, Code: "series-leave-out-pods", Message: message})
 		}

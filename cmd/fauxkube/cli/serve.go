@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
@@ -193,7 +194,7 @@ func welcome(a *app, version, kubeconfig string, server *serve.Server, took time
 
   export KUBECONFIG=%s
   kubectl get pods --all-namespaces
-`, version, layout.Count(server.InitialNodes(), "node"), took.Round(time.Millisecond), layout.Command(kubeconfig))
+`, version, units.Count(server.InitialNodes(), "node"), took.Round(time.Millisecond), layout.Command(kubeconfig))
 	if moments := server.Moments(); len(moments) > 0 {
 		example := moments[(len(moments)-1)/2]
 		names := slices.DeleteFunc(moments, func(name string) bool { return strings.HasPrefix(name, "before-") })

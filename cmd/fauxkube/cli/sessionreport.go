@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // printOpening prints the findings and notes that a scenario had before clients connected. opening is nil if there was no scenario.
@@ -51,7 +51,7 @@ func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
 		own := closing.Sheet()
 		s.Status, s.Reason, s.Also = sheet.Failed, own.Reason, own.Also
 	} else if len(findings) > 0 {
-		s.Also = []string{"it ended with " + layout.Count(len(findings), "other finding")}
+		s.Also = []string{"it ended with " + units.Count(len(findings), "other finding")}
 	}
 	if shown != nil {
 		findings = findingsNotIn(shown, findings)

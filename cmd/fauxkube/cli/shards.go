@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -110,14 +111,14 @@ func shardSheet(split *batch.Split, path string) *sheet.Sheet {
 	p := split.Part()
 	runs, withError := p.Runs()
 	s := &sheet.Sheet{
-		Status: sheet.Done, Subject: fmt.Sprintf("shard %s", p.Shard), Reason: layout.Count(runs, "run") + " written to " + path,
+		Status: sheet.Done, Subject: fmt.Sprintf("shard %s", p.Shard), Reason: units.Count(runs, "run") + " written to " + path,
 		Next: []sheet.Fact{{Label: "no verdict", Text: "give the parts of all shards to " + layout.Command("fauxkube", "merge")}},
 	}
 	for _, n := range split.JournalNotes() {
 		s.Next = append(s.Next, sheet.Fact{Label: "journal", Text: n.Message})
 	}
 	if withError > 0 {
-		reports.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: layout.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
+		reports.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: units.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
 	}
 	return s
 }

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
@@ -75,7 +75,7 @@ func fitMarkdown(markdown []byte, room int) (kept []byte, omission string) {
 		}
 	}
 	omission = fmt.Sprintf("GitHub limits a step summary to 1 MiB, so its last %s were left out, including %s. --markdown FILE writes all of it.",
-		layout.Count(lines, "line"), layout.Count(sections, "whole section"))
+		units.Count(lines, "line"), units.Count(sections, "whole section"))
 	if room < roomForOmission {
 		return nil, omission
 	}

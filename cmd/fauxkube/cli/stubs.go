@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/stubs"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/workloads/inputs"
@@ -113,9 +114,9 @@ func (s *stubsFile) advice(added int) string {
 	}
 	switch {
 	case added > 0 && s.path == standardOutput:
-		return fmt.Sprintf("wrote stubs for %s: review them, and give them to -f", layout.Count(added, "missing thing"))
+		return fmt.Sprintf("wrote stubs for %s: review them, and give them to -f", units.Count(added, "missing thing"))
 	case added > 0:
-		return fmt.Sprintf("wrote stubs for %s to %s: review them, and %s", layout.Count(added, "missing thing"), s.path, next)
+		return fmt.Sprintf("wrote stubs for %s to %s: review them, and %s", units.Count(added, "missing thing"), s.path, next)
 	case s.isGiven:
 		return s.path + " already has objects with the names of the stubs: correct them, or remove them to get new ones"
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/sim"
@@ -179,7 +179,7 @@ func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.
 	reports.AddNotes(shown, s.notes...)
 	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
 	if shards := s.app.split.Merged(); shards > 0 {
-		extent = layout.Count(shards, "shard")
+		extent = units.Count(shards, "shard")
 	} else if s.size < len(s.jobs) {
 		shown.Reason += ", of shard " + s.flags.batch.shard.String() + " only"
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const gigabyte = 1_000_000_000
@@ -51,7 +52,7 @@ func (u usage) String() string {
 		text += fmt.Sprintf(", %.2f GB", float64(u.peakBytes)/gigabyte)
 	}
 	if e := u.effort; e != (effort{}) {
-		text += fmt.Sprintf(", %s events, %s writes", layout.Grouped(e.KernelEvents), layout.Grouped(e.Writes))
+		text += fmt.Sprintf(", %s events, %s writes", units.Grouped(e.KernelEvents), units.Grouped(e.Writes))
 	}
 	return text
 }

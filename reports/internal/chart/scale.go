@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Scale says which values of a quantity are round, and how they are written.
@@ -20,7 +20,7 @@ var (
 	Counts    = Scale{func(least float64) float64 { return decimalStep(max(least, 1)) }, abbreviated}
 	Rates     = Scale{decimalStep, func(x float64) string { return abbreviated(x) + "/s" }}
 	Shares    = Scale{decimalStep, func(x float64) string { return Number(100*x) + " %" }}
-	Durations = Scale{clockStep, func(x float64) string { return layout.Seconds(x) }}
+	Durations = Scale{clockStep, func(x float64) string { return units.Seconds(x) }}
 )
 
 // decimalStep returns 1, 2 or 5 times a power of ten.

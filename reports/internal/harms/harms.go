@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Of returns the failure of the runs of one scenario, if any, and their worst harm of each severity.
@@ -25,7 +25,7 @@ func Of(runs []*reports.Report) (all []sheet.Harm) {
 
 // Failure returns the harm of runs that did not hold.
 func Failure(failed, runs int, why string) sheet.Harm {
-	text := fmt.Sprintf("%d of %s did not hold (%s)", failed, layout.Count(runs, "run"), why)
+	text := fmt.Sprintf("%d of %s did not hold (%s)", failed, units.Count(runs, "run"), why)
 	return sheet.Harm{Severity: sheet.FailedRuns, Size: float64(failed) / float64(runs), Text: text}
 }
 

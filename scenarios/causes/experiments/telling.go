@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/causes/suspects"
 )
 
@@ -160,7 +160,7 @@ func (t telling) otherSteps() (titles []string, areLater bool) {
 	}
 	const most = 3
 	if len(titles) > most {
-		titles = []string{titles[0], layout.Count(len(titles)-1, "other step")}
+		titles = []string{titles[0], units.Count(len(titles)-1, "other step")}
 	}
 	return titles, areLater
 }

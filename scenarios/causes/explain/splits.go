@@ -6,7 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -36,7 +36,7 @@ func lateScaling(r *reports.Report, f *reports.Finding) (reports.RootCause, bool
 	for i := range r.Measures {
 		e := r.Measures[i].LastEpisode
 		if r.Measures[i].ID == f.Subject && e != nil && (e.Trigger == reports.ScaledUp || e.Trigger == reports.ScaledDown) {
-			text := fmt.Sprintf("an autoscaler still changed the replicas of %s at %s", refs.Title(e.Workload), layout.Moment(e.From))
+			text := fmt.Sprintf("an autoscaler still changed the replicas of %s at %s", refs.Title(e.Workload), units.Moment(e.From))
 			return reports.RootCause{Kind: reports.CauseLimit, Object: e.Workload, Text: text, Basis: reports.ByCriticalPath}, true
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -38,7 +38,7 @@ func (q *latencyQuestions) waited(w *decision.Wait) *trails.Trail {
 		return nil
 	}
 	pod, peer := decision.Pod(w.Pod), decision.Pod(w.Peer)
-	took := " for up to " + layout.Seconds(w.Longest.Seconds())
+	took := " for up to " + units.Seconds(w.Longest.Seconds())
 	const network = decision.Packets | decision.Latency
 	slows := func(text string, inputs ...decision.Input) *trails.Trail {
 		d := own(pod, w.At, decision.Refuses, "Slow", text+took, inputs...)

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins"
 	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
@@ -42,7 +43,7 @@ func deedsInWords(q *Inquiry, s *Step) string {
 	case len(writing) > 1 && len(deeds) > 0:
 		return joinDeeds(s, deeds)
 	case len(writing) > 1:
-		return s.Title + " ran " + layout.Count(len(writing), "command")
+		return s.Title + " ran " + units.Count(len(writing), "command")
 	}
 	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
 }
@@ -77,7 +78,7 @@ func joinDeeds(s *Step, all []origins.Deed) string {
 		text += ", and" + strings.TrimPrefix(all[1].Text, s.Title) //wording:allow It only avoids saying the same twice.
 	}
 	if len(all) > 2 {
-		text += ", and made " + layout.Count(len(all)-2, "more change")
+		text += ", and made " + units.Count(len(all)-2, "more change")
 	}
 	return text
 }

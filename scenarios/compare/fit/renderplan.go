@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Sheet returns the answer, the pools, and why they are not smaller.
@@ -19,7 +19,7 @@ func (p *Plan) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Reason: p.headline(), Next: p.next(), Extent: p.effort()}
 	s.Sections = []sheet.Section{{Table: p.table()}, p.limits(), p.candidates()}
 	if p.PendingPods > 0 {
-		reports.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + layout.Count(p.PendingPods, "pending pod")})
+		reports.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + units.Count(p.PendingPods, "pending pod")})
 	}
 	reports.AddNotes(s, p.Notes...)
 	s.Notes = append(s.Notes, sheet.Note{Text: p.requirement()})
@@ -50,13 +50,13 @@ func (p *Plan) refusal() *sheet.Sheet {
 func (p *Plan) headline() string {
 	switch {
 	case !p.Smaller && p.Exhausted:
-		return fmt.Sprintf("nothing smaller than today's %s has passed before the search ended", layout.Count(p.Today.Nodes, "node"))
+		return fmt.Sprintf("nothing smaller than today's %s has passed before the search ended", units.Count(p.Today.Nodes, "node"))
 	case !p.Smaller:
-		return fmt.Sprintf("today's cluster of %s is already the smallest that was found", layout.Count(p.Today.Nodes, "node"))
+		return fmt.Sprintf("today's cluster of %s is already the smallest that was found", units.Count(p.Today.Nodes, "node"))
 	}
-	text := fmt.Sprintf("%s in place of %d can carry today's pods", layout.Count(p.Found.Nodes, "node"), p.Today.Nodes)
+	text := fmt.Sprintf("%s in place of %d can carry today's pods", units.Count(p.Found.Nodes, "node"), p.Today.Nodes)
 	if p.Found.Nodes == p.Today.Nodes {
-		text = fmt.Sprintf("%s of other types can carry today's pods", layout.Count(p.Found.Nodes, "node"))
+		text = fmt.Sprintf("%s of other types can carry today's pods", units.Count(p.Found.Nodes, "node"))
 	}
 	switch {
 	case p.SavedPerMonth == nil:
@@ -70,7 +70,7 @@ func (p *Plan) headline() string {
 // next says what to do before the answer is used.
 func (p *Plan) next() (all []sheet.Fact) {
 	if p.Smaller && p.MeasuredPods > 0 {
-		all = append(all, sheet.Fact{Label: "check", Text: "that the dump was taken at peak load: it has one sample of the usage of " + layout.Count(p.MeasuredPods, "pod")})
+		all = append(all, sheet.Fact{Label: "check", Text: "that the dump was taken at peak load: it has one sample of the usage of " + units.Count(p.MeasuredPods, "pod")})
 	} else if p.Smaller {
 		all = append(all, sheet.Fact{Label: "check", Text: "that the pods use no more than they request, because the nodes are sized by requests"})
 	}
@@ -87,15 +87,15 @@ func dollars(amount *float64) string {
 	if amount == nil {
 		return "?"
 	}
-	return "$" + layout.Grouped(int64(math.Round(*amount)))
+	return "$" + units.Grouped(int64(math.Round(*amount)))
 }
 
-func (s Size) cpus() string      { return layout.Number(float64(s.MilliCPU) / 1000) }
+func (s Size) cpus() string      { return units.Number(float64(s.MilliCPU) / 1000) }
 func (s Size) gibibytes() string { return fmt.Sprintf("%.0f", float64(s.MemoryBytes)/(1<<30)) }
 
 func (s Size) nodes() string {
 	if s.InstanceType == "" {
-		return layout.Count(s.Nodes, "node")
+		return units.Count(s.Nodes, "node")
 	}
 	return fmt.Sprintf("%d x %s", s.Nodes, s.InstanceType)
 }
@@ -150,13 +150,13 @@ func (p *Plan) requirement() string {
 	}
 	var lost []string
 	if p.Trials.Nodes > 0 {
-		lost = append(lost, layout.Count(p.Trials.Nodes, "node"))
+		lost = append(lost, units.Count(p.Trials.Nodes, "node"))
 	}
 	if p.Trials.Zones > 0 {
-		lost = append(lost, layout.Count(p.Trials.Zones, "zone"))
+		lost = append(lost, units.Count(p.Trials.Zones, "zone"))
 	}
 	text += fmt.Sprintf("%s the loss of %s, one at a time, in %s. Losses of pools were not tried.",
-		who, strings.Join(lost, " and of "), layout.Count(p.Trials.Runs, "run"))
+		who, strings.Join(lost, " and of "), units.Count(p.Trials.Runs, "run"))
 	return text
 }
 
@@ -164,7 +164,7 @@ func (p *Plan) effort() string {
 	if len(p.Candidates) == 0 {
 		return "no trial was run: the pods' needs and constraints rule out all cheaper nodes that were considered"
 	}
-	return fmt.Sprintf("the best of %s, not a proven optimum", layout.Count(len(p.Candidates), "simulated candidate"))
+	return fmt.Sprintf("the best of %s, not a proven optimum", units.Count(len(p.Candidates), "simulated candidate"))
 }
 
 func (p *Plan) candidates() sheet.Section {

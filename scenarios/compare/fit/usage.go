@@ -10,7 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 )
@@ -125,7 +125,7 @@ func (o overload) String() string {
 		unit, size = "CPUs", 1000
 	}
 	return fmt.Sprintf("the pods on %s need %s of its %s %s, because %s uses more than it requests",
-		o.node, layout.Number(float64(o.taken)/size), layout.Number(float64(o.allocatable)/size), unit, o.workload)
+		o.node, units.Number(float64(o.taken)/size), units.Number(float64(o.allocatable)/size), unit, o.workload)
 }
 
 // withinUsage returns the further replicas up to the first one that overloads its node, and makes that the reason to stop.

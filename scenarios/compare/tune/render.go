@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // WriteJSON writes the result as JSON.
@@ -41,7 +42,7 @@ func (r *Result) WriteConfiguration(w io.Writer) error {
 
 // Sheet returns the result for people.
 func (r *Result) Sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Status: sheet.Failed, Subject: r.Scenario, Extent: layout.Count(len(r.Candidates), "configuration") + " in " + layout.Count(r.Runs, "run")}
+	s := &sheet.Sheet{Status: sheet.Failed, Subject: r.Scenario, Extent: units.Count(len(r.Candidates), "configuration") + " in " + units.Count(r.Runs, "run")}
 	switch r.Outcome {
 	case Improved:
 		v := r.verdict(r.Goal.Name)
@@ -62,7 +63,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Reason = "keep " + r.Today + ": the best configuration of the search is not confirmed"
 		s.Findings = []sheet.Finding{{Text: "on new seeds, " + r.objection()}}
 		for _, f := range r.Findings {
-			s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: layout.SeedRanges(f.Seeds[:1]), Text: f.Finding.String()})
+			s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: units.SeedRanges(f.Seeds[:1]), Text: f.Finding.String()})
 		}
 	default:
 		s.Status, s.Reason = sheet.Undecided, "the search was stopped, and nothing is confirmed"
@@ -75,7 +76,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		scorings.Lines = append(scorings.Lines, sheet.Line{Text: "tuned: " + r.Winner.String()})
 	}
 	if r.Confirmation != nil {
-		s.Extent += ", final test on " + layout.SeedRanges(r.Confirmation.Seeds)
+		s.Extent += ", final test on " + units.SeedRanges(r.Confirmation.Seeds)
 		s.Sections = append(s.Sections, sheet.Section{Table: r.medians()})
 	}
 	s.Sections = append(s.Sections, scorings, r.evidence(), sheet.Section{Title: "Configuration", Shown: sheet.Verbose, Code: r.Configuration})
@@ -87,7 +88,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 func harmOf(losses []string) []sheet.Harm {
 	text := "it is worse in " + losses[0]
 	if len(losses) > 1 {
-		text += " and " + layout.Count(len(losses)-1, "other metric")
+		text += " and " + units.Count(len(losses)-1, "other metric")
 	}
 	return []sheet.Harm{{Severity: sheet.Degradation, Text: text}}
 }

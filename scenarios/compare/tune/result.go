@@ -8,8 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -72,7 +72,7 @@ const (
 func (s *search) incomplete() *Result {
 	r := &Result{
 		Version: Version, Build: batch.Build(), Scenario: s.scenario.Metadata.Name, Today: s.todayName(), Goal: s.goal, Runs: s.runs,
-		Outcome: Incomplete, Conclusion: fmt.Sprintf("The search was stopped after %s. Nothing is confirmed.", layout.Count(s.runs, "run")),
+		Outcome: Incomplete, Conclusion: fmt.Sprintf("The search was stopped after %s. Nothing is confirmed.", units.Count(s.runs, "run")),
 		Notes: notesOf(s.today.runs),
 	}
 	for _, c := range s.tried {
@@ -99,7 +99,7 @@ func (s *search) result(winner *candidate, confirmation *comparison.Document) (r
 	if winner == nil {
 		r.Outcome = NothingBetter
 		r.Conclusion = fmt.Sprintf("Nothing is better than today's scheduler (%s) in %s: none of %s gets ahead of its %s, passes every run and keeps the constraints.",
-			r.Today, s.goal.Title, layout.Count(len(s.tried)-1, "other configuration"), s.mean(s.today))
+			r.Today, s.goal.Title, units.Count(len(s.tried)-1, "other configuration"), s.mean(s.today))
 	} else if s.decide(r, winner, confirmation); r.Outcome == Improved {
 		r.Configuration, err = s.configuration.with(winner.scoring)
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 )
 
@@ -201,10 +201,10 @@ func (v *Leveling) Lowered() []reports.Note {
 func (v *Leveling) Mention(s *sheet.Sheet) {
 	var parts []string
 	if v.findings > 0 {
-		parts = append(parts, layout.Count(v.findings, "finding"))
+		parts = append(parts, units.Count(v.findings, "finding"))
 	}
 	if v.notes > 0 {
-		parts = append(parts, layout.Count(v.notes, "note"))
+		parts = append(parts, units.Count(v.notes, "note"))
 	}
 	if len(parts) > 0 {
 		s.Also = append(s.Also, FileName+" lowers the level of "+strings.Join(parts, " and "))

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
@@ -155,7 +156,7 @@ func (c *contents) idleNames() (names []string) {
 }
 
 func (c *contents) sheet() *sheet.Sheet {
-	counts := layout.Count(len(c.targets), "target") + " and " + layout.Count(len(c.suites), "suite")
+	counts := units.Count(len(c.targets), "target") + " and " + units.Count(len(c.suites), "suite")
 	s := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s with %s", FileName, counts)}
 	var names []string
 	for _, t := range c.targets {

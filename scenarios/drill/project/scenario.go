@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/demo"
@@ -50,7 +51,7 @@ func WriteScenario(
 		for _, c := range report.Controllers {
 			s.Spec.Controllers = append(s.Spec.Controllers, c.Image)
 		}
-		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, layout.Count(len(report.Expectations), "expectation"))}
+		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, units.Count(len(report.Expectations), "expectation"))}
 		reports.AddNotes(written, scenarioNotes(s, report, failed)...)
 		if err = outfile.WriteNew(path, textOf(s)); err == nil {
 			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile), scenarios.Schema(), "schema")
@@ -113,7 +114,7 @@ func WriteExamples() (*sheet.Sheet, error) {
 	}
 	return &sheet.Sheet{
 		Status: sheet.Done, Subject: filepath.Dir(ExamplesFolder),
-		Reason:   "has the " + layout.Count(len(paths), "file") + " that the manual uses",
+		Reason:   "has the " + units.Count(len(paths), "file") + " that the manual uses",
 		Sections: []sheet.Section{{Shown: sheet.Verbose, Lines: sheet.Lines(lines...)}},
 		Next:     []sheet.Fact{{Label: "run them with", Text: layout.Command("fauxkube", "test", ExamplesFolder), Command: true}},
 	}, nil

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
@@ -108,7 +108,7 @@ func (r *Result) summarize(s *sheet.Sheet, parts []part) {
 	if r.From != "" {
 		noun = "changed target"
 	}
-	switch all := layout.Count(len(parts), noun); {
+	switch all := units.Count(len(parts), noun); {
 	case len(parts) == 1:
 		s.Subject, s.Reason, s.Also, s.HarmFirst = worst.Name, worst.sheet.Reason, slices.Clone(worst.sheet.Also), worst.sheet.HarmFirst
 	case worst.Verdict != reports.Held:
@@ -135,7 +135,7 @@ func (r *Result) whyNotJudged(parts []part) string {
 	case reservation != "":
 		return reservation
 	}
-	return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, layout.Count(len(r.Targets), "target"))
+	return fmt.Sprintf("nothing differs from %s in %s, so nothing was drilled", r.From, units.Count(len(r.Targets), "target"))
 }
 
 // reservation returns the headline for a change that holds but is not wholly judged. It is empty if the only changed target has the same
@@ -165,12 +165,12 @@ func (r *Result) extent(parts []part) string {
 			unaffected += len(p.Drill.Change.Unaffected)
 		}
 	}
-	text := layout.Count(trials, "trial")
+	text := units.Count(trials, "trial")
 	if unaffected > 0 {
-		text += ", " + layout.Count(unaffected, "unaffected workload") + " not tried"
+		text += ", " + units.Count(unaffected, "unaffected workload") + " not tried"
 	}
 	if unchanged := len(r.Targets) - len(parts); unchanged > 0 {
-		text += ", " + layout.Count(unchanged, "target") + " unchanged"
+		text += ", " + units.Count(unchanged, "target") + " unchanged"
 	}
 	return text
 }
@@ -272,7 +272,7 @@ func (r *Result) Brief(whole *sheet.Sheet, screen sheet.Screen) *sheet.Sheet {
 		if n := &s.Notes[i]; n.Warning && n.Role == sheet.Plain && !r.insistsOn(n.Code) {
 			n.Warning = false
 			hidden++
-			s.Extent = whole.Extent + ", " + layout.Count(hidden, "warning") + " not shown"
+			s.Extent = whole.Extent + ", " + units.Count(hidden, "warning") + " not shown"
 		}
 	}
 	return &s

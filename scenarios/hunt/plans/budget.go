@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
 )
 
@@ -40,11 +40,11 @@ func (g *Ground) Fits(b *Budget) error {
 func (b Budget) String() string {
 	hosts := "a minority of the control plane's hosts"
 	if b.Hosts >= 0 {
-		hosts = layout.Count(b.Hosts, "control-plane host")
+		hosts = units.Count(b.Hosts, "control-plane host")
 	}
-	text := fmt.Sprintf("%s and %s at a time", layout.Count(b.Nodes, "node"), hosts)
+	text := fmt.Sprintf("%s and %s at a time", units.Count(b.Nodes, "node"), hosts)
 	if b.Zones > 0 {
-		text += ", and the loss of " + layout.Count(b.Zones, "zone")
+		text += ", and the loss of " + units.Count(b.Zones, "zone")
 	}
 	return text
 }
@@ -158,7 +158,7 @@ func (l *Ledger) Exceeds(b Budget) string {
 		thing   string
 	}{{OneNode, allowed.Nodes, "node"}, {OneHost, allowed.Hosts, "control-plane host"}, {OneZone, allowed.Zones, "zone"}} {
 		if l.peaks[c.class] > c.allowed {
-			parts = append(parts, layout.Count(l.peaks[c.class], c.thing)+" at a time")
+			parts = append(parts, units.Count(l.peaks[c.class], c.thing)+" at a time")
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
@@ -81,9 +82,9 @@ func (s *Shrunk) Unbudgeted() []string {
 func (s *Shrunk) Size() string {
 	steps, faults := CountSteps(s)
 	if faults == 1 {
-		return layout.Count(steps, "step") + " with 1 fault or operation"
+		return units.Count(steps, "step") + " with 1 fault or operation"
 	}
-	return fmt.Sprintf("%s with %d faults or operations", layout.Count(steps, "step"), faults)
+	return fmt.Sprintf("%s with %d faults or operations", units.Count(steps, "step"), faults)
 }
 
 // FoundBy is how the files begin that a hunt writes.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
@@ -267,7 +267,7 @@ func (r *Result) readHarms(report *reports.Report) {
 		}
 	}
 	if lost > 0 {
-		text := "a run lost " + layout.Grouped(lost) + " of " + layout.GroupedCount(decided, "request")
+		text := "a run lost " + units.Grouped(lost) + " of " + units.GroupedCount(decided, "request")
 		r.Loss = sheet.Harm{Severity: sheet.Loss, Size: float64(lost), Text: text}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/google/cel-go/common/types/ref"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
@@ -31,11 +31,11 @@ func (c *compared) reading(write func(value float64, bounds ...float64) string) 
 	inWords := func(v ref.Val) string {
 		switch v := v.(type) {
 		case types.Int:
-			return layout.Grouped(int64(v))
+			return units.Grouped(int64(v))
 		case types.Double:
 			return write(float64(v), bound)
 		case types.Duration:
-			return layout.Seconds(v.Seconds(), bound)
+			return units.Seconds(v.Seconds(), bound)
 		case types.String:
 			if v != "" {
 				return "“" + render(v) + "”"
@@ -51,14 +51,14 @@ func isFinite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
 
 // amount describes the value of something that has a name.
 func (c *compared) amount(name string) *reports.Reading {
-	r := c.reading(layout.Number)
+	r := c.reading(units.Number)
 	r.Seen, r.Wanted = name+" was "+r.Value, r.Bound+" was wanted"
 	return r
 }
 
 // count describes a number of things. In predicate, %s stands for "was" or "were".
 func (c *compared) count(thing, predicate string) *reports.Reading {
-	r := c.reading(layout.Number)
+	r := c.reading(units.Number)
 	amount, verb := r.Value, "was"
 	switch amount {
 	case "0":
@@ -146,7 +146,7 @@ func (c *compared) requests(path []string) *reports.Reading {
 	lost := false
 	switch field := path[0]; {
 	case field == "successRate":
-		r, lost = c.reading(layout.Percent), c.miss() < 0
+		r, lost = c.reading(units.Percent), c.miss() < 0
 		r.Seen, r.Wanted = r.Value+" of the requests succeeded", r.Bound+" were wanted"
 	case requestCounts[field] != "":
 		r, lost = c.count("request", requestCounts[field]), c.miss() > 0 && (field == "failed" || field == "unsent")
@@ -154,7 +154,7 @@ func (c *compared) requests(path []string) *reports.Reading {
 		r, lost = c.count("request", " %s lost ("+path[1]+")"), c.miss() > 0
 		r.Key = path[1]
 	case unanswered[field] != "" && c.seen.Value() == requests.Never:
-		r, lost = c.reading(layout.Number), true
+		r, lost = c.reading(units.Number), true
 		r.Value, r.Number = "no answer", nil
 		r.Seen, r.Wanted = "more than "+unanswered[field]+" of the requests got no answer", "a "+field+" of "+r.Bound+" was wanted"
 	case unanswered[field] != "":

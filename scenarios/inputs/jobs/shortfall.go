@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Shortfall says what the value of a metric lacks because of jobs that never ran, or had not finished when the run ended.
@@ -52,7 +52,7 @@ func ShortfallOf(o *Outcome, metric string, value float64) Shortfall {
 	case MetricUnfinished:
 		s.Most = value + float64(s.Jobs)
 	}
-	s.Remark = fmt.Sprintf("%s of %s %s", layout.Grouped(int64(s.Jobs)), layout.GroupedCount(int64(len(o.Records)), "job"), what)
+	s.Remark = fmt.Sprintf("%s of %s %s", units.Grouped(int64(s.Jobs)), units.GroupedCount(int64(len(o.Records)), "job"), what)
 	return s
 }
 

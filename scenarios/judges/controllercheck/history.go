@@ -13,7 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
@@ -238,7 +238,7 @@ func newLoss(want format.ObjectState, own lives, got, usual int) Difference {
 	}
 	text := "but never without faults"
 	if usual > 0 {
-		text = fmt.Sprintf("so it is deleted %s, but only %s without faults", layout.Count(got, "time"), layout.Count(usual, "time"))
+		text = fmt.Sprintf("so it is deleted %s, but only %s without faults", units.Count(got, "time"), units.Count(usual, "time"))
 	}
 	last, how := own[len(own)-1], "the controller deletes it at "
 	if last.withOwner {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -85,16 +85,16 @@ func (t *trial) endBreach() {
 // noteWorst replaces the reading of the first violation by that of the worst, and adds how long the violations lasted.
 func (t *trial) noteWorst(b *breach) {
 	r := b.worst.Reading(t.result.Reading)
-	switch first := layout.Moment(*t.result.At); {
+	switch first := units.Moment(*t.result.At); {
 	case b.total < time.Millisecond:
 		r.When = "at " + first
 	case b.violated:
-		r.When = "at " + first + ", for at least " + layout.Moment(b.total.Seconds())
+		r.When = "at " + first + ", for at least " + units.Moment(b.total.Seconds())
 	default:
-		r.When = "at " + first + ", for " + layout.Moment(b.total.Seconds())
+		r.When = "at " + first + ", for " + units.Moment(b.total.Seconds())
 	}
 	if b.spells > 1 {
-		r.When += " in " + layout.Count(b.spells, "spell")
+		r.When += " in " + units.Count(b.spells, "spell")
 	}
 	t.result.Reading = r
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 )
 
@@ -47,9 +47,9 @@ func (t *trial) reading(code reports.Code) *reports.Reading {
 	now := t.judge.simulation.Now()
 	switch t.kind {
 	case eventually:
-		r.When = "after a wait of " + layout.Moment(now.Sub(t.openedAt).Seconds())
+		r.When = "after a wait of " + units.Moment(now.Sub(t.openedAt).Seconds())
 	case always, never:
-		r.When = "at " + layout.Moment(*t.judge.seconds(now))
+		r.When = "at " + units.Moment(*t.judge.seconds(now))
 	}
 	return r
 }

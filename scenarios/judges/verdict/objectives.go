@@ -11,7 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
@@ -93,7 +93,7 @@ func (r *Result) apiCallLatency(s *scope) (worst reading, err error) {
 		if len(waits) > 0 {
 			x.most, x.unfinished = max(x.value, answered.Most(q, len(waits))), int64(len(waits))
 			x.remark = fmt.Sprintf("%s of %s got no answer (%s)",
-				layout.Grouped(x.unfinished), layout.GroupedCount(all.Count(), "call"), name)
+				units.Grouped(x.unfinished), units.GroupedCount(all.Count(), "call"), name)
 		} else if x.value > x.limit.Value {
 			x.remark = "the slowest kind is " + name
 		}

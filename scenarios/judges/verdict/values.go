@@ -14,7 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/judges/measures"
@@ -80,13 +80,13 @@ func (r *Result) podLatency(s *scope, l *pods.Latency, percentile float64) (read
 	var remarks []string
 	if sample.Unfinished > 0 {
 		remarks = append(remarks, fmt.Sprintf("%s of %s never %s",
-			layout.Grouped(int64(sample.Unfinished)), layout.GroupedCount(sample.Count(), "pod"), l.Goal))
+			units.Grouped(int64(sample.Unfinished)), units.GroupedCount(sample.Count(), "pod"), l.Goal))
 	}
 	var absent int64 // The pods of jobs that were never submitted have no workload, labels or time of creation.
 	fromCreation := l == pods.Scheduling || l == pods.Startup || l == pods.StatelessStartup
 	if r.Jobs != nil && fromCreation && s.workloads.IsAll() && !HasPeriod(s.measure) {
 		if absent = r.Jobs.MembersThatNeverFit(); absent > 0 {
-			remarks = append(remarks, layout.GroupedCount(absent, "pod")+" of jobs that can never fit did not start")
+			remarks = append(remarks, units.GroupedCount(absent, "pod")+" of jobs that can never fit did not start")
 		}
 	}
 	q := percentile / 100
@@ -209,7 +209,7 @@ func (r *Result) leftOut(s *scope, metric string) (n int64, what string) {
 		for _, calls := range r.Ledger.Unanswered(max(s.from, r.origin), s.until) { //sim:unordered a sum
 			n += int64(len(calls))
 		}
-		return n, layout.GroupedCount(n, "API call") + " that got no answer"
+		return n, units.GroupedCount(n, "API call") + " that got no answer"
 	default:
 		return 0, ""
 	}
@@ -218,7 +218,7 @@ func (r *Result) leftOut(s *scope, metric string) (n int64, what string) {
 			n++
 		}
 	}
-	return n, layout.GroupedCount(n, "pod") + " that never " + l.Goal
+	return n, units.GroupedCount(n, "pod") + " that never " + l.Goal
 }
 
 // countsFromZero reports whether the lack of a series means that nothing was counted, and not that a label's value is misspelt.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -43,7 +44,7 @@ func (l *lines) entries(entries []*sim.LogEntry) {
 }
 
 func (l *lines) line(at sim.Time, text string) {
-	stamp := fmt.Sprintf("%10s  ", layout.Clock(l.recorder.since(at)))
+	stamp := fmt.Sprintf("%10s  ", units.Clock(l.recorder.since(at)))
 	if l.width == 0 {
 		l.text(stamp + layout.OneLine(text))
 		return

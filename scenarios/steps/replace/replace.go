@@ -21,7 +21,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
@@ -192,7 +192,7 @@ func (r *replacer) notes() (notes []reports.Note) {
 		}
 		slices.Sort(keys)
 		n := reports.Note{Kind: reports.Skipped, Code: CodeNotReplaced, Subject: string(why),
-			Message: fmt.Sprintf("%s not replaced, because %s: %s", layout.Count(len(keys), "pod"), why, format.Abridge(keys))}
+			Message: fmt.Sprintf("%s not replaced, because %s: %s", units.Count(len(keys), "pod"), why, format.Abridge(keys))}
 		for _, key := range keys {
 			n.Objects = append(n.Objects, refs.To(api.Pods, key))
 		}

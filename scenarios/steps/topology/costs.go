@@ -6,7 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -89,5 +89,5 @@ func (b *Builder) sizeControlPlane(t *cluster.Topology) {
 		}
 	}
 	t.ControlPlane.Cores = cluster.CoresFor(nodes)
-	b.note(reports.Remark, codeCoresChosen, "", "cpu: auto has chosen %d cores for each host of the control plane, for %s", t.ControlPlane.Cores, layout.Count(nodes, "node"))
+	b.note(reports.Remark, codeCoresChosen, "", "cpu: auto has chosen %d cores for each host of the control plane, for %s", t.ControlPlane.Cores, units.Count(nodes, "node"))
 }

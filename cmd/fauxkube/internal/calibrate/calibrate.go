@@ -12,7 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	simulated "github.com/fauxkube/fauxkube/cluster/scheduler"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -227,13 +227,13 @@ func (f *fitter) rowsOf(c *component) string {
 func (f *fitter) explain(c *component, intervals []interval, s solution, measured float64, predicted []float64) {
 	own := len(slices.DeleteFunc(slices.Clone(s.own), func(is bool) bool { return !is }))
 	quality := fmt.Sprintf("the fit is off by %.0f %% in an interval", 100*s.misfit)
-	misfit := layout.Percent(s.misfit)
+	misfit := units.Percent(s.misfit)
 	if len(intervals) <= own {
 		quality, misfit = "too few intervals to tell how good the fit is", "unknown: too few intervals"
 	}
 	fit := Fit{Summary: fmt.Sprintf("%s: %.3g s by %s in %s, where the built-in table has %.3g s; %s",
-		c.name, measured, strings.Join(c.measured, " and "), layout.Count(len(intervals), "interval"), floats.Sum(predicted), quality)}
-	fit.figures = []string{c.name, layout.Seconds(measured), layout.Seconds(floats.Sum(predicted)), fmt.Sprint(len(intervals)), misfit}
+		c.name, measured, strings.Join(c.measured, " and "), units.Count(len(intervals), "interval"), floats.Sum(predicted), quality)}
+	fit.figures = []string{c.name, units.Seconds(measured), units.Seconds(floats.Sum(predicted)), fmt.Sprint(len(intervals)), misfit}
 	for i, g := range c.groups {
 		from := "from " + strings.Join(slices.DeleteFunc(slices.Concat(g.needs, g.uses), func(name string) bool { return lacking(intervals, []string{name}) != "" }), ", ")
 		switch missing := g.lacking(intervals); {

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -72,7 +73,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 	fitted.Table = sheet.Table([]string{"component", "measured", "built-in table", "intervals", "error of the fit"}, rows)
 	s := &sheet.Sheet{
 		Status: sheet.Done, Subject: "cost table " + r.Table.Name,
-		Reason:   "the metrics determine " + layout.Count(len(r.Table.Rows), "row"),
+		Reason:   "the metrics determine " + units.Count(len(r.Table.Rows), "row"),
 		Sections: []sheet.Section{fitted, how, {Title: "Left as in the built-in table", Lines: sheet.Lines(r.Left...)}},
 	}
 	reports.AddNotes(s, r.Warnings()...)

@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
@@ -49,16 +50,16 @@ func Sheet(d *dump.Dump, notes []reports.Note, path string, isFile bool) *sheet.
 			hosts++
 		}
 	}
-	machines, source := layout.Count(nodes-hosts, "node"), d.Source
+	machines, source := units.Count(nodes-hosts, "node"), d.Source
 	if hosts > 0 {
-		machines += ", " + layout.Count(hosts, "control-plane host")
+		machines += ", " + units.Count(hosts, "control-plane host")
 	}
 	if d.ServerVersion != "" {
 		source += " (" + d.ServerVersion + ")"
 	}
-	others := layout.Count(len(d.Objects)+len(d.Custom)-nodes-pods, "other object")
+	others := units.Count(len(d.Objects)+len(d.Custom)-nodes-pods, "other object")
 	s := &sheet.Sheet{Status: sheet.Done, Subject: path}
-	s.Reason = fmt.Sprintf("%s, %s and %s were imported from %s", machines, layout.Count(pods, "pod"), others, source)
+	s.Reason = fmt.Sprintf("%s, %s and %s were imported from %s", machines, units.Count(pods, "pod"), others, source)
 	next := layout.Command("fauxkube", "drill", "--cluster", path, "--html", "drill.html")
 	if d.History != nil {
 		s.Next, next = factsOf(d.History), layout.Command("fauxkube", "run", "--cluster", path)
@@ -85,8 +86,8 @@ func factsOf(h *history.History) []sheet.Fact {
 		}
 	}
 	facts := []sheet.Fact{{Label: "history", Whole: true, Text: fmt.Sprintf("%s from the %s, with %s, %s and %s",
-		layout.ShortClock(h.End.Duration().Round(time.Second)), h.Source,
-		layout.Count(len(h.Changes), "change"), layout.Count(pods, "new pod"), layout.Count(len(h.Rollouts), "roll-out"))}}
+		units.ShortClock(h.End.Duration().Round(time.Second)), h.Source,
+		units.Count(len(h.Changes), "change"), units.Count(pods, "new pod"), units.Count(len(h.Rollouts), "roll-out"))}}
 	var omitted []string
 	for _, o := range h.Omissions {
 		omitted = append(omitted, fmt.Sprintf("%s (%d)", o.What, o.Count))

@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // PodVerb is the command that pods run. Its flags are those of Pod.AddFlags.
@@ -89,7 +89,7 @@ func (p *Pod) Report(ctx context.Context, runs func() int, log io.Writer) (stop 
 	last := -1
 	report := func(ctx context.Context) {
 		if n := runs(); n != last {
-			_, _ = fmt.Fprintf(log, "shard %d/%d: %s\n", p.Index+1, p.Shards, layout.Count(n, "run"))
+			_, _ = fmt.Fprintf(log, "shard %d/%d: %s\n", p.Index+1, p.Shards, units.Count(n, "run"))
 			patch := &corev1.Secret{StringData: map[string]string{strconv.Itoa(p.Index + 1): strconv.Itoa(n)}}
 			if _, err := p.client.send(ctx, request{
 				method: http.MethodPatch, resource: secrets, name: progressName(p.prefix), contentType: string(types.MergePatchType), body: patch,

@@ -16,21 +16,21 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Progress counts the shards of a Job, and the runs that have ended in them.
 type Progress struct{ Shards, Done, Running, Failed, Runs int }
 
 func (p Progress) String() string {
-	text := fmt.Sprintf("%d of %s done, %d running", p.Done, layout.Count(p.Shards, "shard"), p.Running)
+	text := fmt.Sprintf("%d of %s done, %d running", p.Done, units.Count(p.Shards, "shard"), p.Running)
 	if waiting := p.Shards - p.Done - p.Running - p.Failed; waiting > 0 {
 		text += fmt.Sprintf(", %d waiting", waiting)
 	}
 	if p.Failed > 0 {
 		text += fmt.Sprintf(", %d failed", p.Failed)
 	}
-	return text + "; " + layout.Count(p.Runs, "run")
+	return text + "; " + units.Count(p.Runs, "run")
 }
 
 // Outcome is how a Job has ended.
@@ -292,7 +292,7 @@ func (w *watcher) outcome(s *state, stopped string) Outcome {
 		if len(shards[why]) == 1 {
 			noun = "shard"
 		}
-		o.Failure = errors.Join(o.Failure, fmt.Errorf("%s %s: %s", noun, layout.Numbers(shards[why]), why))
+		o.Failure = errors.Join(o.Failure, fmt.Errorf("%s %s: %s", noun, units.Numbers(shards[why]), why))
 	}
 	if job := w.job.object; statuses[statusBadInput] && s.Done == 0 && !s.began { // An older release does not know PodVerb, and cannot say so itself.
 		o.Failure = errors.Join(o.Failure, fmt.Errorf("the image %s must have the build of this program, which is %s",

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
 
@@ -35,7 +35,7 @@ func (r *Result) WriteJSON(w io.Writer) error {
 
 // Sheet returns the result for people.
 func (r *Result) Sheet() *sheet.Sheet {
-	ran := layout.Count(len(r.Tallies), "workload")
+	ran := units.Count(len(r.Tallies), "workload")
 	s := &sheet.Sheet{Status: sheet.Held, Subject: fmt.Sprintf("scheduler_perf, seed %d", r.seed), Reason: ran + " ran to the end", Sections: r.throughputs()}
 	if len(r.splits) > 0 {
 		s.Sections = append(s.Sections, r.whereTimeWent())
@@ -102,7 +102,7 @@ func figures(name string, data map[string]float64) []string {
 	if name = strings.TrimPrefix(name, schedulerperf.NamePrefix); len(data) == 0 {
 		return []string{name, "-", "-", "-"}
 	}
-	rate := func(key string) string { return layout.Number(data[key]) + " pods/s" }
+	rate := func(key string) string { return units.Number(data[key]) + " pods/s" }
 	return []string{name, rate("Average"), rate("Perc50"), rate("Perc99")}
 }
 

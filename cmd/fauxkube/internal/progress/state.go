@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -94,9 +94,9 @@ func (s *stage) count(now time.Time) string {
 	if s.Unit == "" || s.Total == 1 {
 		return ""
 	}
-	text := layout.Count(s.done, s.Unit)
+	text := units.Count(s.done, s.Unit)
 	if s.Total > 0 {
-		text = fmt.Sprintf("%d of %s", min(s.done, s.Total), layout.Count(s.Total, s.Unit))
+		text = fmt.Sprintf("%d of %s", min(s.done, s.Total), units.Count(s.Total, s.Unit))
 	}
 	if left := s.timeLeft(now).Round(time.Second); left > 0 {
 		text += fmt.Sprintf(", about %v left", left)

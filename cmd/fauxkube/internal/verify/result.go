@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim/lockstep"
 )
@@ -62,7 +62,7 @@ func (r *Result) Tally() *reports.Tally {
 // Sheet returns the result for people.
 func (r *Result) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Held, Subject: r.Scenario}
-	s.Extent = fmt.Sprintf("%s with GOMAXPROCS=%d and %d; expectations are not judged", layout.Count(len(r.Seeds), "seed"), r.GOMAXPROCS[0], r.GOMAXPROCS[1])
+	s.Extent = fmt.Sprintf("%s with GOMAXPROCS=%d and %d; expectations are not judged", units.Count(len(r.Seeds), "seed"), r.GOMAXPROCS[0], r.GOMAXPROCS[1])
 	var rows [][]string
 	what, steps := "two processes", int64(0)
 	for _, seed := range r.Seeds {
@@ -71,11 +71,11 @@ func (r *Result) Sheet() *sheet.Sheet {
 		}
 		if seed.Difference == nil {
 			steps += int64(seed.Equal.Steps)
-			rows = append(rows, []string{fmt.Sprint(seed.Seed), layout.Grouped(int64(seed.Equal.Steps)), fmt.Sprintf("%016x", seed.Equal.Digest)})
+			rows = append(rows, []string{fmt.Sprint(seed.Seed), units.Grouped(int64(seed.Equal.Steps)), fmt.Sprintf("%016x", seed.Equal.Digest)})
 		}
 	}
 	s.Sections = []sheet.Section{{Table: sheet.Table([]string{"seed", "equal steps", "digest of both"}, rows)}}
-	s.Reason = fmt.Sprintf("%s went through the same %s steps", what, layout.Grouped(steps))
+	s.Reason = fmt.Sprintf("%s went through the same %s steps", what, units.Grouped(steps))
 	tally := r.Tally()
 	if len(tally.Findings) > 0 {
 		s.Status, s.Reason, s.Sections[0].Title = sheet.Failed, "a real controller does not repeat", s.Reason
@@ -87,7 +87,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	for _, f := range tally.Findings {
 		s.Findings = append(s.Findings, sheet.Finding{Text: f.Message, Facts: []sheet.Fact{
-			{Label: "seeds", Text: layout.Numbers(f.Seeds)}, {Label: "see", Text: "fauxkube help repeating"}, sheet.Repeat(f.Repeat),
+			{Label: "seeds", Text: units.Numbers(f.Seeds)}, {Label: "see", Text: "fauxkube help repeating"}, sheet.Repeat(f.Repeat),
 		}})
 	}
 	reports.AddNotes(s, tally.Notes...)

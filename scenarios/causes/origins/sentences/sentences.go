@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // longestText is the length to which the text of a link is shortened. Only errors are long, and all their parts may say what to change:
@@ -26,7 +26,7 @@ func Shorten(text string) string {
 }
 
 // Duration returns a time in words.
-func Duration(d time.Duration) string { return layout.Moment(d.Round(time.Second).Seconds()) }
+func Duration(d time.Duration) string { return units.Moment(d.Round(time.Second).Seconds()) }
 
 // Naming adds a name to a summary that lacks it.
 func Naming(summary, name string) string {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
@@ -122,7 +122,7 @@ func (l *Log) flaws(from time.Time, omit func(what string)) (notes []reports.Not
 	add(codeDamaged, len(l.cut), "ends of the log's files that are cut off",
 		"files of the log are cut off, and were read up to their last whole entries: "+some(l.cut))
 	add(codeDamaged, l.damaged, "damaged entries of the log",
-		fmt.Sprintf("the log has %s that could not be read, first in %s", layout.Count(l.damaged, "damaged line"), some(l.damagedAt)))
+		fmt.Sprintf("the log has %s that could not be read, first in %s", units.Count(l.damaged, "damaged line"), some(l.damagedAt)))
 	var holes []string
 	var silent time.Duration
 	spans := l.times.spans()

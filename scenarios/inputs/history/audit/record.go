@@ -12,7 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
@@ -258,9 +258,9 @@ func (r *recording) notes() (notes []reports.Note) {
 	}
 	add(r.toPods == 0, "pods", "the log has no write to a pod, so there is nothing to compare a replay with")
 	add(r.bodiless > 0, "bodies", fmt.Sprintf("the log lacks the bodies of %s, so some changes may be late or missing",
-		layout.Count(r.bodiless, "write")))
+		units.Count(r.bodiless, "write")))
 	add(r.missing > 0, "objects", fmt.Sprintf("the log has writes to %s that it does not create and that the dump lacks, such as %s: "+
 		"a file or an API server's log may be missing, or the dump may be of another cluster",
-		layout.Count(r.missing, "object"), r.firstMissing))
+		units.Count(r.missing, "object"), r.firstMissing))
 	return notes
 }

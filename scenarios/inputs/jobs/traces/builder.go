@@ -10,7 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
@@ -150,10 +150,10 @@ func (b *builder) finish() error {
 		all[i].Submit -= first
 	}
 	if b.split > 0 {
-		b.assume("jobs that are wider than any node are split into equal members: " + layout.Count(b.split, "job"))
+		b.assume("jobs that are wider than any node are split into equal members: " + units.Count(b.split, "job"))
 	}
 	if b.rounded > 0 {
-		b.assume("requests above one GPU for a member are rounded up to whole GPUs: " + layout.Count(b.rounded, "job"))
+		b.assume("requests above one GPU for a member are rounded up to whole GPUs: " + units.Count(b.rounded, "job"))
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func sortBySubmit(all []jobs.Job) {
 func LeftOut(t *jobs.Table) string {
 	var parts []string
 	for _, o := range t.LeftOut {
-		parts = append(parts, fmt.Sprintf("%s (%s; first in line %d)", layout.Count(o.Rows, "row"), o.Reason, o.FirstLine))
+		parts = append(parts, fmt.Sprintf("%s (%s; first in line %d)", units.Count(o.Rows, "row"), o.Reason, o.FirstLine))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/workloads/inputs/sheet"
 )
@@ -38,7 +38,7 @@ func readCSV(b *builder, in io.Reader, firstLine string, given *Mapping, order d
 	for {
 		if err := r.Next(); errors.Is(err, io.EOF) {
 			if r.unknown > 0 {
-				b.assume(fmt.Sprintf("unknown requests count as 0: %s, first %s", layout.Count(r.unknown, "cell"), r.firstUnknown))
+				b.assume(fmt.Sprintf("unknown requests count as 0: %s, first %s", units.Count(r.unknown, "cell"), r.firstUnknown))
 			}
 			return cmp.Or(refuseSerialDates(r, b.table.Jobs), r.refuseCompactDates())
 		} else if err != nil {

@@ -60,17 +60,17 @@ const (
 	fieldCount
 )
 
-// units has the sizes of units by their names in lower case.
-type units map[string]float64
+// unitSizes has the sizes of units by their names in lower case.
+type unitSizes map[string]float64
 
 var (
-	timeUnits = units{
+	timeUnits = unitSizes{
 		"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "sec": 1, "secs": 1, "seconds": 1, "m": 60, "min": 60, "mins": 60, "minutes": 60,
 		"h": 3600, "hours": 3600, "d": 86400, "days": 86400,
 	}
-	countUnits = units{"m": 1e-3, "milli": 1e-3, "%": 1e-2, "percent": 1e-2, "cores": 1, "count": 1}
+	countUnits = unitSizes{"m": 1e-3, "milli": 1e-3, "%": 1e-2, "percent": 1e-2, "cores": 1, "count": 1}
 	// Batch systems mean powers of two, however they spell them.
-	byteUnits = units{
+	byteUnits = unitSizes{
 		"b": 1, "bytes": 1, "k": 1 << 10, "kb": 1 << 10, "ki": 1 << 10, "kib": 1 << 10, "m": 1 << 20, "mb": 1 << 20, "mi": 1 << 20, "mib": 1 << 20,
 		"g": 1 << 30, "gb": 1 << 30, "gi": 1 << 30, "gib": 1 << 30, "t": 1 << 40, "tb": 1 << 40, "ti": 1 << 40, "tib": 1 << 40, "p": 1 << 50,
 	}
@@ -79,7 +79,7 @@ var (
 // fields has each field's key in a mapping, and the names that need no mapping, the preferred one first.
 var fields = [fieldCount]struct {
 	key, names string
-	units      units
+	units      unitSizes
 }{
 	jobName:   {"name", "name job jobid jobname id", nil},
 	submit:    {"submit", "submit submittime submitted submittedat submittedtime submissiontime arrival arrivaltime", timeUnits},

@@ -61,7 +61,7 @@ func tookNoTime(r *row) bool {
 }
 
 // sacctCounts are the suffixes with which sacct shortens large numbers.
-var sacctCounts = units{"k": 1 << 10, "m": 1 << 20}
+var sacctCounts = unitSizes{"k": 1 << 10, "m": 1 << 20}
 
 // sacctResources returns the sum of a job's resources and the number of its nodes. What the row does not list is 0.
 func sacctResources(r *row, b *builder) (total demand, nodes float64) {
@@ -76,7 +76,7 @@ func sacctResources(r *row, b *builder) (total demand, nodes float64) {
 	var typedGPUs float64
 	for entry := range strings.SplitSeq(r.Text(name), ",") {
 		key, text, _ := strings.Cut(entry, "=")
-		amount := func(u units, unit, most float64) float64 {
+		amount := func(u unitSizes, unit, most float64) float64 {
 			v, ok := withUnit(text, u, unit)
 			if !ok || v < 0 || v > most {
 				r.fail(name, fmt.Errorf("%q has no valid amount", entry))

@@ -12,7 +12,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
@@ -90,7 +90,7 @@ func readSWF(b *builder, in io.Reader) error {
 		b.assume(fmt.Sprintf("the header's %d processors are one node, so a job can use any of them, and memory is ignored", n))
 	}
 	if r.dependent > 0 {
-		b.assume("preceding jobs are not awaited: " + layout.Count(r.dependent, "job"))
+		b.assume("preceding jobs are not awaited: " + units.Count(r.dependent, "job"))
 	}
 	return nil
 }

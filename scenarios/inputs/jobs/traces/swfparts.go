@@ -3,7 +3,7 @@ package traces
 import (
 	"fmt"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // The statuses from 2 to 4 mark a partial execution: one that is continued, or the last one of a job that completed or failed.
@@ -64,7 +64,7 @@ func (r *swfReader) addPreempted() error {
 		}
 	}
 	if added := len(r.table.Jobs) - before; added > 0 {
-		r.assume("the parts of a preempted job run as one, with the processors of the largest: " + layout.Count(added, "job"))
+		r.assume("the parts of a preempted job run as one, with the processors of the largest: " + units.Count(added, "job"))
 	}
 	return nil
 }

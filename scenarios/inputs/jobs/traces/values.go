@@ -35,7 +35,7 @@ func isMissing(text string) bool {
 func isNumber(text string) bool { return strings.Trim(text, "0123456789.eE+") == "" }
 
 // withUnit reads a number that may end with one of the units. Without one, it has the given unit.
-func withUnit(text string, all units, unit float64) (float64, bool) {
+func withUnit(text string, all unitSizes, unit float64) (float64, bool) {
 	number := strings.TrimRightFunc(text, func(r rune) bool { return (r < '0' || r > '9') && r != '.' })
 	if suffix := text[len(number):]; suffix != "" {
 		unit = all[strings.ToLower(strings.TrimSpace(suffix))]

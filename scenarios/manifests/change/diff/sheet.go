@@ -12,8 +12,8 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -206,10 +206,10 @@ func extent(d *Diff) string {
 	c := Count(d)
 	var parts []string
 	if len(d.Objects) > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.ObjectsJudged, layout.Count(len(d.Objects), "changed object")))
+		parts = append(parts, fmt.Sprintf("%d of %s", c.ObjectsJudged, units.Count(len(d.Objects), "changed object")))
 	}
 	if len(d.Files) > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.FilesJudged, layout.Count(len(d.Files), "file")))
+		parts = append(parts, fmt.Sprintf("%d of %s", c.FilesJudged, units.Count(len(d.Files), "file")))
 	}
 	if len(parts) == 0 {
 		return ""
@@ -242,7 +242,7 @@ func fieldLines(o *Object) (lines []string) {
 		lines = append(lines, fmt.Sprintf("%s: %s → %s", f.Path, cmp.Or(f.Old, "(not set)"), cmp.Or(f.New, "(not set)")))
 	}
 	if rest := len(o.Fields) - mostFields; rest > 0 {
-		lines = append(lines, "and "+layout.Count(rest, "more field"))
+		lines = append(lines, "and "+units.Count(rest, "more field"))
 	}
 	return lines
 }

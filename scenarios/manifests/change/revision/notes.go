@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 const (
@@ -45,7 +46,7 @@ func (v *Version) Behind(ctx context.Context) []reports.Note {
 		return nil
 	}
 	const text = "HEAD is %s behind %s, so the change seems to undo that work; to judge only your own, use %s"
-	count := layout.Count(c.countLacked(ctx, "HEAD", commit), "commit")
+	count := units.Count(c.countLacked(ctx, "HEAD", commit), "commit")
 	message := fmt.Sprintf(text, count, v.Name, "--from "+layout.Command(v.Name+mergeBaseSuffix))
 	return []reports.Note{{Kind: reports.Remark, Code: codeBehind, Message: message}}
 }

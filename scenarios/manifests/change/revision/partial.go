@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // withoutUnfetched fetches the files that a partial clone lacks, all at once. If that fails, it returns the other entries.
@@ -31,7 +31,7 @@ func (c checkout) withoutUnfetched(ctx context.Context, v *Version, commit strin
 		}
 	}
 	const text = "nothing is assumed from %s of %s that this partial clone lacks and cannot fetch, such as %s"
-	v.gaps = append(v.gaps, gap{folder: c.root, text: fmt.Sprintf(text, layout.Count(len(lacked), "file"), v.Name, lacked[0])})
+	v.gaps = append(v.gaps, gap{folder: c.root, text: fmt.Sprintf(text, units.Count(len(lacked), "file"), v.Name, lacked[0])})
 	return rest, nil
 }
 

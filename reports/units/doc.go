@@ -1,0 +1,5 @@
+// Package units writes numbers with their units for people: durations, percentages, money, counts and lists of seeds.
+//
+// Each unit is formatted here and nowhere else, so that equal quantities look alike in all output. Text that imitates Kubernetes or
+// kubectl, and text that goes into objects or Events, follows Kubernetes instead. The package imports only the standard library.
+package units
