@@ -120,7 +120,7 @@ func TestPolicyErrors(t *testing.T) {
 		file []byte
 		want string
 	}{
-		{Options{Policy: "fdg"}, nil, `unknown policy "fdg": want one of bestfit, default, dotprod, fgd, firstfit, gpuclustering, gpupacking, random`},
+		{Options{Policy: "fdg"}, nil, `unknown policy "fdg": want one of ` + strings.Join(Policies(), ", ")},
 		{Options{Policy: "fgd", Ties: "coin"}, nil, `unknown tie rule "coin": want upstream, random or name`},
 		{Options{Policy: "fgd"}, file("schedulerName: x"), "s.yaml: cannot combine the policy fgd with a configuration file"},
 		{Options{}, file("plugins: {multiPoint: {enabled: [{name: FGD}, {name: GPUShare}]}}"), "FGD and GPUShare cannot both be enabled"},

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/rand"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -342,7 +343,7 @@ func TestTiesAreDrawnFromTheBest(t *testing.T) {
 
 func TestUnknownPolicyNamesTheKnown(t *testing.T) {
 	_, err := New("FDG", Env{})
-	want := `unknown policy "FDG": want one of bestfit, dotprod, fgd, firstfit, gpuclustering, gpupacking, random`
+	want := `unknown policy "FDG": want one of ` + strings.Join(Names(), ", ")
 	if err == nil || err.Error() != want {
 		t.Errorf("error %v, want %s", err, want)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
@@ -57,8 +58,9 @@ func TestPolicyInAScenario(t *testing.T) {
 
 func TestPolicyErrorsNameWhatWouldBeRight(t *testing.T) {
 	list := "name,cpu_milli,memory_mib,num_gpu,gpu_milli\na,1000,1,1,2000\n"
+	known := strings.Join(config.Policies(), ", ")
 	for scheduler, want := range map[string]string{
-		"{policy: fdg}":                         `spec.cluster.scheduler.policy: "fdg" is not one of bestfit, default, dotprod, fgd, firstfit, gpuclustering, gpupacking, random`,
+		"{policy: fdg}":                         `spec.cluster.scheduler.policy: "fdg" is not one of ` + known,
 		"{ties: coin}":                          `spec.cluster.scheduler.ties: "coin" is not one of upstream, random, name`,
 		"{policy: fgd, config: s.yaml}":         "spec.cluster.scheduler: config s.yaml and policy fgd: want one of both",
 		"{policy: bestfit, workload: pods.csv}": "spec.cluster.scheduler: workload: only policy fgd keeps nodes fit for one",

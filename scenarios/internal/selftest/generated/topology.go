@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -227,7 +228,7 @@ func (d *draft) scheduler() {
 	s := &d.spec.Cluster.Scheduler
 	switch d.number(0, 3) {
 	case 0:
-		s.Policy = pick(d, "default", "bestfit", "dotprod", "fgd", "firstfit", "gpuclustering", "gpupacking", "random")
+		s.Policy = pick(d, append([]string{"default"}, policies.Names()...)...)
 	case 1:
 		s.Policy, s.Workload = "fgd", "pods.csv"
 	case 2:
