@@ -40,5 +40,5 @@
 // # Packages
 //
 // This package only loads and runs a scenario. Package format has the file, steps has the kinds of steps, and planning compiles a scenario.
-// Package compose makes and changes scenarios. CONTRIBUTING.md lists the other packages.
+// Package compose makes and changes scenarios. CONTRIBUTING.md shows the other folders.
 package scenarios

@@ -50,6 +50,14 @@
 // That is enough for work that goes from event to event. Work that is put aside, in a queue or until a periodic loop finds
 // it, must keep its path, and continue it with Process.Waited or Process.Rejoin. Time that has no name is reported as such.
 //
+// To name a wait:
+//
+//  1. Declare a Wait beside the timer, with the setting that decides its length. Schedule with process.For(wait).After,
+//     task.For(wait).Sleep or a work queue's Delay. The pause of a periodic loop is a PollWait.
+//  2. If work is put aside, store process.Path() with it. A loop that finds a changed object calls client.Noticed, and a sync that needs a
+//     second object calls client.Needed. A controller that lets pods go in turns uses a controller.Pace.
+//  3. If the wait has a setting, add it to scenarios/internal/selftest/generated/splits_test.go.
+//
 // # Digest, trace, comparison
 //
 // Every step is added to the Digest: its time, its process, and its number. The number represents the event's content:
@@ -61,10 +69,30 @@
 // steps. Config.OnBlock reports intermediate digests, with which package sim/lockstep finds the first difference
 // between two runs.
 //
+// # When a digest changes
+//
+// A digest may change with every change of the code. What must not change without a reason is the outcome of a scenario in the library: its
+// final objects, Events and verdicts. fauxkube run quickstart --json - prints both.
+//
+// If two runs of one binary differ, that is a bug. fauxkube verify SCENARIO runs two processes in lock-step, and prints the first step that
+// differs. Usual causes are a map that is ranged over, and a value that depends on the process, such as an address in memory.
+//
+// If an old and a new binary differ, compare what they did. The first difference is the one that matters:
+//
+//	old/bin/fauxkube log quickstart --all > old.txt
+//	bin/fauxkube log quickstart --all > new.txt
+//	diff old.txt new.txt | head
+//
+// fauxkube log --why OBJECT shows what led to it. If the logs are equal, compare each event: write it with run --trace, and print it with
+// fauxkube trace.
+//
 // # Rejected alternatives
 //
 //   - Goroutines under testing/synctest: their wake-up order is random by design.
 //   - One random generator per component: a single extra draw changes all later ones.
 //   - Snapshots of the whole simulation: the stacks of tasks cannot be copied. To go back in time, run again from the
 //     start.
+//   - Callbacks for everything: that is fastest, but controllers no longer read like controllers.
+//   - A patched Go runtime, or WebAssembly: deterministic, but tied to one toolchain. Only built programs have a patched runtime.
+//   - A real control plane with KWOK: it runs on wall-clock time, and does not repeat.
 package sim

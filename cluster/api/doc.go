@@ -24,6 +24,9 @@
 // on create and update. Only an API group that is new needs more: a line in registry's table.go. What acts on the objects is
 // the declaration's actor: a controller has a package of its own and a row in the controller manager's table.
 //
+// Entry in registry's entry.go describes the fields of an entry. In cluster/oracle/validation, write seeds that set every field of the
+// kind, and register upstream's strategy; make oracle fails without them.
+//
 // # Sharing
 //
 // An object handed to anybody is immutable from then on. Whoever wants a changed one copies the structs on the path

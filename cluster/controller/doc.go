@@ -32,8 +32,7 @@
 // creations, as ReplicaSet, DaemonSet and Job need them. A StatefulSet, which handles one pod after the other and waits for
 // none in its informer, calls Create and Delete. [PodsToDelete] chooses the pods that go when there are too many.
 //
-// Decisions are plain functions from a state to actions, in files of their own, tested without a cluster. Then add a row to
-// the table in package manager, the cost of a sync to the cost table, and a planted bug to bugs.go.
+// Decisions are plain functions from a state to actions, in files of their own, tested without a cluster.
 //
 // # Stale informers
 //
@@ -46,4 +45,18 @@
 //
 // Conditions carry the wall time of the process's machine, in whole seconds like the API's encodings. Waiting uses the
 // monotonic clock.
+//
+// A timer that changes something when it ends belongs in the controller's Outlook (package cluster/api/outlook). Otherwise a run may end
+// before it. A period or back-off that is a setting needs no code: see cluster/outlook.go.
+//
+// # Add a controller
+//
+//  1. NAME/: doc.go, and controller.go with a function New. Package serviceaccount is the smallest one to begin with.
+//  2. manager/table.go: add a row, with the name that kube-controller-manager has for it.
+//  3. cluster/costs.go: add a row kcm.NAME.sync, the CPU time of a sync.
+//  4. If no kind of cluster/api names the controller as its actor, add it to WithoutKind in cluster/kinds/kinds.go. Kinds that do name it
+//     then no longer fail runs as inactive.
+//  5. Test it in cluster/manager_NAME_test.go, on a cluster without kubelets.
+//  6. If the controller could do harm, add a check to package invariants, with a planted bug in bugs.go.
+//  7. Run make generate, which adds it to the manual's table of what is simulated.
 package controller

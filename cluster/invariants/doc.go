@@ -28,4 +28,14 @@
 //
 // A check declares the conditions under which it pauses with pausedBy. [Checker.Coverage] returns for how long each was
 // paused, and why.
+//
+// # Add a check
+//
+//  1. Write a function in a file of its own, or next to related checks. Its comment lists the exceptions that real clusters have.
+//  2. table.go: add a row with an ID, the guarantee, the cost, the planted bugs, and the function. Give it the sentence with which a result
+//     names its violation, in violations.go below reports.
+//  3. Plant the bug: a name in the component's bugs.go, and an if with Planted in the component, asked once when it starts.
+//  4. If scenarios/internal/selftest/mutants/testdata/ordinary.yaml does not trigger the bug, extend it.
+//
+// make mutants runs every bug, and ONLY=replicaset/creates-twice make mutants runs one.
 package invariants

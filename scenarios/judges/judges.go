@@ -1,6 +1,3 @@
-// Package judges judges a run without the scenario having asked. Each [Judge] decides one question, and its files begin with its name.
-// The reasons why an object is reported (reasons.go) and the objects that may be unready (tolerance.go) are shared with package
-// diagnosis, and so is the review of objects without an effect (review.go).
 package judges
 
 import (

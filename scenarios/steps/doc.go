@@ -9,4 +9,13 @@
 //
 // A kind prepares its operation with a Preparation, which has the scenario's cluster and files and the earlier steps. The operation sees
 // the run only through the interface Run. Package scenarios decides when a step begins, and what its failure means.
+//
+// The packages below this one act on a running cluster for a step, and topology makes the machines of spec.cluster and of later steps.
+//
+// # Add a kind of step
+//
+//  1. NAME.go: a type that implements action, which kinds.go defines. replacepods.go is the smallest example.
+//  2. kinds.go: add it to kinds. The JSON Schema, and reading and writing of files follow from the type.
+//  3. scenarios/internal/selftest/generated/steps.go: draw it in random scenarios.
+//  4. The manual: add it to the table of steps in scenarios.md, and run make generate.
 package steps

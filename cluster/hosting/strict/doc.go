@@ -20,4 +20,13 @@
 //
 // meter.go has the further edits of a metered build, also those of Go's compiler. Each goroutine then counts its instructions and
 // allocations, and pays for them before others can see its work. Counters for each place, as in -cover, could not tell who has to wait.
+//
+// # Support a new version of Go
+//
+// fauxkube build refuses a version of Go that it does not know, and make test then lists its tests as skipped.
+//
+//  1. Compare the new version's sources with those of the previous one. versions.go says what to look for.
+//  2. Add a row to that file, with the edits that differ. Check meter.go too, and run make long-meter.
+//  3. Run make test test-more long-cluster long-operators with each supported version, which GOTOOLCHAIN selects.
+//  4. Name the version in the README, the manual, the help of build and the comments of cluster/foreign.
 package strict

@@ -18,4 +18,16 @@
 //
 // A Chooser caches the scores for each type of pod, and updates them only for nodes that have changed. Policies do not
 // need to take this into account.
+//
+// # Add a policy
+//
+// A policy decides where a pod runs. To decide which job starts next, add a discipline to package jobqueue.
+//
+//  1. Write a type that implements [Policy], as in simple.go, and add it to builders in policy.go.
+//  2. cluster/scheduler/plugins/gpushare/plugin.go: give it the name of a plugin, for a KubeSchedulerConfiguration.
+//  3. cluster/costs.go: add a row scheduler.policy.NAME, the simulated CPU time for each node that it scores.
+//  4. scenarios/format/scenario.go: add the name to the values of the field Policy, and run make generate.
+//  5. policies_test.go: add rows to the table of scores that are worked out by hand.
+//
+// fauxkube compare, its help and random scenarios then know it.
 package policies

@@ -9,4 +9,9 @@
 // What the real kubectl computes on the client side is computed here, too: the last-applied annotation and the three-way patch of
 // apply, the revision that rollout undo restores, the pods that drain evicts, and its retries if a disruption budget forbids an
 // eviction.
+//
+// # Add a command
+//
+// A command has a file here, a row in verbs.go, and a row in scenarios/internal/selftest/generated/kubectl.go. Also add it to
+// cluster/oracle/kubectl/testdata/commands.txt, which make long-oracle compares with the real kubectl.
 package kubectl

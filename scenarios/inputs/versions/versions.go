@@ -1,8 +1,3 @@
-// Package versions knows how other versions of Kubernetes differ from v1.36. gates.txt has the feature gates whose defaults differ, and
-// Notes says which of them an input uses. newer.txt has the kinds and fields that our types lack.
-//
-// Convert converts objects from other versions of their API to the one that the simulated cluster serves. It follows the
-// conversions in pkg/apis of Kubernetes v1.36, and the types of k8s.io/api for versions that are no longer served.
 package versions
 
 import (

@@ -17,4 +17,11 @@
 // Autoscalers do not see a held job as unschedulable, and only the discipline can preempt for it (preemption.go).
 //
 // A round of a built-in discipline does not take longer for a longer queue: it searches an index of the waiting jobs (classes.go).
+//
+// # Add a discipline
+//
+//  1. disciplines.go: add a row to baselines. inOrder makes a discipline from an order of jobs and a rule for who may pass; otherwise
+//     implement [Discipline]. The row's reads names the facts about jobs that it looks at.
+//  2. scenarios/compare/baselines.go: add its name and a description, for fauxkube compare.
+//  3. Test it beside the other disciplines, and add it to the table of orders in the manual's jobs-reference.md.
 package jobqueue

@@ -11,4 +11,7 @@
 // There is one table for each sort of thing: kubectl verbs (kubectl.go), faults (faults.go, machines.go), kinds of steps
 // (steps.go), kinds of objects (objects.go). A test fails where the scenario format, the table of faults or the table of
 // verbs has something that is never drawn.
+//
+// The files figures_*_test.go compute the figures of pods and unavailability a second time, from the writes to the store. A changed
+// definition changes both calculations. For convergence, they check properties that follow from its definition.
 package generated
