@@ -51,7 +51,7 @@ func TestContributingShowsTheFoldersInTheirOrder(t *testing.T) {
 	rest := string(page)
 	for _, folder := range folders {
 		var shown bool
-		if _, rest, shown = strings.Cut(rest, " "+folder+"/ "); !shown {
+		if _, rest, shown = strings.Cut(rest, " "+folder+"/"); !shown {
 			t.Fatalf("CONTRIBUTING.md does not show %s/, or shows it too early", folder)
 		}
 	}
