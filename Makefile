@@ -395,7 +395,7 @@ fuzz: ## every decoder with random input; commit what it leaves in testdata/fuzz
 LONG = long-cluster long-commands long-scenarios long-drills long-library long-seeds long-generated long-figures long-heartbeats \
   long-silence long-hunts long-operators long-growth long-shapes long-kubernetes long-oracle long-oracle-scheduler long-oracle-controllers \
   mutants known-bugs fuzz accuracy check-pages installed workflows real-plane conformance-kubernetes conformance-controller-runtime \
-  long-meter lint-conformance long-controllers long-karpenter lint-controllers lint-kubernetes long-services lint-services deadcode
+  long-meter lint-conformance long-controllers long-karpenter lint-controllers lint-kubernetes long-services lint-services deadcode race
 .PHONY: list-long $(filter long-%,$(LONG))
 $(filter long-%,$(LONG)): tools
 check-long: ## all parts of make list-long, which takes hours; choose some as in LONG='long-cluster fuzz'

@@ -12,6 +12,7 @@ jobs:
       with: {fetch-depth: 0} # golangci-lint compares with the last release.
     - uses: actions/setup-go@v7
       with: {go-version: "1.27", check-latest: true}
+    - uses: mamba-org/setup-micromamba@v3 # It installs helm.
     - run: .ci/run
     # The library's scenarios show up in the run's summary.
     - uses: ./.github/actions/fauxkube

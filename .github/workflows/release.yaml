@@ -14,6 +14,7 @@ jobs:
       with: {fetch-depth: 0, persist-credentials: false} # Go takes the version from the tags.
     - uses: actions/setup-go@v7
       with: {go-version: "1.27", check-latest: true, cache: false} # The newest patch release has the security fixes.
+    - uses: mamba-org/setup-micromamba@v3 # It installs helm.
     - run: .ci/run
     - run: make dist
     # Go ignores a tag that is not a version of this module, such as v1.2 or v2.0.0.
