@@ -80,19 +80,18 @@ func (r *run) sendersOf(id string) (namespace string, selector labels.Selector) 
 
 // tracer returns a tracer for the present moment. unready are the findings about the present objects.
 func (r *run) tracer(unready []reports.Finding) *origins.Tracer {
-	run := origins.Run{
-		Record: r.causes.record, Cluster: r.cluster, Began: r.origin, Now: r.simulation.Now(), Unready: unready,
-		BehaveAlike: r.behaveAlike(), Redact: redactorOf(r), Traffic: r.work.Traffic,
-	}
+	run := past.Run{Record: r.causes.record, Cluster: r.cluster, Began: r.origin, Now: r.simulation.Now()}
+	options := origins.Options{Unready: unready, BehaveAlike: r.behaveAlike(), Redact: redactorOf(r), Traffic: r.work.Traffic}
 	for _, s := range r.steps {
 		if s.HasBegan {
-			described := steps.DescribeStep(s.Step, run.Redact)
+			described := steps.DescribeStep(s.Step, options.Redact)
 			run.Steps = append(run.Steps, described)
-			run.Harms = append(append(run.Harms, faultsOf(s, described)...), r.work.HarmsOf(s.Step, described)...)
+			run.Disturbances = append(run.Disturbances, faultsOf(s, described)...)
+			run.Disturbances = append(run.Disturbances, r.work.DisturbancesOf(s.Step, described)...)
 		}
 	}
-	slices.SortStableFunc(run.Harms, func(a, b past.Harm) int { return cmp.Compare(a.From, b.From) })
-	return origins.New(run)
+	slices.SortStableFunc(run.Disturbances, func(a, b past.Disturbance) int { return cmp.Compare(a.From, b.From) })
+	return origins.New(run, options)
 }
 
 // behaveAlike returns a function that reports whether two images have the same description, and select the same applications.

@@ -158,7 +158,7 @@ func sceneOf(r *run, s *Scenario, report *reports.Report) (scene suspects.Scene,
 		jobs, _ := step.Do.(steps.Jobs)
 		scene.Steps = append(scene.Steps, &suspects.Step{
 			ID: step.ID, Title: described.Title, What: step.Operation.String(), Kind: steps.KindOfStep(step.Step), IsFault: described.Fault,
-			Began: *r.seconds(step.Began), Commands: lines, Deeds: tracer.Deeds(step.ID), IsDisturbance: step.Disturbance,
+			Began: *r.seconds(step.Began), Commands: lines, Actions: tracer.Actions(step.ID), IsDisturbance: step.Disturbance,
 			WithoutPodGroups: jobs.WithoutPodGroups,
 		})
 	}
@@ -169,9 +169,9 @@ func sceneOf(r *run, s *Scenario, report *reports.Report) (scene suspects.Scene,
 
 // describeFailure returns what a run has recorded about one of its findings.
 func describeFailure(q questions, f *reports.Finding) suspects.Failure {
-	failure := suspects.Failure{Finding: *f, Trail: api.Deref(q.trace(f), origins.Result{})}
-	if f.Cause.Kind == reports.CauseWait && failure.Trail.Cause.Basis == reports.ByRefusal {
-		failure.Trail.Story = nil // The refusal was over.
+	failure := suspects.Failure{Finding: *f, Chain: api.Deref(q.trace(f), origins.Result{})}
+	if f.Cause.Kind == reports.CauseWait && failure.Chain.Cause.Basis == reports.ByRefusal {
+		failure.Chain.Story = nil // The refusal was over.
 	}
 	if f.Code == reports.CodeRequestsFailed || f.Code == reports.CodeRequestsUnsent {
 		failure.Traffic = []string{f.Subject}

@@ -121,7 +121,7 @@ func (r *run) workGoesOn() bool {
 }
 
 // faultsOf returns the faults of a step that have changed something.
-func faultsOf(s *step, described *past.Step) (all []past.Harm) {
+func faultsOf(s *step, described *past.Step) (all []past.Disturbance) {
 	if !described.Fault {
 		return nil
 	}
@@ -130,7 +130,7 @@ func faultsOf(s *step, described *past.Step) (all []past.Harm) {
 		if harm.Aspects == 0 || a.fault.ChangedNothing() {
 			continue
 		}
-		h := past.Harm{
+		h := past.Disturbance{
 			Step: described, What: "injected " + harm.Name, From: a.at, To: max(harm.Lifted, a.at), Aspects: harm.Aspects,
 			Objects: a.fault.Objects, Delay: harm.Delay,
 		}

@@ -13,9 +13,9 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// HarmsOf returns what a step has done to the cluster other than through the API. It leaves out faults.
-func (w *Work) HarmsOf(s *Step, described *past.Step) []past.Harm {
-	h := past.Harm{Step: described, From: s.Began, To: past.Never, Objects: s.Touched}
+// DisturbancesOf returns what a step has done to the cluster other than through the API. It leaves out faults.
+func (w *Work) DisturbancesOf(s *Step, described *past.Step) []past.Disturbance {
+	h := past.Disturbance{Step: described, From: s.Began, To: past.Never, Objects: s.Touched}
 	switch o := s.Operation.(type) {
 	case nodeAction:
 		h.What, h.Aspects, h.To = nodeHarms[o.verb].what, nodeHarms[o.verb].aspects, w.endOfNodeAction(s, o.verb)
@@ -37,7 +37,7 @@ func (w *Work) HarmsOf(s *Step, described *past.Step) []past.Harm {
 	if h.Aspects == 0 || s.ChangedNothing {
 		return nil
 	}
-	return []past.Harm{h}
+	return []past.Disturbance{h}
 }
 
 // nodeHarms has the actions of a step nodes that do harm, each with the action that ends it.

@@ -4,7 +4,7 @@
 // while the failed check still judges something. For each distinct finding:
 //
 //  1. The steps are left out. A step that is needed is narrowed down to its command, its object or its field.
-//  2. Fields, objects and settings are taken back, and what the workloads lack is added. Those on the trail come first.
+//  2. Fields, objects and settings are taken back, and what the workloads lack is added. Those on the chain come first.
 //  3. For what was confirmed, the smallest change that helps becomes the advice.
 //
 // Any change moves the random draws that follow it, so a failure can go away by chance. Before anything is confirmed, the unchanged

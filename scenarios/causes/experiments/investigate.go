@@ -69,14 +69,14 @@ func isOpen(f *reports.Finding) bool {
 
 // sharesCause reports whether a conclusion also holds for another finding. It does if that has gone away in the same experiments.
 func sharesCause(t telling, other *reports.Finding) bool {
-	hasSameTrail := other.Cause != nil && other.Cause.Key() == t.trial.finding.Cause.Key()
+	hasSameChain := other.Cause != nil && other.Cause.Key() == t.trial.finding.Cause.Key()
 	if len(t.causes) == 0 || other.Undecided {
-		return hasSameTrail
+		return hasSameChain
 	}
 	c := t.trial.check
 	c.finding = other
 	stays := func(g group) bool { return c.effectIn(t.trial.resultOf(g)) != gone }
-	if hasSameTrail {
+	if hasSameChain {
 		return !stays(t.causes[0])
 	}
 	// One step can do two things. A finding that has a recorded refusal of its own keeps it.

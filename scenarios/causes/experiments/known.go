@@ -23,7 +23,7 @@ const mostSeeds = 5
 // symptom is equal for findings of different seeds that the record cannot tell apart.
 type symptom struct {
 	finding reports.Key
-	trail   reports.CauseKey
+	chain   reports.CauseKey
 }
 
 func symptomOf(f *reports.Finding) symptom {
@@ -86,7 +86,7 @@ func (t telling) sharedWith(f *reports.Finding) reports.RootCause {
 	if first := t.causes[0][0]; !first.IsStanding() && (first.Role != suspects.Change || len(t.causes[0]) > 1) {
 		e.Summary = "the origin is " + first.Step.Title
 	}
-	if own := f.Cause.Origin; own != nil && t.followsTrail() {
+	if own := f.Cause.Origin; own != nil && t.followsChain() {
 		e.Chain = slices.DeleteFunc(slices.Clone(own.Links), func(link string) bool { return link == e.Summary })
 	}
 	cause.Origin.Links = append([]string{e.Summary}, e.Chain...)

@@ -148,7 +148,7 @@ func (s *search) causes() (all []group) {
 	return all
 }
 
-// compareCauses orders by role. Within a role, the step with which the trail begins comes first.
+// compareCauses orders by role. Within a role, the step with which the chain begins comes first.
 func (s *search) compareCauses(a, b group) int {
 	rank := func(g group) suspects.Rank {
 		if !g[0].IsStanding() && g[0].Step.ID == s.finding.Cause.Step {

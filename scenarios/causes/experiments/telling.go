@@ -43,20 +43,20 @@ func (t telling) cause() reports.RootCause {
 	return cause
 }
 
-// confirmedCause keeps the recorded obstacle if it is a fact, or if the experiments agree with the trail.
+// confirmedCause keeps the recorded obstacle if it is a fact, or if the experiments agree with the chain.
 func (t telling) confirmedCause(e *reports.Evidence) reports.RootCause {
 	recorded, first := t.trial.finding.Cause, t.causes[0][0]
 	links := append([]string{e.Summary}, e.Chain...)
 	origin := &reports.Origin{Kind: originKind(first, recorded), Object: first.Object, Field: first.Field, Links: links}
 	cause := *recorded
-	hasObstacle := !slices.Contains(kindsWithoutObstacle, recorded.Kind) && (recorded.IsEstablished() || t.followsTrail())
+	hasObstacle := !slices.Contains(kindsWithoutObstacle, recorded.Kind) && (recorded.IsEstablished() || t.followsChain())
 	if !hasObstacle {
 		cause = reports.RootCause{Kind: reports.CauseKind(origin.Kind), Object: first.Object, Witness: recorded.Witness}
 	}
 	if cause.Kind == reports.CauseSetting {
 		cause.Subject = first.Field
 	}
-	if recorded.Origin != nil && t.followsTrail() {
+	if recorded.Origin != nil && t.followsChain() {
 		origin.Advice = recorded.Origin.Advice
 	}
 	if cause.Kind != reports.CauseWait { // Its text is the split of the time.
@@ -102,13 +102,13 @@ func (t telling) clearedSteps() (ids []string) {
 	return ids
 }
 
-// followsTrail reports whether the experiments have confirmed something that the trail has, and have cleared none of its steps.
-func (t telling) followsTrail() bool {
-	isOnTrail := func(s *suspects.Suspect) bool {
-		return s.Rank <= suspects.Likely || !s.IsStanding() && slices.Contains(t.trial.inquiry.Trail.Steps, s.Step.ID)
+// followsChain reports whether the experiments have confirmed something that the chain has, and have cleared none of its steps.
+func (t telling) followsChain() bool {
+	isOnChain := func(s *suspects.Suspect) bool {
+		return s.Rank <= suspects.Likely || !s.IsStanding() && slices.Contains(t.trial.inquiry.Chain.Steps, s.Step.ID)
 	}
-	isStepOfTrail := func(s *suspects.Suspect) bool { return len(s.Skips) > 0 && isOnTrail(s) && !t.needs(s.Step) }
-	return slices.ContainsFunc(slices.Concat(t.causes...), isOnTrail) && !slices.ContainsFunc(t.cleared, isStepOfTrail)
+	isStepOfChain := func(s *suspects.Suspect) bool { return len(s.Skips) > 0 && isOnChain(s) && !t.needs(s.Step) }
+	return slices.ContainsFunc(slices.Concat(t.causes...), isOnChain) && !slices.ContainsFunc(t.cleared, isStepOfChain)
 }
 
 // needs reports whether something that a step has done is confirmed.
@@ -116,13 +116,13 @@ func (t telling) needs(step *suspects.Step) bool {
 	return slices.ContainsFunc(slices.Concat(t.causes...), func(s *suspects.Suspect) bool { return !s.IsStanding() && s.Step == step })
 }
 
-// refutesAdvice reports whether a change in the direction of the record's advice has not helped, or the trail was a wrong one.
+// refutesAdvice reports whether a change in the direction of the record's advice has not helped, or the chain was a wrong one.
 func (t telling) refutesAdvice() bool {
 	if t.trial.finding.Cause.Basis == reports.ByRefusal {
 		return slices.ContainsFunc(t.cleared, func(s *suspects.Suspect) bool { return s.IsStanding() && s.Rank == suspects.Blamed })
 	}
 	isSuggested := func(s *suspects.Suspect) bool { return s.Rank <= suspects.Likely }
-	return slices.ContainsFunc(t.cleared, isSuggested) || len(t.causes) > 0 && !t.followsTrail()
+	return slices.ContainsFunc(t.cleared, isSuggested) || len(t.causes) > 0 && !t.followsChain()
 }
 
 // longestSummary is the length up to which a summary also names a second cause in full.
@@ -181,29 +181,29 @@ func (g group) facts() string {
 // mostLinks is how many recorded links follow the confirmed causes.
 const mostLinks = 3
 
-// recordedLinks returns the last links of the trail.
+// recordedLinks returns the last links of the chain.
 func (t telling) recordedLinks() (all []string) {
-	story := t.trial.inquiry.Trail.Story
+	story := t.trial.inquiry.Chain.Story
 	for _, link := range story[max(len(story)-mostLinks, 0):] {
 		all = append(all, link.Text)
 	}
 	return all
 }
 
-// consequences returns the recorded links that are not about steps. Of a wrong trail, only the end is known to belong to the failure.
+// consequences returns the recorded links that are not about steps. Of a wrong chain, only the end is known to belong to the failure.
 func (t telling) consequences() []string {
 	all := slices.DeleteFunc(t.recordedLinks(), func(link string) bool {
 		//wording:allow It only chooses the links that are shown.
 		return slices.ContainsFunc(t.trial.inquiry.Steps, func(s *suspects.Step) bool { return strings.HasPrefix(link, s.Title+" ") })
 	})
 	all = slices.DeleteFunc(all, t.isRefuted)
-	if t.followsTrail() || t.trial.finding.Cause.Basis == reports.ByRefusal {
+	if t.followsChain() || t.trial.finding.Cause.Basis == reports.ByRefusal {
 		return all
 	}
 	return all[max(len(all)-1, 0):]
 }
 
-// isRefuted reports whether a link names a field of the trail that an experiment has changed in vain.
+// isRefuted reports whether a link names a field of the chain that an experiment has changed in vain.
 func (t telling) isRefuted(link string) bool {
 	return t.trial.finding.Cause.Basis == reports.OnlySeen && slices.ContainsFunc(t.cleared, func(s *suspects.Suspect) bool {
 		//wording:allow It only chooses the links that are shown.

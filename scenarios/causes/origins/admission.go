@@ -10,55 +10,54 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// admitted says who has given the containers of a new pod a value that the template of its owner lacks. It is nil if nobody has.
+// whoSetAtAdmission says who has given the containers of a new pod a value that the template of its owner lacks. It is nil if nobody has.
 // v is the pod's creation, and r and above read the field in the pod and in the template.
-func (q *fieldQuestions) admitted(v *past.Version, r values.Reader, owner api.Object, above values.Reader) *trails.Trail {
+func (t *Tracer) whoSetAtAdmission(v *past.Version, r values.Reader, owner api.Object, above values.Reader) *chain {
 	if v == nil || v.Of.Resource != api.Pods || r.In.Container == "" || api.ResourceOf(owner) == api.StatefulSets &&
-		!q.isCurrent(v, owner) {
+		!t.isCurrent(v, owner) {
 		return nil
 	}
-	added, _ := values.Difference(above.Leaves(q.trees.Of(q.LastKnown(decision.Of(owner), v.At))), r.Leaves(q.trees.Of(v.Object)))
+	added, _ := values.Difference(above.Leaves(t.trees.Of(t.LastKnown(decision.Of(owner), v.At))), r.Leaves(t.trees.Of(v.Object)))
 	if len(added) == 0 {
 		return nil
 	}
-	var found *trails.Trail
-	for _, in := range q.mutators(r.In.Field, v) {
-		found = trails.Newest(found, q.origin(in, &decision.Recorded{At: v.At}))
+	var found *chain
+	for _, in := range t.mutators(r.In.Field, v) {
+		found = newest(found, t.whoSet(in, &decision.Recorded{At: v.At}))
 	}
-	text := "was admitted with " + q.trees.Describe(r, v.Object, values.ShortPath(r.In.Field))
-	return found.Continued(trails.Link{At: v.At, About: v.Of, Text: text})
+	text := "was admitted with " + t.trees.Describe(r, v.Object, values.ShortPath(r.In.Field))
+	return found.thenIfAny(link{At: v.At, About: v.Of, Text: text})
 }
 
 // isCurrent reports whether a StatefulSet has created a pod from its present template, and not from an earlier revision.
-func (q *fieldQuestions) isCurrent(v *past.Version, owner api.Object) bool {
-	set, exists := q.Get(decision.Of(owner), v.At).(*appsv1.StatefulSet)
+func (t *Tracer) isCurrent(v *past.Version, owner api.Object) bool {
+	set, exists := t.Get(decision.Of(owner), v.At).(*appsv1.StatefulSet)
 	return exists && v.Object.GetLabels()[appsv1.ControllerRevisionHashLabelKey] == set.Status.UpdateRevision
 }
 
 // mutators returns what can have changed a field of a new pod's containers.
-func (q *fieldQuestions) mutators(field string, v *past.Version) (all []decision.Input) {
+func (t *Tracer) mutators(field string, v *past.Version) (all []decision.Input) {
 	if strings.HasPrefix(field, "resources") {
-		all = q.fieldsOf(api.LimitRanges, v.Object.GetNamespace(), "spec.limits", v.At)
+		all = t.fieldsOf(api.LimitRanges, v.Object.GetNamespace(), "spec.limits", v.At)
 	}
 	if len(all) > 0 || strings.HasPrefix(field, "resources.requests") { // Requests are also copied from limits.
 		return all
 	}
-	configurations := q.List(api.MutatingWebhookConfigurations, "", nil, v.At)
+	configurations := t.List(api.MutatingWebhookConfigurations, "", nil, v.At)
 	for _, c := range api.Items[*admissionregistrationv1.MutatingWebhookConfiguration](configurations) {
 		if slices.ContainsFunc(c.Webhooks, admitsPods) {
 			all = append(all, decision.Field(decision.Of(c), "webhooks"))
 		}
 	}
-	return append(all, q.fieldsOf(api.MutatingAdmissionPolicies, "", "spec", v.At)...)
+	return append(all, t.fieldsOf(api.MutatingAdmissionPolicies, "", "spec", v.At)...)
 }
 
-func (q *fieldQuestions) fieldsOf(kind *api.Resource, namespace, field string, at sim.Time) (all []decision.Input) {
-	for _, o := range q.List(kind, namespace, nil, at) {
+func (t *Tracer) fieldsOf(kind *api.Resource, namespace, field string, at sim.Time) (all []decision.Input) {
+	for _, o := range t.List(kind, namespace, nil, at) {
 		all = append(all, decision.Field(decision.Of(o), field))
 	}
 	return all
@@ -71,12 +70,12 @@ func admitsPods(w admissionregistrationv1.MutatingWebhook) bool {
 }
 
 // admitters returns what can have changed a new pod, or have failed to. It is empty for other versions.
-func (q *fieldQuestions) admitters(v *past.Version) (all []trails.Suspect) {
+func (t *Tracer) admitters(v *past.Version) (all []suspect) {
 	if v.Old != nil || v.Of.Resource != api.Pods {
 		return nil
 	}
-	for _, in := range q.mutators("", v) {
-		all = append(all, trails.Suspect{Object: in.Object, Field: "failurePolicy"})
+	for _, in := range t.mutators("", v) {
+		all = append(all, suspect{Object: in.Object, Field: "failurePolicy"})
 	}
 	return all
 }

@@ -12,44 +12,33 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// changeQuestions asks why a version was written.
-type changeQuestions struct {
-	*inquiry
-	inputs    *inputQuestions
-	nodes     *nodeQuestions
-	objects   *objectQuestions
-	pods      *podQuestions
-	workloads *workloadQuestions
-}
-
-// why says why a version was written.
-func (q *changeQuestions) why(v *past.Version) *trails.Trail {
-	if v == nil || v.At < q.Began {
+// whyWritten says why a version was written.
+func (t *Tracer) whyWritten(v *past.Version) *chain {
+	if v == nil || v.At < t.Began {
 		return nil
 	}
-	return q.ask(question{"change", v.Of, v.At}, func() *trails.Trail {
-		if step := q.StepOf(v); step != nil {
-			return q.deed(step, v)
+	return t.ask(question{"change", v.Of, v.At}, func() *chain {
+		if step := t.StepOf(v); step != nil {
+			return t.fromWrite(step, v)
 		}
 		switch o := v.Latest().(type) {
 		case *corev1.Node:
-			return q.nodes.nodeChange(v)
+			return t.whyNodeChanged(v)
 		case *corev1.Event:
-			return q.event(o, v)
+			return t.whyEvent(o, v)
 		case *corev1.Pod:
 			if v.Old != nil && !v.Deletes() {
-				return q.pods.podChange(v)
+				return t.whyPodChanged(v)
 			}
 		}
-		return trails.First(
-			func() *trails.Trail { return q.inputs.explain(q.actBehind(v), nil) },
-			func() *trails.Trail { return q.byController(v) },
-			func() *trails.Trail { return q.why(q.Previous(v)) },
+		return firstOf(
+			func() *chain { return t.explain(t.decisionBehind(v), nil) },
+			func() *chain { return t.whyControllerWrote(v) },
+			func() *chain { return t.whyWritten(t.Previous(v)) },
 		)
 	})
 }
@@ -57,50 +46,50 @@ func (q *changeQuestions) why(v *past.Version) *trails.Trail {
 // actTime is how long a component may need to carry out a decision.
 const actTime = 15 * time.Second
 
-// actBehind returns the decision that a deletion or a change of size has carried out, or nil.
-func (q *changeQuestions) actBehind(v *past.Version) *decision.Recorded {
+// decisionBehind returns the decision that a deletion or a change of size has carried out, or nil.
+func (t *Tracer) decisionBehind(v *past.Version) *decision.Recorded {
 	from := v.At.Add(-actTime)
 	switch {
 	case v.Deletes():
 		// What has ended a container deletes nothing.
 		deletes := func(d *decision.Recorded) bool { return acts(d) && d.Class != decision.State }
-		return q.Decided(v.Of, decision.Progress, from, v.At, deletes)
+		return t.Decided(v.Of, decision.Progress, from, v.At, deletes)
 	case past.ChangesSpec(v):
-		return q.Decided(v.Of, decision.Size, from, v.At, acts)
+		return t.Decided(v.Of, decision.Size, from, v.At, acts)
 	}
-	return q.Decided(v.Of, decision.Progress, from, v.At, acts)
+	return t.Decided(v.Of, decision.Progress, from, v.At, acts)
 }
 
-// byController says why a controller has created or resized what it controls, or has deleted it when it failed. It is nil for other
+// whyControllerWrote says why a controller has created or resized what it controls, or has deleted it when it failed. It is nil for other
 // changes.
-func (q *changeQuestions) byController(v *past.Version) *trails.Trail {
-	owner := q.Controller(v.Latest(), v.At)
+func (t *Tracer) whyControllerWrote(v *past.Version) *chain {
+	owner := t.Controller(v.Latest(), v.At)
 	switch {
 	case owner == nil:
 		return nil
 	case v.Deletes() && api.ResourceOf(owner) == api.Jobs:
-		return q.inputs.explain(q.Decided(decision.Of(owner), decision.Progress, 0, v.At, acts), nil)
+		return t.explain(t.Decided(decision.Of(owner), decision.Progress, 0, v.At, acts), nil)
 	case v.Deletes():
 		return nil
 	case v.Old == nil && v.Of.Resource == api.Pods:
-		return q.workloads.wanted(owner, v).OnlySeen()
+		return t.whyPodWanted(owner, v).withoutRefusal()
 	case past.ChangesSpec(v) && past.IsWorkload(owner):
-		return q.rollOut(owner, v)
+		return t.whyRolledOut(owner, v)
 	}
 	return nil
 }
 
 // lastSpec returns the last version that has changed the spec of an object, or nil. A new generation alone may be a new annotation.
-func (q *changeQuestions) lastSpec(o api.Object, at sim.Time) *past.Version {
-	return q.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
-		return v.Old == nil || past.ChangesSpec(v) && !reflect.DeepEqual(q.trees.Of(v.Old)["spec"], q.trees.Of(v.Object)["spec"])
+func (t *Tracer) lastSpec(o api.Object, at sim.Time) *past.Version {
+	return t.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
+		return v.Old == nil || past.ChangesSpec(v) && !reflect.DeepEqual(t.trees.Of(v.Old)["spec"], t.trees.Of(v.Object)["spec"])
 	})
 }
 
-// rollOut says why a workload has resized one that it controls. A strategy that takes replicas away is a link of its own.
-func (q *changeQuestions) rollOut(owner api.Object, v *past.Version) *trails.Trail {
-	spec := q.lastSpec(owner, v.At)
-	found := q.why(spec)
+// whyRolledOut says why a workload has resized one that it controls. A strategy that takes replicas away is a link of its own.
+func (t *Tracer) whyRolledOut(owner api.Object, v *past.Version) *chain {
+	spec := t.lastSpec(owner, v.At)
+	found := t.whyWritten(spec)
 	d, isDeployment := owner.(*appsv1.Deployment)
 	if !isDeployment || spec == nil || spec.Old == nil ||
 		equality.Semantic.DeepEqual(api.PodTemplate(spec.Old), api.PodTemplate(spec.Object)) {
@@ -111,29 +100,29 @@ func (q *changeQuestions) rollOut(owner api.Object, v *past.Version) *trails.Tra
 		how = "maxUnavailable: " + u.MaxUnavailable.String()
 	}
 	text := "began a roll-out (" + how + ")"
-	found = found.SuspectingFields(decision.Of(d), "strategy")
-	return found.Continued(trails.Link{At: spec.At, About: decision.Of(d), Text: text, Minor: d.Spec.Strategy.RollingUpdate != nil})
+	found = found.withSuspectFields(decision.Of(d), "strategy")
+	return found.thenIfAny(link{At: spec.At, About: decision.Of(d), Text: text, Minor: d.Spec.Strategy.RollingUpdate != nil})
 }
 
-// deed returns the trail that begins with the write of a step.
-func (q *changeQuestions) deed(step *past.Step, v *past.Version) *trails.Trail {
+// fromWrite returns the chain that begins with the write of a step.
+func (t *Tracer) fromWrite(step *past.Step, v *past.Version) *chain {
 	switch {
 	case v.Old == nil:
-		found := q.byStep(step, v, "created "+v.Of.String(), "")
+		found := t.fromStep(step, v, "created "+v.Of.String(), "")
 		found.Source.Creation = true
 		return found
 	case isEviction(v):
-		return q.byStep(step, v, "evicted "+v.Of.String(), "")
+		return t.fromStep(step, v, "evicted "+v.Of.String(), "")
 	case v.Object == nil || v.Deletes():
-		return q.byStep(step, v, "deleted "+v.Of.String(), "")
+		return t.fromStep(step, v, "deleted "+v.Of.String(), "")
 	}
-	for _, path := range q.trees.ContentOf(v) {
+	for _, path := range t.trees.ContentOf(v) {
 		r := values.Reader{In: decision.Field(v.Of, path)}
-		if added, removed := values.Difference(r.Leaves(q.trees.Of(v.Old)), r.Leaves(q.trees.Of(v.Object))); len(added)+len(removed) > 0 {
-			return q.byStep(step, v, q.trees.Edit(v, r), values.ShortPath(values.CommonPath(append(added, removed...))))
+		if added, removed := t.trees.Diff(v, r); len(added)+len(removed) > 0 {
+			return t.fromStep(step, v, t.trees.Edit(v, r), values.ShortPath(values.CommonPath(append(added, removed...))))
 		}
 	}
-	return q.byStep(step, v, "changed "+v.Of.String(), "")
+	return t.fromStep(step, v, "changed "+v.Of.String(), "")
 }
 
 func isEviction(v *past.Version) bool {
@@ -145,26 +134,31 @@ func isEviction(v *past.Version) bool {
 	return c != nil && c.Reason == "EvictionByEvictionAPI"
 }
 
-// byStep returns a trail of one link that says what a step has done.
-func (q *changeQuestions) byStep(step *past.Step, v *past.Version, what, field string) *trails.Trail {
-	s := trails.Source{Kind: reports.OriginStep, Step: step, At: v.At, Object: v.Of, Field: field}
+// fromStep returns a chain of one link that says what a step has done.
+func (t *Tracer) fromStep(step *past.Step, v *past.Version, what, field string) *chain {
+	s := source{Kind: reports.OriginStep, Step: step, At: v.At, Object: v.Of, Field: field}
 	if step.Fault {
 		s.Kind = reports.OriginFault
 	}
-	return &trails.Trail{Links: []trails.Link{{At: v.At, Text: step.Title + " " + what, Step: step}}, Source: s}
+	return &chain{Links: []link{{At: v.At, Text: step.Title + " " + what, Step: step}}, Source: s}
 }
 
-// existence says why an object exists, or why it does not.
-func (q *changeQuestions) existence(o decision.Object, at sim.Time) *trails.Trail {
-	if deletion := q.LastWhere(o, at, (*past.Version).Deletes); deletion != nil {
-		return q.why(deletion)
+// whyCreated says why an object was created. It is nil if the record does not have its creation.
+func (t *Tracer) whyCreated(o decision.Object, at sim.Time) *chain {
+	if all := t.History(o, at); len(all) > 0 && all[0].Old == nil {
+		return t.whyWritten(all[0])
 	}
-	if all := q.History(o, at); len(all) > 0 && all[0].Old == nil {
-		return q.why(all[0])
+	return nil
+}
+
+// whyCreatedOrRemoved says why an object exists, or why it does not.
+func (t *Tracer) whyCreatedOrRemoved(o decision.Object, at sim.Time) *chain {
+	if deletion := t.Deletion(o, at); deletion != nil {
+		return t.whyWritten(deletion)
 	}
-	if q.Get(o, at) != nil || !q.HasLog() {
-		return nil
+	if t.Get(o, at) != nil || !t.HasLog() {
+		return t.whyCreated(o, at)
 	}
-	missing := trails.Link{At: at, About: o, Text: "does not exist", Minor: true}
-	return &trails.Trail{Links: []trails.Link{missing}, Source: trails.Source{Kind: reports.OriginField, Object: o, Creation: true}}
+	missing := link{At: at, About: o, Text: "does not exist", Minor: true}
+	return &chain{Links: []link{missing}, Source: source{Kind: reports.OriginField, Object: o, Creation: true}}
 }

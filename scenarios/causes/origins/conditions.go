@@ -14,26 +14,10 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions/syntax"
 	"github.com/fauxkube/fauxkube/sim"
 )
-
-// conditionQuestions asks which change has made an expression false, or what it waits for.
-type conditionQuestions struct {
-	*inquiry
-	changes   *changeQuestions
-	fields    *fieldQuestions
-	inputs    *inputQuestions
-	measures  *measureQuestions
-	objects   *objectQuestions
-	pods      *podQuestions
-	requests  *requestQuestions
-	sizes     *sizeQuestions
-	stalls    *stallQuestions
-	workloads *workloadQuestions
-}
 
 // Condition is an expression that does not have the value that it must have.
 type Condition struct {
@@ -59,60 +43,60 @@ type unmet struct {
 	reading reports.Reading
 }
 
-// condition says why an expression does not have its value. Of several conditions that would do, the one that failed last counts.
-func (q *conditionQuestions) condition(c *Condition) *trails.Trail {
+// Condition says why an expression does not have its value. Of several conditions that would do, the one that failed last counts.
+func (t *Tracer) Condition(c *Condition) *Result {
 	if c.Program.ExceededCost() {
 		return nil
 	}
-	var found *trails.Trail
-	parts := c.Program.UnmetParts(q.viewAt(c, q.Now), c.Want, c.Kinds)
-	for _, part := range parts[:min(len(parts), mostPods)] {
-		now := q.viewAt(c, q.Now)
+	var found *chain
+	parts := c.Program.UnmetParts(t.viewAt(c, t.Now), c.Want, c.Kinds)
+	for _, part := range parts[:min(len(parts), maxPods)] {
+		now := t.viewAt(c, t.Now)
 		part.Met(now)
 		if part.ExceededCost() {
 			continue
 		}
 		u := &unmet{Condition: c, part: part, reads: now.reads}
-		u.reading = api.Deref(part.Read(q.viewAt(c, q.Now), part.Want), reports.Reading{})
-		if next := q.unmet(u); !found.Known() || next.Known() && next.Lasts && !found.Lasts {
+		u.reading = api.Deref(part.Read(t.viewAt(c, t.Now), part.Want), reports.Reading{})
+		if next := t.whyUnmet(u); !found.hasSource() || next.hasSource() && next.Lasts && !found.Lasts {
 			found = cmp.Or(next, found)
 		}
 	}
 	if len(parts) == 0 { // Only the cache of an API server does not show it.
-		found = q.stalls.stalled(apiServer, q.Now.Add(-2*patience), q.Now)
+		found = t.whyStalled(apiServer, t.Now.Add(-2*stallThreshold), t.Now)
 	}
-	return found
+	return t.result(found)
 }
 
-func (q *conditionQuestions) viewAt(c *Condition, at sim.Time) *view {
-	return &view{View: c.View, run: q.Run, inCluster: c.InCluster, at: at}
+func (t *Tracer) viewAt(c *Condition, at sim.Time) *view {
+	return &view{View: c.View, run: t.Run, inCluster: c.InCluster, at: at}
 }
 
-func (q *conditionQuestions) unmet(u *unmet) *trails.Trail {
+func (t *Tracer) whyUnmet(u *unmet) *chain {
 	switch {
 	case len(u.part.Requests) > 0:
-		return q.requests.ofRequests(u)
+		return t.whyRequestsMissed(u)
 	case len(u.part.Metrics) == 1 && u.part.Metrics[0].Name == catalogue.Unavailability:
-		return q.measures.shortfall(u.part.Metrics[0].Values["namespace"], u.part.Metrics[0].Values["workload"], 0)
+		return t.whyShortfall(u.part.Metrics[0].Values["namespace"], u.part.Metrics[0].Values["workload"], 0)
 	case len(u.reads.objects)+len(u.reads.lists) == 0:
 		return nil
 	}
-	turn := lastTurn(q.versionsRead(&u.reads), func(at sim.Time) bool { return u.part.Met(q.viewAt(u.Condition, at)) })
+	breaking := lastBreakingChange(t.versionsRead(&u.reads), func(at sim.Time) bool { return u.part.Met(t.viewAt(u.Condition, at)) })
 	if u.part.ExceededCost() { // Its earlier values are unknown.
 		return nil
 	}
 	if u.reads.others {
-		turn = nil
+		breaking = nil
 	}
-	if turn != nil && turn.Of.Resource == api.Events {
-		return q.changes.why(turn).Suspecting(q.fields.admitters(turn)...)
+	if breaking != nil && breaking.Of.Resource == api.Events {
+		return t.whyWritten(breaking).withSuspects(t.admitters(breaking)...)
 	}
-	return trails.First(
-		func() *trails.Trail { return q.ofSize(u, turn) },
-		func() *trails.Trail { return q.justBroken(u, turn) },
-		func() *trails.Trail { return q.pending(u, turn) },
-		func() *trails.Trail { return q.afterTurn(u, turn) },
-		func() *trails.Trail { return q.neverMet(u) },
+	return firstOf(
+		func() *chain { return t.whySizeMissesBound(u, breaking) },
+		func() *chain { return t.whyJustBroken(u, breaking) },
+		func() *chain { return t.whyPending(u, breaking) },
+		func() *chain { return t.whyBroken(u, breaking) },
+		func() *chain { return t.whyNeverMet(u) },
 	)
 }
 
@@ -127,16 +111,16 @@ func (u *unmet) toward() decision.Direction {
 	return 0
 }
 
-// ofSize follows the size of a workload, if the condition compares a number of its replicas with a bound that this size cannot meet.
-func (q *conditionQuestions) ofSize(u *unmet, turn *past.Version) *trails.Trail {
-	all := q.subjects(u)
+// whySizeMissesBound follows the size of a workload, if the condition has a bound on its replicas that this size cannot meet.
+func (t *Tracer) whySizeMissesBound(u *unmet, breaking *past.Version) *chain {
+	all := t.subjects(u)
 	if len(all) == 0 {
 		return nil
 	}
 	if h, isAutoscaler := all[0].(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
-		all = []api.Object{q.Get(q.TargetOf(h), q.Now)}
+		all = []api.Object{t.Get(t.TargetOf(h), t.Now)}
 	}
-	if len(all) != 1 || all[0] == nil || !u.countsReplicas() && !q.countsAllPods(u) {
+	if len(all) != 1 || all[0] == nil || !u.countsReplicas() && !t.countsAllPods(u) {
 		return nil
 	}
 	replicas, has := api.ReplicasOf(all[0])
@@ -149,10 +133,10 @@ func (q *conditionQuestions) ofSize(u *unmet, turn *past.Version) *trails.Trail 
 		return nil
 	}
 	if u.JustBroke && api.ResourceOf(all[0]) != api.DaemonSets {
-		return q.fields.origin(decision.Field(decision.Of(all[0]), "spec.replicas"), &decision.Recorded{At: q.Now})
+		return t.whoSetAt(decision.Of(all[0]), "spec.replicas", t.Now)
 	}
-	found := q.sizes.kept(all[0], toward, q.Now)
-	if api.ResourceOf(all[0]) == api.DaemonSets && (turn != nil || u.JustBroke) && found.Known() && found.Source.Creation {
+	found := t.whyNotScaled(all[0], toward, t.Now)
+	if api.ResourceOf(all[0]) == api.DaemonSets && (breaking != nil || u.JustBroke) && found.hasSource() && found.Source.Creation {
 		return nil // That node had no pod either while the condition was true.
 	}
 	return found
@@ -165,18 +149,18 @@ func (u *unmet) countsReplicas() bool {
 }
 
 // countsAllPods reports whether the condition compares the length of a whole list of pods, none of which is being deleted.
-func (q *conditionQuestions) countsAllPods(u *unmet) bool {
+func (t *Tracer) countsAllPods(u *unmet) bool {
 	isOfPods := len(u.reads.lists) > 0 && u.reads.lists[0].kind == api.Pods
-	return isOfPods && syntax.Parse(u.part.Text).ReadsOnlyLengths() && len(q.leaving(u)) == 0
+	return isOfPods && syntax.Parse(u.part.Text).ReadsOnlyLengths() && len(t.terminating(u)) == 0
 }
 
 // subjects returns the objects that a condition is about. The workloads behind a list of pods stand for it.
-func (q *conditionQuestions) subjects(u *unmet) (all []api.Object) {
+func (t *Tracer) subjects(u *unmet) (all []api.Object) {
 	if len(u.reads.serving) > 0 {
 		return slices.Compact(slices.Clone(u.reads.serving))
 	}
 	for _, name := range u.reads.objects {
-		if o := q.Get(name, q.Now); o != nil {
+		if o := t.Get(name, t.Now); o != nil {
 			all = append(all, o)
 		}
 	}
@@ -184,65 +168,66 @@ func (q *conditionQuestions) subjects(u *unmet) (all []api.Object) {
 		switch l.kind {
 		case api.Events:
 		case api.Pods:
-			all = append(all, q.Producers(l.namespace, l.selector, q.Now)...)
+			all = append(all, t.Producers(l.namespace, l.selector, t.Now)...)
 		case api.Jobs:
-			all = append(append(all, q.List(api.CronJobs, l.namespace, nil, q.Now)...), q.List(l.kind, l.namespace, l.selector, q.Now)...)
+			all = append(append(all, t.List(api.CronJobs, l.namespace, nil, t.Now)...), t.List(l.kind, l.namespace, l.selector, t.Now)...)
 		default:
-			all = append(all, q.List(l.kind, l.namespace, l.selector, q.Now)...)
+			all = append(all, t.List(l.kind, l.namespace, l.selector, t.Now)...)
 		}
 	}
 	return all
 }
 
-// justBroken follows the change that has broken a condition now.
-func (q *conditionQuestions) justBroken(u *unmet, turn *past.Version) *trails.Trail {
+// whyJustBroken follows the change that has broken a condition now.
+func (t *Tracer) whyJustBroken(u *unmet, breaking *past.Version) *chain {
 	if !u.JustBroke {
 		return nil
 	}
 	if len(u.reads.serving) > 0 {
-		var found *trails.Trail
+		var found *chain
 		for _, o := range u.reads.serving {
-			found = trails.Newest(found, q.workloads.dropped(o, q.Now))
+			found = newest(found, t.whyReplicaLost(o, t.Now))
 		}
 		return found
 	}
-	if turn == nil || q.Now.Sub(turn.At) > patience {
+	if breaking == nil || t.Now.Sub(breaking.At) > stallThreshold {
 		return nil
 	}
-	if turn.Object != nil && past.IsWorkload(turn.Object) && !past.ChangesSpec(turn) && !turn.Deletes() && u.toward() != decision.Fewer {
-		decided := q.inputs.explain(q.changes.actBehind(turn), nil)
-		return cmp.Or(decided, q.workloads.dropped(turn.Object, q.Now), q.changes.why(turn).UnlessOnlyCreation())
+	isStatusUpdate := !past.ChangesSpec(breaking) && !breaking.Deletes()
+	if breaking.Object != nil && past.IsWorkload(breaking.Object) && isStatusUpdate && u.toward() != decision.Fewer {
+		decided := t.explain(t.decisionBehind(breaking), nil)
+		return cmp.Or(decided, t.whyReplicaLost(breaking.Object, t.Now), t.whyWritten(breaking).unlessOnlyCreation())
 	}
-	return q.changes.why(turn).Suspecting(q.fields.admitters(turn)...)
+	return t.whyWritten(breaking).withSuspects(t.admitters(breaking)...)
 }
 
-// pending says what holds back the objects of a condition that is about their state. That of the last turn comes first.
-func (q *conditionQuestions) pending(u *unmet, turn *past.Version) *trails.Trail {
+// whyPending says what holds back the objects of a condition that is about their state. That of the breaking change comes first.
+func (t *Tracer) whyPending(u *unmet, breaking *past.Version) *chain {
 	if len(u.reads.serving)+len(u.reads.lists) == 0 && !syntax.Parse(u.part.Text).ReadsState() {
 		return nil
 	}
-	if turn != nil && turn.Of.Resource == api.Pods && turn.Object != nil && q.isRestart(turn) {
+	if breaking != nil && breaking.Of.Resource == api.Pods && breaking.Object != nil && isRestart(breaking) {
 		return nil
 	}
-	if found := q.ofNodeCount(u); found != nil {
+	if found := t.whyNodeCount(u); found != nil {
 		return found
 	}
-	if leaving := q.leaving(u); len(leaving) > 0 && (u.toward() == decision.Fewer || !u.part.Want) {
-		return q.objects.worstOf(leaving, q.Now)
+	if leaving := t.terminating(u); len(leaving) > 0 && (u.toward() == decision.Fewer || !u.part.Want) {
+		return t.whyAnyUnready(leaving, t.Now)
 	}
 	if u.toward() == decision.Fewer && u.countsReplicas() {
 		return nil // A pod that is not ready is none too many.
 	}
-	if turn != nil && turn.Object != nil {
-		if found := q.objects.unready(decision.Of(q.Top(turn.Object, q.Now)), q.Now); found != nil {
+	if breaking != nil && breaking.Object != nil {
+		if found := t.whyUnready(decision.Of(t.Top(breaking.Object, t.Now)), t.Now); found != nil {
 			return found
 		}
 	}
-	return q.objects.worstOf(q.subjects(u), q.Now)
+	return t.whyAnyUnready(t.subjects(u), t.Now)
 }
 
-// ofNodeCount says why an autoscaler has not added or removed nodes, if a condition counts them.
-func (q *conditionQuestions) ofNodeCount(u *unmet) (found *trails.Trail) {
+// whyNodeCount says why an autoscaler has not added or removed nodes, if a condition counts them.
+func (t *Tracer) whyNodeCount(u *unmet) (found *chain) {
 	if !slices.ContainsFunc(u.reads.lists, func(l listRead) bool { return l.kind == api.Nodes }) || u.toward() == 0 {
 		return nil
 	}
@@ -250,82 +235,82 @@ func (q *conditionQuestions) ofNodeCount(u *unmet) (found *trails.Trail) {
 	if u.toward() == decision.Fewer {
 		kind, topic = api.Nodes, decision.Size
 	}
-	for _, o := range q.List(kind, "", nil, q.Now) {
-		d := q.Decided(decision.Of(o), topic, 0, q.Now, anyEffect)
+	for _, o := range t.List(kind, "", nil, t.Now) {
+		d := t.Decided(decision.Of(o), topic, 0, t.Now, anyEffect)
 		if d == nil || d.Effect == decision.Allows || found != nil && found.Lasts {
 			continue
 		}
 		if kind == api.Nodes {
-			found = q.inputs.explain(d, nil)
+			found = t.explain(d, nil)
 		} else if pod := o.(*corev1.Pod); pod.Spec.NodeName == "" {
-			found = q.pods.notServing(pod, q.Now)
+			found = t.whyNotServing(pod, t.Now)
 		}
 	}
 	return found
 }
 
-func (q *conditionQuestions) isRestart(v *past.Version) bool {
+func isRestart(v *past.Version) bool {
 	old, existed := v.Old.(*corev1.Pod)
 	return existed && restarts(v.Object.(*corev1.Pod)) > restarts(old)
 }
 
-// leaving returns the objects that a condition has read, and that are being deleted.
-func (q *conditionQuestions) leaving(u *unmet) (all []api.Object) {
+// terminating returns the objects that a condition has read, and that are being deleted.
+func (t *Tracer) terminating(u *unmet) (all []api.Object) {
 	for _, name := range u.reads.objects {
-		all = append(all, q.Get(name, q.Now))
+		all = append(all, t.Get(name, t.Now))
 	}
 	for _, l := range u.reads.lists {
-		all = append(all, q.List(l.kind, l.namespace, l.selector, q.Now)...)
+		all = append(all, t.List(l.kind, l.namespace, l.selector, t.Now)...)
 	}
 	return slices.DeleteFunc(all, func(o api.Object) bool { return o == nil || o.GetDeletionTimestamp() == nil })
 }
 
-// afterTurn follows the change since which a condition has been false. A creation counts only if the object must not exist.
-func (q *conditionQuestions) afterTurn(u *unmet, turn *past.Version) *trails.Trail {
-	if turn == nil {
+// whyBroken follows the change since which a condition has been false. A creation counts only if the object must not exist.
+func (t *Tracer) whyBroken(u *unmet, breaking *past.Version) *chain {
+	if breaking == nil {
 		return nil
 	}
 	isAboutExistence := !u.part.Want || len(u.reads.lists) > 0 && !syntax.Parse(u.part.Text).ReadsState()
-	if turn.Old == nil && !u.JustBroke && !isAboutExistence {
+	if breaking.Old == nil && !u.JustBroke && !isAboutExistence {
 		return nil
 	}
-	if turn.Old != nil && u.toward() != decision.Fewer {
-		return q.changes.why(turn).UnlessOnlyCreation()
+	if breaking.Old != nil && u.toward() != decision.Fewer {
+		return t.whyWritten(breaking).unlessOnlyCreation()
 	}
-	return q.changes.why(turn)
+	return t.whyWritten(breaking)
 }
 
-// neverMet follows the last change of the value of a condition that has never been true.
-func (q *conditionQuestions) neverMet(u *unmet) *trails.Trail {
-	if u.reads.others || !q.HasLog() {
+// whyNeverMet follows the last change of the value of a condition that has never been true.
+func (t *Tracer) whyNeverMet(u *unmet) *chain {
+	if u.reads.others || !t.HasLog() {
 		return nil
 	}
 	for _, name := range u.reads.objects {
-		if q.Get(name, q.Now) == nil {
-			return q.absent(name)
+		if t.Get(name, t.Now) == nil {
+			return t.whyAbsent(name)
 		}
 	}
-	if found := q.stalls.stalled(controllerManager, q.Now.Add(-election), q.Now); found != nil {
+	if found := t.whyStalled(controllerManager, t.Now.Add(-failoverTime), t.Now); found != nil {
 		return found
 	}
-	present := u.part.Explain(q.viewAt(u.Condition, q.Now))
-	last := lastTurn(q.versionsRead(&u.reads), func(at sim.Time) bool {
-		return !slices.Equal(u.part.Explain(q.viewAt(u.Condition, at)), present)
+	present := u.part.Explain(t.viewAt(u.Condition, t.Now))
+	last := lastBreakingChange(t.versionsRead(&u.reads), func(at sim.Time) bool {
+		return !slices.Equal(u.part.Explain(t.viewAt(u.Condition, at)), present)
 	})
 	if last == nil || last.Old == nil {
 		return nil // Nobody has acted on it, and the record does not say who should have.
 	}
-	return q.changes.why(last).UnlessOnlyCreation()
+	return t.whyWritten(last).unlessOnlyCreation()
 }
 
-// absent says why an object does not exist: it was removed or refused, or the StatefulSet that names its pods so has not come to it.
-func (q *conditionQuestions) absent(name decision.Object) *trails.Trail {
-	if q.LastKnown(name, q.Now) != nil {
-		return q.changes.existence(name, q.Now)
+// whyAbsent says why an object does not exist: it was removed or refused, or the StatefulSet that names its pods so has not come to it.
+func (t *Tracer) whyAbsent(name decision.Object) *chain {
+	if t.LastKnown(name, t.Now) != nil {
+		return t.whyCreatedOrRemoved(name, t.Now)
 	}
 	set := decision.Object{Resource: api.StatefulSets, Key: name.Key[:max(strings.LastIndexByte(name.Key, '-'), 0)]}
-	if name.Resource == api.Pods && q.Get(set, q.Now) != nil {
-		return cmp.Or(q.objects.unready(set, q.Now), q.sizes.kept(q.Get(set, q.Now), decision.More, q.Now))
+	if name.Resource == api.Pods && t.Get(set, t.Now) != nil {
+		return cmp.Or(t.whyUnready(set, t.Now), t.whyNotScaled(t.Get(set, t.Now), decision.More, t.Now))
 	}
-	return q.inputs.explain(q.Decided(name, decision.Write, 0, q.Now, anyEffect), nil)
+	return t.explain(t.Decided(name, decision.Write, 0, t.Now, anyEffect), nil)
 }

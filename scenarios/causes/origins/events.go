@@ -8,31 +8,30 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 )
 
-// event says why an Event was recorded.
-func (q *changeQuestions) event(e *corev1.Event, v *past.Version) *trails.Trail {
+// whyEvent says why an Event was recorded.
+func (t *Tracer) whyEvent(e *corev1.Event, v *past.Version) *chain {
 	ref := &e.InvolvedObject
-	about := q.NameOf(reports.Ref{Group: past.GroupOf(ref.APIVersion), Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
+	about := t.NameOf(reports.Ref{Group: past.GroupOf(ref.APIVersion), Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
 	from := v.At.Add(-actTime)
-	decided := func() *trails.Trail {
-		return q.inputs.explain(q.Decided(about, decision.Progress, from, v.At, isHarm), nil)
+	decided := func() *chain {
+		return t.explain(t.Decided(about, decision.Progress, from, v.At, isObstacle), nil)
 	}
 	if e.Type == corev1.EventTypeWarning {
-		return trails.First(func() *trails.Trail { return q.objects.unready(about, v.At) }, decided)
+		return firstOf(func() *chain { return t.whyUnready(about, v.At) }, decided)
 	}
-	if h, isAutoscaler := q.Get(about, v.At).(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
-		return q.inputs.explain(q.Decided(q.TargetOf(h), decision.Size, from, v.At, acts), nil)
+	if h, isAutoscaler := t.Get(about, v.At).(*autoscalingv2.HorizontalPodAutoscaler); isAutoscaler {
+		return t.explain(t.Decided(t.TargetOf(h), decision.Size, from, v.At, acts), nil)
 	}
-	return trails.First(
-		func() *trails.Trail { return q.why(q.LastWhere(about, v.At, (*past.Version).Deletes)) },
+	return firstOf(
+		func() *chain { return t.whyWritten(t.Deletion(about, v.At)) },
 		decided,
-		func() *trails.Trail {
+		func() *chain {
 			if about.Resource == api.Nodes {
-				return q.nodes.unhealthy(about.Key, v.At)
+				return t.whyNodeUnhealthy(about.Key, v.At)
 			}
-			return q.why(q.Previous(v))
+			return t.whyWritten(t.Previous(v))
 		},
 	)
 }

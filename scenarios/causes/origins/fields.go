@@ -12,21 +12,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// fieldQuestions asks who has given a field its value.
-type fieldQuestions struct {
-	*inquiry
-	changes *changeQuestions
-}
-
-// origin says who has given a field the value that a decision has read. That of a pod is usually the one of its workload's template.
-func (q *fieldQuestions) origin(in decision.Input, d *decision.Recorded) *trails.Trail {
-	o := q.LastKnown(in.Object, d.At)
-	if o == nil || !q.HasLog() {
+// whoSet says who has given a field the value that a decision has read. That of a pod is usually the one of its workload's template.
+func (t *Tracer) whoSet(in decision.Input, d *decision.Recorded) *chain {
+	o := t.LastKnown(in.Object, d.At)
+	if o == nil || !t.HasLog() {
 		return nil
 	}
 	r, at := values.Reader{In: in}, d.At
@@ -34,12 +27,12 @@ func (q *fieldQuestions) origin(in decision.Input, d *decision.Recorded) *trails
 		r.Prefix = values.TemplatePrefix(o)
 	}
 	for range past.DeepestOwner {
-		v := q.lastChange(o, r, at, d)
-		owner, above := q.inherited(o, r, v, at)
+		v := t.lastFieldChange(o, r, at, d)
+		owner, above := t.inheritedFrom(o, r, v, at)
 		if owner == nil {
-			return q.fieldChange(v, r, o)
+			return t.whyFieldChanged(v, r, o)
 		}
-		if admitted := q.admitted(v, r, owner, above); admitted != nil {
+		if admitted := t.whoSetAtAdmission(v, r, owner, above); admitted != nil {
 			return admitted
 		}
 		if v != nil {
@@ -50,9 +43,14 @@ func (q *fieldQuestions) origin(in decision.Input, d *decision.Recorded) *trails
 	return nil
 }
 
-// inherited returns the controller from whose template an object has a field since it was created, and how to read it there.
-func (q *fieldQuestions) inherited(o api.Object, r values.Reader, last *past.Version, at sim.Time) (api.Object, values.Reader) {
-	owner := q.Controller(o, at)
+// whoSetAt is whoSet for a field that no decision has read.
+func (t *Tracer) whoSetAt(o decision.Object, field string, at sim.Time) *chain {
+	return t.whoSet(decision.Field(o, field), &decision.Recorded{At: at})
+}
+
+// inheritedFrom returns the controller from whose template an object has a field since it was created, and how to read it there.
+func (t *Tracer) inheritedFrom(o api.Object, r values.Reader, last *past.Version, at sim.Time) (api.Object, values.Reader) {
+	owner := t.Controller(o, at)
 	if owner == nil || !past.IsWorkload(owner) || last != nil && last.Old != nil {
 		return nil, r
 	}
@@ -67,65 +65,65 @@ func (q *fieldQuestions) inherited(o api.Object, r values.Reader, last *past.Ver
 	return owner, r
 }
 
-// lastChange returns the last version of an object that has changed a field in a way that matters to a decision, or nil.
-func (q *fieldQuestions) lastChange(o api.Object, r values.Reader, at sim.Time, d *decision.Recorded) *past.Version {
+// lastFieldChange returns the last version of an object that has changed a field in a way that matters to a decision, or nil.
+func (t *Tracer) lastFieldChange(o api.Object, r values.Reader, at sim.Time, d *decision.Recorded) *past.Version {
 	ofSpec := strings.HasPrefix(r.Prefix+r.In.Field, "spec") || r.In.Container != ""
-	return q.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
+	return t.LastWhere(decision.Of(o), at, func(v *past.Version) bool {
 		switch {
 		case v.Old == nil || v.Object == nil:
 			return v.Old == nil
-		case v.Of.Resource == api.Pods && r.In.Field == "metadata.labels" && q.StepOf(v) == nil:
+		case v.Of.Resource == api.Pods && r.In.Field == "metadata.labels" && t.StepOf(v) == nil:
 			return false // A binding adds the labels of the node's topology.
 		case ofSpec && v.Of.Resource != api.Pods && v.Old.GetGeneration() > 0 && v.Old.GetGeneration() == v.Object.GetGeneration():
 			return false
 		}
-		old, now := r.Leaves(q.trees.Of(v.Old)), r.Leaves(q.trees.Of(v.Object))
+		old, now := r.Leaves(t.trees.Of(v.Old)), r.Leaves(t.trees.Of(v.Object))
 		if r.In.Field == "image" && d.Class != decision.Image {
-			return !slices.EqualFunc(old, now, func(a, b values.Leaf) bool { return q.behaveAlike(a.Value, b.Value) })
+			return !slices.EqualFunc(old, now, func(a, b values.Leaf) bool { return t.BehaveAlike(a.Value, b.Value) })
 		}
 		return !slices.Equal(old, now)
 	})
 }
 
-// fieldChange returns the trail of a version that has set a field. If that is nil, the object had it before the run began.
-func (q *fieldQuestions) fieldChange(v *past.Version, r values.Reader, o api.Object) *trails.Trail {
+// whyFieldChanged returns the chain of a version that has set a field. If that is nil, the object had it before the run began.
+func (t *Tracer) whyFieldChanged(v *past.Version, r values.Reader, o api.Object) *chain {
 	name := decision.Of(o)
 	field := values.ShortPath(strings.TrimSuffix(r.In.Field+"."+r.In.Key, "."))
-	s := trails.Source{Kind: reports.OriginField, Object: name, Field: strings.TrimSuffix(field, ".key"), Creation: true}
-	step := q.StepOf(v)
+	s := source{Kind: reports.OriginField, Object: name, Field: strings.TrimSuffix(field, ".key"), Creation: true}
+	step := t.StepOf(v)
 	switch {
-	case r.In.Value != "" && len(r.Leaves(q.trees.Of(o))) == 0:
+	case r.In.Value != "" && len(r.Leaves(t.trees.Of(o))) == 0:
 		return nil
-	case v == nil, v.At < q.Began:
-		text := "has " + q.trees.Describe(r, o, s.Field)
-		return &trails.Trail{Links: []trails.Link{{At: q.Began, About: name, Text: text, Minor: true}}, Source: s}
+	case v == nil, v.At < t.Began:
+		text := "has " + t.trees.Describe(r, o, s.Field)
+		return &chain{Links: []link{{At: t.Began, About: name, Text: text, Minor: true}}, Source: s}
 	case step == nil:
-		return q.byComponent(v, r)
+		return t.whyComponentSet(v, r)
 	}
 	s.Step, s.At, s.Creation = step, v.At, v.Old == nil
-	s.Absent = len(r.Leaves(q.trees.Of(v.Object))) == 0
+	s.Absent = len(r.Leaves(t.trees.Of(v.Object))) == 0
 	if !s.Creation {
-		return q.changes.byStep(step, v, q.trees.Edit(v, r), s.Field)
+		return t.fromStep(step, v, t.trees.Edit(v, r), s.Field)
 	}
-	text := fmt.Sprintf("%s created %s with %s", step.Title, name, q.trees.Describe(r, v.Object, s.Field))
+	text := fmt.Sprintf("%s created %s with %s", step.Title, name, t.trees.Describe(r, v.Object, s.Field))
 	if s.Absent {
 		text = fmt.Sprintf("%s created %s without %s", step.Title, name, s.Field)
 	}
-	return &trails.Trail{Links: []trails.Link{{At: v.At, Text: text, Step: step}}, Source: s}
+	return &chain{Links: []link{{At: v.At, Text: text, Step: step}}, Source: s}
 }
 
-// byComponent says why a component has set a field. That of a new claim is the one of its StatefulSet's template.
-func (q *fieldQuestions) byComponent(v *past.Version, r values.Reader) *trails.Trail {
+// whyComponentSet says why a component has set a field. That of a new claim is the one of its StatefulSet's template.
+func (t *Tracer) whyComponentSet(v *past.Version, r values.Reader) *chain {
 	if v.Of.Resource != api.PersistentVolumeClaims || v.Old != nil {
-		return q.changes.why(v)
+		return t.whyWritten(v)
 	}
-	for _, set := range api.Items[*appsv1.StatefulSet](q.List(api.StatefulSets, v.Object.GetNamespace(), nil, v.At)) {
+	for _, set := range api.Items[*appsv1.StatefulSet](t.List(api.StatefulSets, v.Object.GetNamespace(), nil, v.At)) {
 		isItsTemplate := func(c corev1.PersistentVolumeClaim) bool {
 			return strings.HasPrefix(v.Object.GetName(), c.Name+"-"+set.Name+"-")
 		}
 		if slices.ContainsFunc(set.Spec.VolumeClaimTemplates, isItsTemplate) {
-			return q.origin(decision.Field(decision.Of(set), "spec.volumeClaimTemplates."+r.In.Field), &decision.Recorded{At: v.At})
+			return t.whoSetAt(decision.Of(set), "spec.volumeClaimTemplates."+r.In.Field, v.At)
 		}
 	}
-	return q.changes.why(v)
+	return t.whyWritten(v)
 }

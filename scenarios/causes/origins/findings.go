@@ -8,35 +8,26 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 )
 
-// findingQuestions asks what the objects of a finding have in common.
-type findingQuestions struct {
-	*inquiry
-	inputs  *inputQuestions
-	objects *objectQuestions
-	teller  *teller
-}
-
-// common returns the result that the workloads of some objects share.
-func (q *findingQuestions) common(all []reports.Ref) (common *Result) {
+// Objects says why the objects of one finding are not in their desired state. If they have different causes, the kind is untraced.
+func (t *Tracer) Objects(all []reports.Ref) (common *Result) {
 	var workloads []decision.Object
 	for _, ref := range all {
-		workload := q.NameOf(ref)
-		if o := q.LastKnown(workload, q.Now); o != nil {
-			workload = decision.Of(q.Top(o, q.Now))
+		workload := t.NameOf(ref)
+		if o := t.LastKnown(workload, t.Now); o != nil {
+			workload = decision.Of(t.Top(o, t.Now))
 		}
-		if slices.Contains(workloads, workload) || len(workloads) == mostObjects {
+		if slices.Contains(workloads, workload) || len(workloads) == maxObjects {
 			continue
 		}
 		workloads = append(workloads, workload)
-		found := q.objectResult(ref)
+		found := t.objectResult(ref)
 		if common = cmp.Or(common, found); found == nil || found.Cause.Key() == common.Cause.Key() {
 			continue
 		}
 		common.Cause.Origin, found.Cause.Origin = nil, nil
-		common.Leads = appendLeads(common.Leads, found.Leads...)
+		common.Candidates = appendCandidates(common.Candidates, found.Candidates...)
 		if common.Cause.Step, common.Cause.Fault = "", false; found.Cause.Key() != common.Cause.Key() {
 			return &Result{Cause: reports.RootCause{Kind: reports.CauseUntraced, Witness: common.Cause.Witness}}
 		}
@@ -45,36 +36,32 @@ func (q *findingQuestions) common(all []reports.Ref) (common *Result) {
 }
 
 // objectResult says why an object is not in its desired state now, or has not been at some time.
-func (q *findingQuestions) objectResult(ref reports.Ref) *Result {
-	name := q.NameOf(ref)
-	found := q.objects.unready(name, q.Now)
-	if o := q.LastKnown(name, q.Now); o != nil && (found == nil || !found.Lasts || q.Get(name, q.Now) == nil) {
-		if death, deaths := q.lastDeath(o); found == nil || deaths > 1 || q.Get(name, q.Now) == nil {
+func (t *Tracer) objectResult(ref reports.Ref) *Result {
+	name := t.NameOf(ref)
+	found := t.whyUnready(name, t.Now)
+	if o := t.LastKnown(name, t.Now); o != nil && (found == nil || !found.Lasts || t.Get(name, t.Now) == nil) {
+		if death, deaths := t.whyLastFailed(o); found == nil || deaths > 1 || t.Get(name, t.Now) == nil {
 			found = cmp.Or(death, found)
 		}
 	}
-	if found != nil && found.Root.Kind == "" && q.findingOf[ref] != nil && (!found.Known() || found.Source.Creation) {
-		found = found.Clone()
-		found.Root = q.stateOf(name, reasonNotReady, q.Now)
+	if found != nil && found.Root.Kind == "" && t.findingOf[ref] != nil && (!found.hasSource() || found.Source.Creation) {
+		found = found.clone()
+		found.Root = t.stateOf(name, reasonNotReady, t.Now)
 	}
-	return q.teller.result(found)
+	return t.result(found)
 }
 
-// lastDeath says why a container of a pod or of a workload has last ended, or the workload has failed. It also returns how often that has
-// recently happened. For an object that is gone, all times count.
-func (q *findingQuestions) lastDeath(o api.Object) (found *trails.Trail, deaths int) {
+// whyLastFailed says why a container of a pod or of a workload has last ended, or the workload has failed. It also returns how often
+// that has recently happened. For an object that is gone, all times count.
+func (t *Tracer) whyLastFailed(o api.Object) (found *chain, deaths int) {
 	const recent = 10 * time.Minute // Twice the longest back-off.
-	from := q.Now.Add(-recent)
-	if !q.Exists(o, q.Now) {
+	from := t.Now.Add(-recent)
+	if !t.Exists(o, t.Now) {
 		from = 0
 	}
-	parts, pods := q.Family(o, q.Now)
-	for _, pod := range pods {
-		parts = append(parts, pod)
-	}
 	var last *decision.Recorded
-	for _, part := range parts {
-		for _, d := range q.Decisions.About(decision.Of(part)) {
+	for _, part := range t.Members(o, t.Now) {
+		for _, d := range t.Decisions.About(decision.Of(part)) {
 			isFailure := d.Class == decision.State || d.About.Resource == api.Jobs && d.Reason != "Expired"
 			if !acts(d) || !isFailure || d.At < from {
 				continue
@@ -84,5 +71,5 @@ func (q *findingQuestions) lastDeath(o api.Object) (found *trails.Trail, deaths 
 			}
 		}
 	}
-	return q.inputs.explain(last, nil), deaths
+	return t.explain(last, nil), deaths
 }

@@ -15,51 +15,41 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/sentences"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// nodeQuestions asks why a node is lost, and what that does to its pods.
-type nodeQuestions struct {
-	*inquiry
-	changes *changeQuestions
-	fields  *fieldQuestions
-	inputs  *inputQuestions
-	stalls  *stallQuestions
-}
-
-// isLost reports whether a node is down, not ready or gone.
-func (q *nodeQuestions) isLost(node string, at sim.Time) bool {
+// isNodeLost reports whether a node is down, not ready or gone.
+func (t *Tracer) isNodeLost(node string, at sim.Time) bool {
 	name := decision.Node(node)
-	if o := q.Get(name, at); o == nil || !api.Nodes.IsReady(o) {
+	if o := t.Get(name, at); o == nil || !api.Nodes.IsReady(o) {
 		return true
 	}
-	if n := q.Cluster.Node(node); at == q.Now && n != nil && !n.Up() {
+	if n := t.Cluster.Node(node); at == t.Now && n != nil && !n.Up() {
 		return true
 	}
-	if at == q.Now && q.Cluster.Node(node) == nil && q.harms.Strongest(name, decision.Cloud, at) != nil {
+	if at == t.Now && t.Cluster.Node(node) == nil && t.StrongestDisturbance(name, decision.Cloud, at) != nil {
 		return true // The cloud has taken its machine.
 	}
-	h := q.harms.Strongest(name, decision.Power, at)
+	h := t.StrongestDisturbance(name, decision.Power, at)
 	return h != nil && h.LastsAt(at)
 }
 
-// unhealthy says why a node is lost or under pressure. It is nil if it is neither.
-func (q *nodeQuestions) unhealthy(node string, at sim.Time) *trails.Trail {
+// whyNodeUnhealthy says why a node is lost or under pressure. It is nil if it is neither.
+func (t *Tracer) whyNodeUnhealthy(node string, at sim.Time) *chain {
 	name := decision.Node(node)
-	return q.ask(question{"node", name, at}, func() *trails.Trail {
-		if !q.isLost(node, at) {
+	return t.ask(question{"node", name, at}, func() *chain {
+		if !t.isNodeLost(node, at) {
 			const pressureTransition = 6 * time.Minute // A condition stays for five minutes after the last shortage.
-			return q.inputs.explain(q.Decided(name, decision.Progress, at.Add(-pressureTransition), at, isHarm), nil)
+			return t.explain(t.Decided(name, decision.Progress, at.Add(-pressureTransition), at, isObstacle), nil)
 		}
-		state := trails.Link{At: at, About: name, Text: "was lost", Minor: true}
-		if v := q.LastWhere(name, at, becomesUnready); v != nil && !api.Nodes.IsReady(q.LastKnown(name, at)) {
+		state := link{At: at, About: name, Text: "was lost", Minor: true}
+		if v := t.LastWhere(name, at, becomesUnready); v != nil && !api.Nodes.IsReady(t.LastKnown(name, at)) {
 			state.At, state.Text = v.At, "became NotReady"
 		}
-		found := q.silence(name, state.At).Clone()
-		if !found.Known() || state.At != at {
-			found = found.Then(state)
+		found := t.whyNodeSilent(name, state.At).clone()
+		if !found.hasSource() || state.At != at {
+			found = found.then(state)
 		}
 		found.Root = reports.RootCause{Kind: reports.CauseNode, Reason: "NodeNotReady", Object: past.RefOf(name), Witness: past.RefOf(name)}
 		found.Lasts = true
@@ -71,88 +61,88 @@ func becomesUnready(v *past.Version) bool {
 	return v.Object != nil && !api.Nodes.IsReady(v.Object) && (v.Old == nil || api.Nodes.IsReady(v.Old))
 }
 
-// silence says why a node has stopped to report.
-func (q *nodeQuestions) silence(node decision.Object, at sim.Time) *trails.Trail {
+// whyNodeSilent says why a node has stopped to report.
+func (t *Tracer) whyNodeSilent(node decision.Object, at sim.Time) *chain {
 	const gracePeriod = time.Minute // At least the node monitor's 50 s.
 	lease := decision.Named(api.Leases, corev1.NamespaceNodeLease, node.Key)
-	return trails.First(
-		func() *trails.Trail { return q.disturbed(node, decision.Power, at) },
-		func() *trails.Trail { return q.stalls.stalledOn(node.Key, at.Add(-gracePeriod), at) },
-		func() *trails.Trail { return q.disturbed(node, decision.Packets|decision.Cloud, at) },
-		func() *trails.Trail { return q.changes.why(q.LastWhere(node, at, (*past.Version).Deletes)) },
-		func() *trails.Trail {
-			from := max(at.Add(-gracePeriod), q.Began) // While the cluster boots, the namespace of the Leases does not exist yet.
-			return q.inputs.explain(q.Decided(lease, decision.Write, from, at, anyEffect), nil)
+	return firstOf(
+		func() *chain { return t.whyDisturbed(node, decision.Power, at) },
+		func() *chain { return t.whyNodeStalled(node.Key, at.Add(-gracePeriod), at) },
+		func() *chain { return t.whyDisturbed(node, decision.Packets|decision.Cloud, at) },
+		func() *chain { return t.whyWritten(t.Deletion(node, at)) },
+		func() *chain {
+			from := max(at.Add(-gracePeriod), t.Began) // While the cluster boots, the namespace of the Leases does not exist yet.
+			return t.explain(t.Decided(lease, decision.Write, from, at, anyEffect), nil)
 		},
-		func() *trails.Trail { return q.stalls.stalled(apiServer, at.Add(-gracePeriod), at) },
+		func() *chain { return t.whyStalled(apiServer, at.Add(-gracePeriod), at) },
 	)
 }
 
-// nodeChange says why a component has changed a node. Those that do so run in loops, so the log does not tell.
-func (q *nodeQuestions) nodeChange(v *past.Version) *trails.Trail {
-	return trails.First(
-		func() *trails.Trail { return q.unhealthy(v.Of.Key, v.At) },
-		func() *trails.Trail { return q.disturbed(v.Of, decision.Cloud, v.At) },
-		func() *trails.Trail {
+// whyNodeChanged says why a component has changed a node. Those that do so run in loops, so the log does not tell.
+func (t *Tracer) whyNodeChanged(v *past.Version) *chain {
+	return firstOf(
+		func() *chain { return t.whyNodeUnhealthy(v.Of.Key, v.At) },
+		func() *chain { return t.whyDisturbed(v.Of, decision.Cloud, v.At) },
+		func() *chain {
 			if node, exists := v.Object.(*corev1.Node); !exists || !node.Spec.Unschedulable {
 				return nil
 			}
-			cordon := &decision.Recorded{At: v.At}
-			return q.fields.origin(decision.Field(v.Of, "spec.unschedulable"), cordon)
+			return t.whoSetAt(v.Of, "spec.unschedulable", v.At)
 		},
 	)
 }
 
-// onLostNode says how the loss of its node has hit a pod. It is nil if the node is not to blame.
-func (q *nodeQuestions) onLostNode(pod *corev1.Pod, at sim.Time) *trails.Trail {
+// whyLostWithNode says how the loss of its node has hit a pod. It is nil if the node is not to blame.
+func (t *Tracer) whyLostWithNode(pod *corev1.Pod, at sim.Time) *chain {
 	node, lostAt := pod.Spec.NodeName, at
-	if _, ceased := q.LastService(pod, at); ceased != 0 && (q.isLost(node, ceased) || !q.Exists(pod, at)) {
+	if _, ceased := t.LastService(pod, at); ceased != 0 && (t.isNodeLost(node, ceased) || !t.Exists(pod, at)) {
 		lostAt = ceased
 	}
-	if node == "" || !q.isLost(node, lostAt) {
+	if node == "" || !t.isNodeLost(node, lostAt) {
 		return nil
 	}
-	lost := q.unhealthy(node, lostAt)
-	if stalled := q.notEvicted(pod, lost, at); stalled != nil {
+	lost := t.whyNodeUnhealthy(node, lostAt)
+	if stalled := t.whyNotEvicted(pod, lost, at); stalled != nil {
 		return stalled
 	}
-	fate, advice := q.fateOnLostNode(pod, at)
-	found := lost.Then(trails.Link{At: lostAt, About: decision.Of(pod), Text: fate})
-	found.Root.Witness, found.Lasts = refs.Of(pod), q.isLost(node, at)
-	found = found.SuspectingFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
-	taint, _ := q.evictingTaint(node, at)
-	return found.Advising(cmp.Or(advice, q.adviceForLostNode(pod, lostAt, taint != "" || pod.DeletionTimestamp != nil)))
+	fate, advice := t.fateOnLostNode(pod, at)
+	found := lost.then(link{At: lostAt, About: decision.Of(pod), Text: fate})
+	found.Root.Witness, found.Lasts = refs.Of(pod), t.isNodeLost(node, at)
+	found = found.withSuspectFields(decision.Of(pod), "replicas", "tolerations", "affinity", "nodeSelector")
+	taint, _ := t.evictingTaint(node, at)
+	return found.withAdvice(cmp.Or(advice, t.adviceForLostNode(pod, lostAt, taint != "" || pod.DeletionTimestamp != nil)))
 }
 
-// notEvicted says why a pod stays on a lost node longer than it tolerates. It is nil if it does not, or if no reason is known.
-func (q *nodeQuestions) notEvicted(pod *corev1.Pod, lost *trails.Trail, at sim.Time) *trails.Trail {
+// whyNotEvicted says why a pod stays on a lost node longer than it tolerates. It is nil if it does not, or if no reason is known.
+func (t *Tracer) whyNotEvicted(pod *corev1.Pod, lost *chain, at sim.Time) *chain {
 	stay, ends := toleration(pod, corev1.TaintNodeUnreachable)
-	if !lost.Known() || !ends || pod.DeletionTimestamp != nil || !q.Exists(pod, at) || !q.isLost(pod.Spec.NodeName, at) {
+	if !lost.hasSource() || !ends || pod.DeletionTimestamp != nil || !t.Exists(pod, at) || !t.isNodeLost(pod.Spec.NodeName, at) {
 		return nil
 	}
 	due := lost.Source.At.Add(time.Minute + stay)
-	return q.stalls.stalled(controllerManager, due, at).Continued(trails.Link{At: at, About: decision.Of(pod), Text: "was not replaced"})
+	return t.whyStalled(controllerManager, due, at).thenIfAny(link{At: at, About: decision.Of(pod), Text: "was not replaced"})
 }
 
 // evictingTaint returns the key and the age of the NoExecute taint that a node has because it is not ready. The key is "" without one.
-func (q *nodeQuestions) evictingTaint(node string, at sim.Time) (key string, age time.Duration) {
-	n, _ := q.Get(decision.Node(node), at).(*corev1.Node)
-	now := metav1.NewTime(q.Cluster.Simulation().Start().Add(at.Duration()))
-	for _, t := range api.Deref(n, corev1.Node{}).Spec.Taints {
-		if t.Effect == corev1.TaintEffectNoExecute && (t.Key == corev1.TaintNodeUnreachable || t.Key == corev1.TaintNodeNotReady) {
-			return t.Key, now.Sub(api.Deref(t.TimeAdded, now).Time)
+func (t *Tracer) evictingTaint(node string, at sim.Time) (key string, age time.Duration) {
+	n, _ := t.Get(decision.Node(node), at).(*corev1.Node)
+	now := metav1.NewTime(t.Cluster.Simulation().Start().Add(at.Duration()))
+	for _, taint := range api.Deref(n, corev1.Node{}).Spec.Taints {
+		isOfReadiness := taint.Key == corev1.TaintNodeUnreachable || taint.Key == corev1.TaintNodeNotReady
+		if taint.Effect == corev1.TaintEffectNoExecute && isOfReadiness {
+			return taint.Key, now.Sub(api.Deref(taint.TimeAdded, now).Time)
 		}
 	}
 	return "", 0
 }
 
 // fateOnLostNode says what becomes of a pod whose node was lost, with the advice of a controller that holds its eviction back.
-func (q *nodeQuestions) fateOnLostNode(pod *corev1.Pod, at sim.Time) (fate, advice string) {
+func (t *Tracer) fateOnLostNode(pod *corev1.Pod, at sim.Time) (fate, advice string) {
 	node, on := decision.Node(pod.Spec.NodeName), "was on "+pod.Spec.NodeName
-	taint, age := q.evictingTaint(node.Key, at)
+	taint, age := t.evictingTaint(node.Key, at)
 	switch stay, ends := toleration(pod, cmp.Or(taint, corev1.TaintNodeUnreachable)); {
-	case !q.isLost(node.Key, at) || !q.Exists(pod, at) || api.IsPodTerminal(pod):
-	case pod.DeletionTimestamp != nil && awaitsRemoval(q.Top(pod, at)):
+	case !t.isNodeLost(node.Key, at) || !t.Exists(pod, at) || api.IsPodTerminal(pod):
+	case pod.DeletionTimestamp != nil && awaitsRemoval(t.Top(pod, at)):
 		return "stays Terminating on " + node.Key + ", and is not replaced until it is gone", ""
 	case taint != "" && pod.DeletionTimestamp != nil:
 		return "was evicted from " + node.Key, ""
@@ -161,9 +151,9 @@ func (q *nodeQuestions) fateOnLostNode(pod *corev1.Pod, at sim.Time) (fate, advi
 		return on + ", and stays until the node has been tainted for " + sentences.Duration(stay) + " (tolerationSeconds)", ""
 	case taint != "":
 		return on + ", and is not evicted, since it tolerates that", ""
-	case ends && q.Get(node, at) != nil && !api.Nodes.IsReady(q.Get(node, at)):
-		since := api.Deref(q.LastWhere(node, at, becomesUnready), past.Version{}).At
-		if d := q.Decided(node, decision.Progress, since, at, anyEffect); d != nil && d.Effect == decision.Delays {
+	case ends && t.Get(node, at) != nil && !api.Nodes.IsReady(t.Get(node, at)):
+		since := api.Deref(t.LastWhere(node, at, becomesUnready), past.Version{}).At
+		if d := t.Decided(node, decision.Progress, since, at, anyEffect); d != nil && d.Effect == decision.Delays {
 			return on + ", which " + d.Text, d.Advice
 		}
 	}
@@ -189,10 +179,10 @@ func toleration(pod *corev1.Pod, taint string) (stay time.Duration, ends bool) {
 }
 
 // adviceForLostNode says what would have helped, given where the other replicas were.
-func (q *nodeQuestions) adviceForLostNode(pod *corev1.Pod, at sim.Time, isNoticed bool) string {
-	top := q.Top(pod, at)
-	_, pods := q.Family(top, at)
-	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !q.Exists(p, at) || p.Spec.NodeName == "" || api.IsPodTerminal(p) })
+func (t *Tracer) adviceForLostNode(pod *corev1.Pod, at sim.Time, isNoticed bool) string {
+	top := t.Top(pod, at)
+	_, pods := t.Family(top, at)
+	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return !t.Exists(p, at) || p.Spec.NodeName == "" || api.IsPodTerminal(p) })
 	together := 0
 	for _, p := range pods {
 		if p.Spec.NodeName == pod.Spec.NodeName {

@@ -15,109 +15,97 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// objectQuestions asks why an object of any kind is not in its desired state.
-type objectQuestions struct {
-	*inquiry
-	changes   *changeQuestions
-	inputs    *inputQuestions
-	nodes     *nodeQuestions
-	pods      *podQuestions
-	services  *serviceQuestions
-	stalls    *stallQuestions
-	workloads *workloadQuestions
-}
-
-// unready says why an object is not in its desired state. It is nil if it is, or if nothing is known.
-func (q *objectQuestions) unready(name decision.Object, at sim.Time) *trails.Trail {
+// whyUnready says why an object is not in its desired state. It is nil if it is, or if nothing is known.
+func (t *Tracer) whyUnready(name decision.Object, at sim.Time) *chain {
 	if name.Resource == nil {
 		return nil
 	}
-	return q.ask(question{"unready", name, at}, func() *trails.Trail {
-		o := q.Get(name, at)
+	return t.ask(question{"unready", name, at}, func() *chain {
+		o := t.Get(name, at)
 		switch {
 		case name.Resource == api.Nodes:
-			return q.nodes.unhealthy(name.Key, at)
-		case o == nil && q.LastKnown(name, at) == nil && name.Resource != api.PersistentVolumeClaims:
+			return t.whyNodeUnhealthy(name.Key, at)
+		case o == nil && t.LastKnown(name, at) == nil && name.Resource != api.PersistentVolumeClaims:
 			return nil
 		case o == nil:
-			return q.changes.existence(name, at).Lasting(true)
+			return t.whyCreatedOrRemoved(name, at).withLasts(true)
 		case o.GetDeletionTimestamp() != nil:
-			return q.notGone(o, at)
+			return t.whyNotRemoved(o, at)
 		}
-		return q.existing(o, at)
+		return t.whyExistingUnready(o, at)
 	})
 }
 
-// existing is unready for an object that exists and is not being deleted.
-func (q *objectQuestions) existing(o api.Object, at sim.Time) *trails.Trail {
+// whyExistingUnready is whyUnready for an object that exists and is not being deleted.
+func (t *Tracer) whyExistingUnready(o api.Object, at sim.Time) *chain {
 	name := decision.Of(o)
 	switch o := o.(type) {
 	case *corev1.Pod:
-		if q.Serves(o, at) || past.HasCompleted(o) {
+		if t.Serves(o, at) || past.HasCompleted(o) {
 			return nil
 		}
-		return q.pods.notServing(o, at)
+		return t.whyNotServing(o, at)
 	case *corev1.Service:
-		return q.services.noEndpoints(o, at)
+		return t.whyNoEndpoints(o, at)
 	case *corev1.Endpoints:
-		return q.unready(decision.Named(api.Services, o.Namespace, o.Name), at)
+		return t.whyUnready(decision.Named(api.Services, o.Namespace, o.Name), at)
 	case *discoveryv1.EndpointSlice:
-		return q.unready(decision.Named(api.Services, o.Namespace, o.Labels[discoveryv1.LabelServiceName]), at)
+		return t.whyUnready(decision.Named(api.Services, o.Namespace, o.Labels[discoveryv1.LabelServiceName]), at)
 	case *policyv1.PodDisruptionBudget:
-		return q.workloads.podsOf(name, at)
+		return t.whyPodsMissing(name, at)
 	case *autoscalingv2.HorizontalPodAutoscaler:
-		return q.inputs.explain(q.Decided(name, decision.Progress, at.Add(-time.Minute), at, anyEffect), nil)
+		return t.explain(t.Decided(name, decision.Progress, at.Add(-time.Minute), at, anyEffect), nil)
 	}
 	if past.IsWorkload(o) {
-		return q.workloads.unready(o, at)
+		return t.whyWorkloadUnready(o, at)
 	}
-	if q.findingOf[past.RefOf(name)] == nil && (name.Resource.ReadyWhen == "" || name.Resource.IsReady(o)) && !name.Resource.Custom {
+	if t.findingOf[past.RefOf(name)] == nil && (name.Resource.ReadyWhen == "" || name.Resource.IsReady(o)) && !name.Resource.Custom {
 		return nil
 	}
-	since := max(q.CreatedAt(name, at), q.LastReady(name, at))
-	return trails.First(
-		func() *trails.Trail { return q.explainState(q.Decided(name, decision.Write, since, at, anyEffect)) },
-		func() *trails.Trail { return q.explainState(q.standingHarm(name, since, at)) },
-		func() *trails.Trail { return q.worstOf(q.parts(o, at), at) },
-		func() *trails.Trail { return q.warned(o, at) },
+	since := max(t.CreatedAt(name, at), t.LastReady(name, at))
+	return firstOf(
+		func() *chain { return t.explainState(t.Decided(name, decision.Write, since, at, anyEffect)) },
+		func() *chain { return t.explainState(t.currentObstacle(name, since, at)) },
+		func() *chain { return t.whyAnyUnready(t.dependencies(o, at), at) },
+		func() *chain { return t.fromFinding(o, at) },
 	)
 }
 
-// standingHarm returns the latest decision against the progress of an object, or nil if a later one has lifted it.
-func (q *objectQuestions) standingHarm(name decision.Object, since, at sim.Time) *decision.Recorded {
-	d := q.Decided(name, decision.Progress, since, at, func(d *decision.Recorded) bool { return d.Effect != decision.Delays })
-	if d == nil || !isHarm(d) {
+// currentObstacle returns the latest decision against the progress of an object, or nil if a later one has lifted it.
+func (t *Tracer) currentObstacle(name decision.Object, since, at sim.Time) *decision.Recorded {
+	d := t.Decided(name, decision.Progress, since, at, func(d *decision.Recorded) bool { return d.Effect != decision.Delays })
+	if d == nil || !isObstacle(d) {
 		return nil
 	}
 	return d
 }
 
 // explainState is explain, and puts the root at the object unless the decision has a class.
-func (q *objectQuestions) explainState(d *decision.Recorded) *trails.Trail {
-	found := q.inputs.explain(d, nil)
+func (t *Tracer) explainState(d *decision.Recorded) *chain {
+	found := t.explain(d, nil)
 	if found != nil && d.Class == "" {
-		found.Root = q.stateOf(d.About, reports.Reason(d.Reason), d.At)
+		found.Root = t.stateOf(d.About, reports.Reason(d.Reason), d.At)
 	}
 	return found
 }
 
-// parts returns what an object waits for: the objects that it controls, and for a claim the pods without a node that use it.
-func (q *objectQuestions) parts(o api.Object, at sim.Time) (all []api.Object) {
-	for _, name := range q.Children(o) {
-		if child := q.Get(name, at); child != nil {
+// dependencies returns what an object waits for: the objects that it controls, and for a claim the pods without a node that use it.
+func (t *Tracer) dependencies(o api.Object, at sim.Time) (all []api.Object) {
+	for _, name := range t.Children(o) {
+		if child := t.Get(name, at); child != nil {
 			all = append(all, child)
 		}
 	}
 	if api.ResourceOf(o) != api.PersistentVolumeClaims {
 		return all
 	}
-	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, o.GetNamespace(), nil, at)) {
+	for _, pod := range api.Items[*corev1.Pod](t.List(api.Pods, o.GetNamespace(), nil, at)) {
 		for i := range pod.Spec.Volumes {
-			if claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i]); claim == o.GetName() && pod.Spec.NodeName == "" && q.isRefused(pod, at) {
+			claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
+			if claim == o.GetName() && pod.Spec.NodeName == "" && t.isUnschedulable(pod, at) {
 				all = append(all, pod)
 			}
 		}
@@ -125,27 +113,27 @@ func (q *objectQuestions) parts(o api.Object, at sim.Time) (all []api.Object) {
 	return all
 }
 
-// isRefused reports whether the scheduler has refused a pod for other reasons than its volumes.
-func (q *objectQuestions) isRefused(pod *corev1.Pod, at sim.Time) bool {
-	d := q.Decided(decision.Of(pod), decision.Progress, 0, at, anyEffect)
+// isUnschedulable reports whether the scheduler has refused a pod for other reasons than its volumes.
+func (t *Tracer) isUnschedulable(pod *corev1.Pod, at sim.Time) bool {
+	d := t.Decided(decision.Of(pod), decision.Progress, 0, at, anyEffect)
 	return d != nil && d.Class == decision.Scheduling && d.Field != "volumes"
 }
 
-// warned returns what is known about an object for which no component has recorded a decision: the finding about it, if that has a
+// fromFinding returns what is known about an object for which no component has recorded a decision: the finding about it, if that has a
 // reason.
-func (q *objectQuestions) warned(o api.Object, at sim.Time) *trails.Trail {
+func (t *Tracer) fromFinding(o api.Object, at sim.Time) *chain {
 	name := decision.Of(o)
-	f := q.findingOf[past.RefOf(name)]
-	if f == nil || at != q.Now || slices.Contains(lacksOnlyTime, f.Reason) {
+	f := t.findingOf[past.RefOf(name)]
+	if f == nil || at != t.Now || slices.Contains(lacksOnlyTime, f.Reason) {
 		return nil
 	}
-	var found *trails.Trail
+	var found *chain
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		found = q.pods.occasion(pod, at)
+		found = t.whyNewPodCreated(pod, at)
 	}
 	text, _, _ := strings.Cut(cmp.Or(f.Warning, f.Message), ". ") //wording:allow It only shortens the message.
-	found = found.Then(trails.Link{At: at, Text: name.String() + ": " + text}).Suspecting(trails.Suspect{Object: name})
-	found.Root, found.Lasts = q.stateOf(name, f.Reason, at), true
+	found = found.then(link{At: at, Text: name.String() + ": " + text}).withSuspects(suspect{Object: name})
+	found.Root, found.Lasts = t.stateOf(name, f.Reason, at), true
 	return found
 }
 
@@ -154,59 +142,59 @@ var lacksOnlyTime = []reports.Reason{
 	reasonNotReady, "NotScheduled", "Unobserved", "PodsMissing", "WaitForFirstConsumer", "WaitForPodScheduled",
 }
 
-// notGone says why an object that is being deleted still exists.
-func (q *objectQuestions) notGone(o api.Object, at sim.Time) *trails.Trail {
+// whyNotRemoved says why an object that is being deleted still exists.
+func (t *Tracer) whyNotRemoved(o api.Object, at sim.Time) *chain {
 	if pod, isPod := o.(*corev1.Pod); isPod {
-		return q.pods.lingering(pod, at)
+		return t.whyStillTerminating(pod, at)
 	}
 	name := decision.Of(o)
-	deletion := q.LastWhere(name, at, (*past.Version).Deletes)
+	deletion := t.Deletion(name, at)
 	var since sim.Time
 	if deletion != nil {
 		since = deletion.At
 	}
-	occasion := func() *trails.Trail { return q.changes.why(deletion) }
-	stays := trails.Link{At: at, About: name, Text: "is not removed", Minor: true}
-	finalizers := own(name, at, decision.Refuses, "Terminating", "waits for the finalizers "+strings.Join(o.GetFinalizers(), ", "),
+	trigger := func() *chain { return t.whyWritten(deletion) }
+	stays := link{At: at, About: name, Text: "is not removed", Minor: true}
+	finalizers := inferred(name, at, decision.Refuses, "Terminating", "waits for the finalizers "+strings.Join(o.GetFinalizers(), ", "),
 		decision.Field(name, "metadata.finalizers"))
-	return trails.First(
-		func() *trails.Trail {
-			return q.inputs.explain(q.Decided(name, decision.Write, since, at, anyEffect), occasion)
+	return firstOf(
+		func() *chain {
+			return t.explain(t.Decided(name, decision.Write, since, at, anyEffect), trigger)
 		},
-		func() *trails.Trail {
-			return q.inputs.explain(q.Decided(name, decision.Progress, since, at, isHarm), occasion)
+		func() *chain {
+			return t.explain(t.Decided(name, decision.Progress, since, at, isObstacle), trigger)
 		},
-		func() *trails.Trail { return q.worstOf(q.contents(o, at), at).Continued(stays) },
-		func() *trails.Trail { return q.stalls.stalled(controllerManager, since, at).Continued(stays) },
-		func() *trails.Trail {
+		func() *chain { return t.whyAnyUnready(t.terminatingContents(o, at), at).thenIfAny(stays) },
+		func() *chain { return t.whyStalled(controllerManager, since, at).thenIfAny(stays) },
+		func() *chain {
 			if len(o.GetFinalizers()) == 0 {
-				return occasion()
+				return trigger()
 			}
-			return q.inputs.explain(finalizers, occasion)
+			return t.explain(finalizers, trigger)
 		},
 	)
 }
 
-// contents returns the objects that are being deleted in a namespace, or that another object controls.
-func (q *objectQuestions) contents(o api.Object, at sim.Time) []api.Object {
-	all := q.parts(o, at)
+// terminatingContents returns the objects that are being deleted in a namespace, or that another object controls.
+func (t *Tracer) terminatingContents(o api.Object, at sim.Time) []api.Object {
+	all := t.dependencies(o, at)
 	if api.ResourceOf(o) == api.Namespaces {
-		for _, r := range q.Store.Resources() {
+		for _, r := range t.Store.Resources() {
 			if r.Namespaced {
-				all = append(all, q.List(r, o.GetName(), nil, at)...)
+				all = append(all, t.List(r, o.GetName(), nil, at)...)
 			}
 		}
 	}
 	return slices.DeleteFunc(all, func(o api.Object) bool { return o.GetDeletionTimestamp() == nil })
 }
 
-// mostObjects is how many objects are asked for one answer.
-const mostObjects = 200
+// maxObjects is how many objects are asked for one answer.
+const maxObjects = 200
 
-// worstOf returns the trail that explains most among those of some objects that are not in their desired state, or nil.
-func (q *objectQuestions) worstOf(objects []api.Object, at sim.Time) (best *trails.Trail) {
-	for _, o := range objects[:min(len(objects), mostObjects)] {
-		if found := q.unready(decision.Of(o), at); found != nil && (best == nil || trails.ExplainsMore(found, best)) {
+// whyAnyUnready returns the chain that explains most among those of some objects that are not in their desired state, or nil.
+func (t *Tracer) whyAnyUnready(objects []api.Object, at sim.Time) (best *chain) {
+	for _, o := range objects[:min(len(objects), maxObjects)] {
+		if found := t.whyUnready(decision.Of(o), at); found != nil && (best == nil || explainsMore(found, best)) {
 			best = found
 		}
 	}

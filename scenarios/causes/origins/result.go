@@ -3,18 +3,16 @@ package origins
 import (
 	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
+	"github.com/fauxkube/fauxkube/scenarios/causes/origins/sentences"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
+	"github.com/fauxkube/fauxkube/scenarios/observe/health"
+	"github.com/fauxkube/fauxkube/sim"
 )
-
-// teller puts trails into the form of reports.
-type teller struct {
-	*inquiry
-	leads *leadFinder
-}
 
 // Result is the answer to a question. A nil result says that nothing is known.
 type Result struct {
@@ -23,32 +21,32 @@ type Result struct {
 	Story []reports.Cause
 	// Workload is the one that the last links are about, if there is one.
 	Workload reports.Ref
-	// Leads are what may have had a part in the failure, the most suspect first.
-	Leads []Lead
-	// Steps has the IDs of the steps that the trail names.
+	// Candidates are what may have had a part in the failure, the most suspect first.
+	Candidates []Candidate
+	// Steps has the IDs of the steps that the chain names.
 	Steps []string
 }
 
-// result puts a trail into the form of reports.
-func (t *teller) result(tr *trails.Trail) *Result {
-	if tr == nil || len(tr.Links) == 0 || tr.Root.Kind == "" && !tr.Known() {
+// result puts a chain into the form of reports.
+func (t *Tracer) result(c *chain) *Result {
+	if c == nil || len(c.Links) == 0 || c.Root.Kind == "" && !c.hasSource() {
 		return nil
 	}
-	r := &Result{Cause: tr.Root, Leads: t.leads.of(tr), Steps: tr.StepIDs()}
-	r.Cause.Basis, r.Cause.Evidence = tr.Basis(), t.evidence(tr)
-	links := t.texts(tr.Shortened())
+	r := &Result{Cause: c.Root, Candidates: t.candidates(c), Steps: c.stepIDs()}
+	r.Cause.Basis, r.Cause.Evidence = c.basis(), t.evidence(c)
+	links := t.texts(c.shortened())
 	r.Cause.Text = strings.Join(links, "; ")
-	for _, l := range tr.Links {
-		r.Story = append(r.Story, reports.Cause{At: l.At.Sub(t.Began).Seconds(), Text: t.texts([]trails.Link{l})[0]})
+	for _, l := range c.Links {
+		r.Story = append(r.Story, reports.Cause{At: l.At.Sub(t.Began).Seconds(), Text: t.texts([]link{l})[0]})
 		if o := t.LastKnown(l.About, t.Now); o != nil && past.IsWorkload(t.Top(o, t.Now)) {
 			r.Workload = refs.Of(t.Top(o, t.Now))
 		}
 	}
-	if step := t.stepOfOrigin(tr); step != nil {
+	if step := t.stepOfOrigin(c); step != nil {
 		r.Cause.Step, r.Cause.Fault = step.ID, step.Fault
 	}
-	if tr.Known() {
-		r.Cause.Origin = tr.Origin(links)
+	if c.hasSource() {
+		r.Cause.Origin = c.origin(links)
 	}
 	if r.Cause.Kind == "" {
 		r.Cause.Kind, r.Cause.Object = reports.CauseKind(r.Cause.Origin.Kind), r.Cause.Origin.Object
@@ -56,17 +54,17 @@ func (t *teller) result(tr *trails.Trail) *Result {
 	return r
 }
 
-// stepOfOrigin returns the step with which a trail begins, or nil. That which has set a limit comes before that which has run into it,
+// stepOfOrigin returns the step with which a chain begins, or nil. That which has set a limit comes before that which has run into it,
 // unless it is the first one, which sets things up.
-func (t *teller) stepOfOrigin(tr *trails.Trail) *past.Step {
-	if s := tr.Beginning(); s.Kind == reports.OriginLimit && s.Step != nil && s.Step != t.Steps[0] {
+func (t *Tracer) stepOfOrigin(c *chain) *past.Step {
+	if s := c.beginning(); s.Kind == reports.OriginLimit && s.Step != nil && s.Step != t.Steps[0] {
 		return s.Step
 	}
-	return tr.Source.Step
+	return c.Source.Step
 }
 
 // texts returns the texts of links. One that is about the same object as the one before calls it "it".
-func (t *teller) texts(links []trails.Link) (all []string) {
+func (t *Tracer) texts(links []link) (all []string) {
 	for i, l := range links {
 		text := l.Text
 		switch {
@@ -76,7 +74,47 @@ func (t *teller) texts(links []trails.Link) (all []string) {
 		default:
 			text = l.About.String() + " " + text
 		}
-		all = append(all, t.short(text))
+		all = append(all, t.redactAndShorten(text))
 	}
 	return all
+}
+
+func (t *Tracer) redactAndShorten(text string) string {
+	return sentences.Shorten(layout.OneLine(t.Redact(text)))
+}
+
+const reasonNotReady reports.Reason = "NotReady"
+
+// rootOf classifies a decision.
+func (t *Tracer) rootOf(d *decision.Recorded) reports.RootCause {
+	if d.Class == decision.State {
+		root := t.stateOf(d.About, reports.Reason(d.Reason), d.At)
+		root.Field = d.Field
+		return root
+	}
+	return reports.RootCause{
+		Kind: reports.CauseKind(d.Class), Reason: reports.Reason(d.Reason), Object: past.RefOf(d.By), Subject: d.Subject, Field: d.Field,
+		Witness: past.RefOf(d.About),
+	}
+}
+
+// stateOf puts the root at the workload of an object. A generated name differs between seeds, so its prefix stands for it. The reason
+// is that of the finding about the object, if there is one.
+func (t *Tracer) stateOf(name decision.Object, reason reports.Reason, at sim.Time) reports.RootCause {
+	root := reports.RootCause{Kind: reports.CauseState, Reason: reason, Object: past.RefOf(name), Witness: past.RefOf(name)}
+	if f := t.findingOf[root.Witness]; f != nil && f.Reason != reasonNotReady {
+		root.Reason = f.Reason
+	}
+	o := t.LastKnown(name, at)
+	if o == nil {
+		return root
+	}
+	top := t.Top(o, at)
+	root.Object = refs.Of(top)
+	if ref := health.ManagerOf(top); ref != nil && name.Resource == api.Pods && top == o {
+		root.Object = reports.Ref{Kind: ref.Kind, Namespace: o.GetNamespace(), Name: ref.Name}
+	} else if top.GetGenerateName() != "" {
+		root.Object.Name = top.GetGenerateName() + "*"
+	}
+	return root
 }

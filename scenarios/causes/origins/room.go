@@ -7,18 +7,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/values"
 	"github.com/fauxkube/fauxkube/sim"
 )
-
-// roomQuestions asks which workload takes the room or a port of a node.
-type roomQuestions struct {
-	*inquiry
-	fields *fieldQuestions
-	// largest has the workload that takes most of each node, at the times that were asked about.
-	largest map[sim.Time]map[string]occupant
-}
 
 // occupant is a workload with the share of a node that it requests.
 type occupant struct {
@@ -26,43 +17,43 @@ type occupant struct {
 	share    float64
 }
 
-// taken says why a node has no room for the pod of a decision: another workload takes much of it. It is nil otherwise.
-func (q *roomQuestions) taken(node string, d *decision.Recorded) *trails.Trail {
+// whyNoRoom says why a node has no room for the pod of a decision: another workload takes much of it. It is nil otherwise.
+func (t *Tracer) whyNoRoom(node string, d *decision.Recorded) *chain {
 	if d.Field == decision.PortsField {
-		return q.takenPort(node, d)
+		return t.whyPortTaken(node, d)
 	}
 	const notable = 0.2 // Less than that of a node keeps hardly any pod from it.
-	largest := q.occupants(d.At)[node]
-	victim, isPod := q.LastKnown(d.About, d.At).(*corev1.Pod)
-	if !isPod || largest.share < notable || largest.workload.GetUID() == q.Top(victim, d.At).GetUID() ||
-		shareOf(victim, q.Get(decision.Node(node), d.At).(*corev1.Node)) > 1 { // The empty node would be too small too.
+	largest := t.occupants(d.At)[node]
+	victim, isPod := t.LastKnown(d.About, d.At).(*corev1.Pod)
+	if !isPod || largest.share < notable || largest.workload.GetUID() == t.Top(victim, d.At).GetUID() ||
+		shareOf(victim, t.Get(decision.Node(node), d.At).(*corev1.Node)) > 1 { // The empty node would be too small too.
 		return nil
 	}
-	takes := trails.Link{At: d.At, About: decision.Of(largest.workload), Text: "takes the most room on " + node}
-	return q.grown(largest.workload, d).Continued(takes).Lasting(true)
+	takes := link{At: d.At, About: decision.Of(largest.workload), Text: "takes the most room on " + node}
+	return t.whoSetRequests(largest.workload, d).thenIfAny(takes).withLasts(true)
 }
 
-// takenPort says which other workload has a host port that the pod of a decision needs on a node. It is nil if none has.
-func (q *roomQuestions) takenPort(node string, d *decision.Recorded) *trails.Trail {
-	victim := q.LastKnown(d.About, d.At)
-	wanted := values.LeavesOf(q.trees.Of(victim), "", decision.ContainerField(d.About, "", "ports.hostPort"))
-	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, "", nil, d.At)) {
-		if pod.Spec.NodeName != node || api.IsPodTerminal(pod) || q.Top(pod, d.At).GetUID() == q.Top(victim, d.At).GetUID() {
+// whyPortTaken says which other workload has a host port that the pod of a decision needs on a node. It is nil if none has.
+func (t *Tracer) whyPortTaken(node string, d *decision.Recorded) *chain {
+	victim := t.LastKnown(d.About, d.At)
+	wanted := values.LeavesOf(t.trees.Of(victim), "", decision.ContainerField(d.About, "", "ports.hostPort"))
+	for _, pod := range api.Items[*corev1.Pod](t.List(api.Pods, "", nil, d.At)) {
+		if pod.Spec.NodeName != node || api.IsPodTerminal(pod) || t.Top(pod, d.At).GetUID() == t.Top(victim, d.At).GetUID() {
 			continue
 		}
 		ports := decision.ContainerField(decision.Of(pod), "", "ports.hostPort")
-		taken := values.LeavesOf(q.trees.Of(pod), "", ports)
+		taken := values.LeavesOf(t.trees.Of(pod), "", ports)
 		if slices.ContainsFunc(taken, func(l values.Leaf) bool { return slices.Contains(wanted, l) }) {
-			holder := trails.Link{At: d.At, About: decision.Of(pod), Text: "has that port on " + node}
-			return q.fields.origin(ports, d).Continued(holder).Lasting(true)
+			holder := link{At: d.At, About: decision.Of(pod), Text: "has that port on " + node}
+			return t.whoSet(ports, d).thenIfAny(holder).withLasts(true)
 		}
 	}
 	return nil
 }
 
 // occupants returns the largest occupant of each node.
-func (q *roomQuestions) occupants(at sim.Time) map[string]occupant {
-	if known := q.largest[at]; known != nil {
+func (t *Tracer) occupants(at sim.Time) map[string]occupant {
+	if known := t.largest[at]; known != nil {
 		return known
 	}
 	type place struct {
@@ -70,28 +61,28 @@ func (q *roomQuestions) occupants(at sim.Time) map[string]occupant {
 		workload decision.Object
 	}
 	shares, largest := map[place]float64{}, map[string]occupant{}
-	for _, pod := range api.Items[*corev1.Pod](q.List(api.Pods, "", nil, at)) {
-		n, exists := q.Get(decision.Node(pod.Spec.NodeName), at).(*corev1.Node)
+	for _, pod := range api.Items[*corev1.Pod](t.List(api.Pods, "", nil, at)) {
+		n, exists := t.Get(decision.Node(pod.Spec.NodeName), at).(*corev1.Node)
 		if !exists || api.IsPodTerminal(pod) {
 			continue
 		}
-		top := q.Top(pod, at)
+		top := t.Top(pod, at)
 		p := place{n.Name, decision.Of(top)}
 		shares[p] += shareOf(pod, n)
 		if shares[p] > largest[n.Name].share {
 			largest[n.Name] = occupant{top, shares[p]}
 		}
 	}
-	q.largest[at] = largest
+	t.largest[at] = largest
 	return largest
 }
 
-// grown says who has last changed how much a workload takes.
-func (q *roomQuestions) grown(o api.Object, d *decision.Recorded) *trails.Trail {
+// whoSetRequests says who has last changed how much a workload takes.
+func (t *Tracer) whoSetRequests(o api.Object, d *decision.Recorded) *chain {
 	name := decision.Of(o)
 	requests := decision.ContainerField(name, "", "resources.requests")
 	requests.OfTemplate = name.Resource != api.Pods
-	return trails.Newest(q.fields.origin(requests, d), q.fields.origin(decision.Field(name, "spec.replicas"), d))
+	return newest(t.whoSet(requests, d), t.whoSet(decision.Field(name, "spec.replicas"), d))
 }
 
 // shareOf returns the greatest share of a node's resources that a pod requests.

@@ -15,91 +15,78 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/past"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// serviceQuestions asks why a Service has too few endpoints, or stale ones.
-type serviceQuestions struct {
-	*inquiry
-	changes *changeQuestions
-	fields  *fieldQuestions
-	inputs  *inputQuestions
-	objects *objectQuestions
-	pods    *podQuestions
-	sizes   *sizeQuestions
-	stalls  *stallQuestions
-}
-
-// behind says why fewer of the pods that a selector matches serve than could: a workload is in trouble, or was scaled down.
-func (q *serviceQuestions) behind(namespace string, selector labels.Selector, at sim.Time) *trails.Trail {
-	all := q.Producers(namespace, selector, at)
-	found := q.objects.worstOf(all, at)
+// whyFewerServe says why fewer of the pods that a selector matches serve than could: a workload is in trouble, or was scaled down.
+func (t *Tracer) whyFewerServe(namespace string, selector labels.Selector, at sim.Time) *chain {
+	all := t.Producers(namespace, selector, at)
+	found := t.whyAnyUnready(all, at)
 	if found != nil {
 		return found
 	}
 	for _, o := range all {
-		size := q.fields.origin(decision.Field(decision.Of(o), "spec.replicas"), &decision.Recorded{At: at})
-		if size.Known() && !size.Source.Creation && q.hasShrunk(o, at) {
-			found = trails.Newest(found, size)
+		size := t.whoSetAt(decision.Of(o), "spec.replicas", at)
+		if size.hasSource() && !size.Source.Creation && t.hasShrunk(o, at) {
+			found = newest(found, size)
 		}
 	}
 	return found
 }
 
 // hasShrunk reports whether a workload has wanted more replicas before.
-func (q *serviceQuestions) hasShrunk(o api.Object, at sim.Time) bool {
+func (t *Tracer) hasShrunk(o api.Object, at sim.Time) bool {
 	present, _ := api.ReplicasOf(o)
-	return slices.ContainsFunc(q.History(decision.Of(o), at), func(v *past.Version) bool {
+	return slices.ContainsFunc(t.History(decision.Of(o), at), func(v *past.Version) bool {
 		earlier, _ := api.ReplicasOf(cmp.Or(v.Old, v.Object))
 		return earlier.Desired > present.Desired
 	})
 }
 
-// noEndpoints says why a Service has no endpoints, or fewer than it could have. It is nil if nothing is wrong.
-func (q *serviceQuestions) noEndpoints(s *corev1.Service, at sim.Time) *trails.Trail {
+// whyNoEndpoints says why a Service has no endpoints, or fewer than it could have. It is nil if nothing is wrong.
+func (t *Tracer) whyNoEndpoints(s *corev1.Service, at sim.Time) *chain {
 	name := decision.Of(s)
 	if len(s.Spec.Selector) == 0 {
 		return nil
 	}
 	selector := labels.SelectorFromSet(s.Spec.Selector)
-	pods := api.Items[*corev1.Pod](q.List(api.Pods, s.Namespace, selector, at))
-	none := trails.Link{At: at, About: name, Text: "had no ready endpoint", Minor: true}
-	switch listed := q.hasEndpoint(s, at); {
-	case q.CountServing(pods, at) > 0 && listed:
-		return q.objects.worstOf(q.Producers(s.Namespace, selector, at), at)
-	case q.CountServing(pods, at) > 0:
-		return q.unlisted(s, pods, at).Continued(none)
-	case len(q.Producers(s.Namespace, selector, at)) > 0:
-		return trails.First(
-			func() *trails.Trail { return q.deselected(s, at) },
-			func() *trails.Trail { return q.behind(s.Namespace, selector, at) },
-			func() *trails.Trail {
-				return q.sizes.kept(q.Producers(s.Namespace, selector, at)[0], decision.More, at)
+	pods := api.Items[*corev1.Pod](t.List(api.Pods, s.Namespace, selector, at))
+	none := link{At: at, About: name, Text: "had no ready endpoint", Minor: true}
+	switch listed := t.hasEndpoint(s, at); {
+	case t.CountServing(pods, at) > 0 && listed:
+		return t.whyAnyUnready(t.Producers(s.Namespace, selector, at), at)
+	case t.CountServing(pods, at) > 0:
+		return t.whyNotEndpoints(s, pods, at).thenIfAny(none)
+	case len(t.Producers(s.Namespace, selector, at)) > 0:
+		return firstOf(
+			func() *chain { return t.whyDeselected(s, at) },
+			func() *chain { return t.whyFewerServe(s.Namespace, selector, at) },
+			func() *chain {
+				return t.whyNotScaled(t.Producers(s.Namespace, selector, at)[0], decision.More, at)
 			},
-		).Continued(none)
+		).thenIfAny(none)
 	}
-	unselected := own(name, at, decision.Refuses, "NoPods", "selects no pod", decision.Field(name, "spec.selector"))
-	return trails.Newest(q.inputs.explain(unselected, nil), q.lastSelected(s.Namespace, selector, at).Continued(none))
+	unselected := inferred(name, at, decision.Refuses, "NoPods", "selects no pod", decision.Field(name, "spec.selector"))
+	return newest(t.explain(unselected, nil), t.whyLastMatchGone(s.Namespace, selector, at).thenIfAny(none))
 }
 
-// deselected follows the change of a selector after which a Service has had no pod that serves, while those that it had still do.
+// whyDeselected follows the change of a selector after which a Service has had no pod that serves, while those that it had still do.
 // It is nil if there was none.
-func (q *serviceQuestions) deselected(s *corev1.Service, at sim.Time) *trails.Trail {
+func (t *Tracer) whyDeselected(s *corev1.Service, at sim.Time) *chain {
 	name := decision.Of(s)
-	v := q.LastWhere(name, at, changesSelector)
+	v := t.LastWhere(name, at, changesSelector)
 	if v == nil {
 		return nil
 	}
 	selected := func(s *corev1.Service) []*corev1.Pod {
-		return api.Items[*corev1.Pod](q.List(api.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector), at))
+		return api.Items[*corev1.Pod](t.List(api.Pods, s.Namespace, labels.SelectorFromSet(s.Spec.Selector), at))
 	}
-	hasServed := func(pod *corev1.Pod) bool { return len(q.Turns(pod, at)) > 0 }
-	if q.CountServing(selected(v.Old.(*corev1.Service)), at) == 0 || slices.ContainsFunc(selected(s), hasServed) {
+	hasServed := func(pod *corev1.Pod) bool { return len(t.ServingChanges(pod, at)) > 0 }
+	if t.CountServing(selected(v.Old.(*corev1.Service)), at) == 0 || slices.ContainsFunc(selected(s), hasServed) {
 		return nil
 	}
 	const text = "no longer selected the pods that were ready"
-	return q.inputs.explain(own(name, at, decision.Refuses, "NoPods", text, decision.Field(name, "spec.selector")), nil).OnlySeen()
+	return t.explain(inferred(name, at, decision.Refuses, "NoPods", text, decision.Field(name, "spec.selector")), nil).withoutRefusal()
 }
 
 func changesSelector(v *past.Version) bool {
@@ -109,9 +96,9 @@ func changesSelector(v *past.Version) bool {
 }
 
 // hasEndpoint reports whether an EndpointSlice of a Service has a port and a ready endpoint.
-func (q *serviceQuestions) hasEndpoint(s *corev1.Service, at sim.Time) bool {
+func (t *Tracer) hasEndpoint(s *corev1.Service, at sim.Time) bool {
 	ofService := labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: s.Name})
-	for _, slice := range api.Items[*discoveryv1.EndpointSlice](q.List(api.EndpointSlices, s.Namespace, ofService, at)) {
+	for _, slice := range api.Items[*discoveryv1.EndpointSlice](t.List(api.EndpointSlices, s.Namespace, ofService, at)) {
 		isReady := func(e discoveryv1.Endpoint) bool { return api.Deref(e.Conditions.Ready, true) }
 		if len(slice.Ports) > 0 && slices.ContainsFunc(slice.Endpoints, isReady) {
 			return true
@@ -120,76 +107,76 @@ func (q *serviceQuestions) hasEndpoint(s *corev1.Service, at sim.Time) bool {
 	return false
 }
 
-// unlisted says why pods that serve are no endpoints of their Service.
-func (q *serviceQuestions) unlisted(s *corev1.Service, pods []*corev1.Pod, at sim.Time) *trails.Trail {
-	i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return q.Serves(p, at) })
-	began, _ := q.LastService(pods[i], at)
-	if at.Sub(began) < patience {
-		return cmp.Or(q.deselected(s, began-1), q.behind(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1))
+// whyNotEndpoints says why pods that serve are no endpoints of their Service.
+func (t *Tracer) whyNotEndpoints(s *corev1.Service, pods []*corev1.Pod, at sim.Time) *chain {
+	i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return t.Serves(p, at) })
+	began, _ := t.LastService(pods[i], at)
+	if at.Sub(began) < stallThreshold {
+		return cmp.Or(t.whyDeselected(s, began-1), t.whyFewerServe(s.Namespace, labels.SelectorFromSet(s.Spec.Selector), began-1))
 	}
 	namesPort := slices.ContainsFunc(s.Spec.Ports, func(p corev1.ServicePort) bool { return p.TargetPort.StrVal != "" })
-	if stalled := q.stalls.stalled(controllerManager, began, at); stalled != nil || !namesPort {
+	if stalled := t.whyStalled(controllerManager, began, at); stalled != nil || !namesPort {
 		return stalled
 	}
 	name := decision.Of(s)
-	ports := own(name, at, decision.Refuses, "NoPort", "names a port that its pods do not have",
+	ports := inferred(name, at, decision.Refuses, "NoPort", "names a port that its pods do not have",
 		decision.Field(name, "spec.ports"), decision.ContainerField(decision.Of(pods[i]), "", "ports"))
-	return q.inputs.explain(ports, nil)
+	return t.explain(ports, nil)
 }
 
-// lastSelected says why the last pod that a selector has matched is gone, or has other labels. It is nil if there was none.
-func (q *serviceQuestions) lastSelected(namespace string, selector labels.Selector, at sim.Time) *trails.Trail {
+// whyLastMatchGone says why the last pod that a selector has matched is gone, or has other labels. It is nil if there was none.
+func (t *Tracer) whyLastMatchGone(namespace string, selector labels.Selector, at sim.Time) *chain {
 	matches := func(o api.Object) bool {
 		return o != nil && o.GetDeletionTimestamp() == nil && (namespace == "" || o.GetNamespace() == namespace) &&
 			selector.Matches(labels.Set(o.GetLabels()))
 	}
-	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Pods], at)) {
+	for _, v := range slices.Backward(past.UpTo(t.OfKind[api.Pods], at)) {
 		if matches(v.Old) && !matches(v.Object) {
-			return q.changes.why(v)
+			return t.whyWritten(v)
 		}
 	}
 	return nil
 }
 
-// address says why nothing answers at an IP address: its pod is gone, or its Service is gone or has other ports.
-func (q *serviceQuestions) address(ip string, d *decision.Recorded) *trails.Trail {
-	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Pods], d.At)) {
+// whyAddressDead says why nothing answers at an IP address: its pod is gone, or its Service is gone or has other ports.
+func (t *Tracer) whyAddressDead(ip string, d *decision.Recorded) *chain {
+	for _, v := range slices.Backward(past.UpTo(t.OfKind[api.Pods], d.At)) {
 		if pod := v.Latest().(*corev1.Pod); pod.Status.PodIP == ip {
-			return q.stillListed(q.LastKnown(v.Of, v.At).(*corev1.Pod), runtime.Stopped{}, v.At, d.At)
+			return t.whyStaleEndpoint(t.LastKnown(v.Of, v.At).(*corev1.Pod), runtime.Stopped{}, v.At, d.At)
 		}
 	}
-	for _, v := range slices.Backward(past.UpTo(q.OfKind[api.Services], d.At)) {
+	for _, v := range slices.Backward(past.UpTo(t.OfKind[api.Services], d.At)) {
 		s := v.Latest().(*corev1.Service)
 		if s.Spec.ClusterIP != ip && cluster.BalancerAddress(s) != ip {
 			continue
 		}
 		if v.Object == nil {
-			return q.changes.existence(v.Of, v.At)
+			return t.whyCreatedOrRemoved(v.Of, v.At)
 		}
-		changed := q.fields.origin(decision.Field(v.Of, "spec.type"), d)
-		return trails.Newest(q.fields.origin(decision.Field(v.Of, "spec.ports"), d), changed)
+		changed := t.whoSet(decision.Field(v.Of, "spec.type"), d)
+		return newest(t.whoSet(decision.Field(v.Of, "spec.ports"), d), changed)
 	}
 	return nil
 }
 
-// stillListed says why a pod that no longer serves got a request. seen is the time of the pod's version. stopped may be zero.
-func (q *serviceQuestions) stillListed(pod *corev1.Pod, stopped runtime.Stopped, seen, at sim.Time) *trails.Trail {
+// whyStaleEndpoint says why a pod that no longer serves got a request. seen is the time of the pod's version. stopped may be zero.
+func (t *Tracer) whyStaleEndpoint(pod *corev1.Pod, stopped runtime.Stopped, seen, at sim.Time) *chain {
 	name := decision.Of(pod)
-	stale := trails.Link{At: at, About: name, Text: "still got requests"}
-	if _, ceased := q.LastService(pod, at); ceased != 0 {
-		if found := cmp.Or(q.stalls.stalled(proxy, ceased, at), q.stalls.stalled(controllerManager, ceased, at)); found != nil {
-			return found.Then(stale)
+	stale := link{At: at, About: name, Text: "still got requests"}
+	if _, ceased := t.LastService(pod, at); ceased != 0 {
+		if found := cmp.Or(t.whyStalled(proxy, ceased, at), t.whyStalled(controllerManager, ceased, at)); found != nil {
+			return found.then(stale)
 		}
 	}
-	found := q.pods.notServing(pod, seen)
+	found := t.whyNotServing(pod, seen)
 	if pod.DeletionTimestamp == nil || found == nil || found.Root.Kind == reports.CauseNode {
 		return found
 	}
-	found = found.OnlySeen()
-	if _, pods := q.Family(q.Top(pod, at), at); q.CountServing(pods, at) == 0 {
+	found = found.withoutRefusal()
+	if _, pods := t.Family(t.Top(pod, at), at); t.CountServing(pods, at) == 0 {
 		stale.Text = "stopped, and no other replica served"
-		found = found.SuspectingFields(name, "replicas", "strategy")
-		return found.Then(stale).Advising("keep a replica serving: run more of them, and replace one at a time")
+		found = found.withSuspectFields(name, "replicas", "strategy")
+		return found.then(stale).withAdvice("keep a replica serving: run more of them, and replace one at a time")
 	}
 	stale.Text = "stopped while it still got requests"
 	which := "it"
@@ -197,13 +184,13 @@ func (q *serviceQuestions) stillListed(pod *corev1.Pod, stopped runtime.Stopped,
 		which = "container " + stopped.Container
 		stale.Text = "stopped " + which + " while it still got requests and container " + stopped.Running + " ran"
 	}
-	found = found.SuspectingFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds")
+	found = found.withSuspectFields(name, "lifecycle.preStop", "terminationGracePeriodSeconds")
 	hasHook := slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), func(c corev1.Container) bool {
 		return c.Name == cmp.Or(stopped.Container, c.Name) && c.Lifecycle != nil && c.Lifecycle.PreStop != nil
 	})
-	if hasHook || q.LastWhere(name, at, (*past.Version).Deletes).GracePeriod() == 0 {
-		return found.Then(stale)
+	if hasHook || t.Deletion(name, at).GracePeriod() == 0 {
+		return found.then(stale)
 	}
 	stale.Text += ", since " + which + " has no preStop hook"
-	return found.Then(stale).Advising("add a preStop sleep, within the grace period, that lasts until the pods are no endpoints any more")
+	return found.then(stale).withAdvice("add a preStop sleep, within the grace period, that lasts until the pods are no endpoints any more")
 }

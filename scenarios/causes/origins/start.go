@@ -10,18 +10,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/scenarios/causes/origins/sentences"
-	"github.com/fauxkube/fauxkube/scenarios/causes/origins/trails"
 	"github.com/fauxkube/fauxkube/sim"
 )
-
-// startQuestions asks where a pod that nothing refuses has spent its time.
-type startQuestions struct {
-	*inquiry
-	inputs  *inputQuestions
-	objects *objectQuestions
-	pods    *podQuestions
-	stalls  *stallQuestions
-}
 
 // stage is how far a pod has come.
 type stage int
@@ -55,16 +45,16 @@ type period struct {
 }
 
 // periods divides the life of a pod since it last served.
-func (q *startQuestions) periods(pod *corev1.Pod, at sim.Time) (all []period) {
+func (t *Tracer) periods(pod *corev1.Pod, at sim.Time) (all []period) {
 	name := decision.Of(pod)
-	_, ceased := q.LastService(pod, at)
-	from := max(ceased, q.CreatedAt(name, at))
-	for _, v := range q.History(name, at) {
+	_, ceased := t.LastService(pod, at)
+	from := max(ceased, t.CreatedAt(name, at))
+	for _, v := range t.History(name, at) {
 		if p, exists := v.Object.(*corev1.Pod); exists && (len(all) == 0 || all[len(all)-1].stage != stageOf(p)) {
 			all = append(all, period{stage: stageOf(p), from: max(v.At, from)})
 		}
 	}
-	for _, d := range q.Decisions.About(name) {
+	for _, d := range t.Decisions.About(name) {
 		if d.Topic == decision.Progress && d.At >= from && d.At <= at {
 			all = append(all, period{decision: d, from: d.At})
 		}
@@ -100,78 +90,78 @@ func longestPeriod(all []period) (longest period, most time.Duration) {
 // longestQueue is the longest time for which other pods alone explain that the scheduler has not tried one.
 const longestQueue = 3 * time.Minute
 
-// slowStart says where a pod that nothing refuses has spent most of its time.
-func (q *startQuestions) slowStart(pod *corev1.Pod, at sim.Time) *trails.Trail {
+// whySlowStart says where a pod that nothing refuses has spent most of its time.
+func (t *Tracer) whySlowStart(pod *corev1.Pod, at sim.Time) *chain {
 	p, took := period{stage: stageOf(pod), to: at}, time.Duration(0)
-	if q.HasLog() {
-		p, took = longestPeriod(q.periods(pod, at))
+	if t.HasLog() {
+		p, took = longestPeriod(t.periods(pod, at))
 	}
 	if p.decision != nil {
-		return q.pods.explainPod(q.withoutSmallDelays(p.decision, took), pod, at).Lasting(false).OnlySeen()
+		return t.explainPod(t.withoutSmallDelays(p.decision, took), pod, at).withLasts(false).withoutRefusal()
 	}
-	if found := q.idleStage(pod, p); found != nil {
+	if found := t.whyStageIdle(pod, p); found != nil {
 		return found
 	}
-	if found := q.objects.warned(pod, at); found != nil {
+	if found := t.fromFinding(pod, at); found != nil {
 		return found
 	}
 	if p.stage == scheduling && took > longestQueue {
 		return nil // The record does not say what it has waited for.
 	}
-	usual := q.withoutSmallDelays(stageDecision(pod, p, took), took)
-	found := q.inputs.explain(usual, func() *trails.Trail { return q.pods.occasion(pod, at) })
-	if found != nil && found.Root.Kind == "" && !q.HasLog() {
-		found.Root = q.stateOf(decision.Of(pod), reasonNotReady, at)
+	usual := t.withoutSmallDelays(stageDecision(pod, p, took), took)
+	found := t.explain(usual, func() *chain { return t.whyNewPodCreated(pod, at) })
+	if found != nil && found.Root.Kind == "" && !t.HasLog() {
+		found.Root = t.stateOf(decision.Of(pod), reasonNotReady, at)
 	}
 	return found
 }
 
 // withoutSmallDelays leaves out of a decision the faults that have added less than a third of the time that it took.
-func (q *startQuestions) withoutSmallDelays(d *decision.Recorded, took time.Duration) *decision.Recorded {
+func (t *Tracer) withoutSmallDelays(d *decision.Recorded, took time.Duration) *decision.Recorded {
 	own := *d
 	own.Inputs = slices.DeleteFunc(slices.Clone(d.Inputs), func(in decision.Input) bool {
-		h := q.harms.Strongest(in.Object, in.Aspects, d.At)
+		h := t.StrongestDisturbance(in.Object, in.Aspects, d.At)
 		return h != nil && h.Delay > 0 && h.Delay < took/3
 	})
 	return &own
 }
 
-// idleStage says why no component has taken a pod further. It is nil if that is not unusual.
-func (q *startQuestions) idleStage(pod *corev1.Pod, p period) *trails.Trail {
+// whyStageIdle says why no component has taken a pod further. It is nil if that is not unusual.
+func (t *Tracer) whyStageIdle(pod *corev1.Pod, p period) *chain {
 	name := decision.Of(pod)
 	switch {
 	case p.stage != scheduling:
-		return q.stalls.stalledOn(pod.Spec.NodeName, p.from, p.to).Continued(trails.Link{At: p.to, About: name, Text: "was not started"})
+		return t.whyNodeStalled(pod.Spec.NodeName, p.from, p.to).thenIfAny(link{At: p.to, About: name, Text: "was not started"})
 	case len(pod.Spec.SchedulingGates) > 0:
 		gates := decision.Field(name, "spec.schedulingGates")
-		return q.inputs.explain(own(name, p.to, decision.Refuses, "SchedulingGated", "is held by its schedulingGates", gates), nil)
-	case pod.Spec.NodeName == "" && !slices.Contains(q.Cluster.SchedulerNames(), pod.Spec.SchedulerName):
-		if len(q.Cluster.Containers().ControllerActivities()) > 0 && api.PodCondition(pod, corev1.PodScheduled) != nil {
+		return t.explain(inferred(name, p.to, decision.Refuses, "SchedulingGated", "is held by its schedulingGates", gates), nil)
+	case pod.Spec.NodeName == "" && !slices.Contains(t.Cluster.SchedulerNames(), pod.Spec.SchedulerName):
+		if len(t.Cluster.Containers().ControllerActivities()) > 0 && api.PodCondition(pod, corev1.PodScheduled) != nil {
 			return nil // A real program has tried the pod, and only its Events say why that has failed.
 		}
 		text := "waits for a scheduler called " + pod.Spec.SchedulerName
-		d := own(name, p.to, decision.Refuses, "UnknownScheduler", text, decision.Field(name, "spec.schedulerName"))
+		d := inferred(name, p.to, decision.Refuses, "UnknownScheduler", text, decision.Field(name, "spec.schedulerName"))
 		d.Obstacle = decision.Obstacle{Class: decision.Scheduling, Subject: pod.Spec.SchedulerName, Field: "schedulerName"}
-		return q.inputs.explain(d, nil)
+		return t.explain(d, nil)
 	}
-	return trails.First(
-		func() *trails.Trail {
-			return q.stalls.stalled(scheduler, p.from, p.to).Continued(trails.Link{At: p.to, About: name, Text: "got no node"})
+	return firstOf(
+		func() *chain {
+			return t.whyStalled(scheduler, p.from, p.to).thenIfAny(link{At: p.to, About: name, Text: "got no node"})
 		},
-		func() *trails.Trail { return q.ofClaims(pod, p.to) },
-		func() *trails.Trail { return q.ofDevices(pod, p.to) },
+		func() *chain { return t.whyClaimUnbound(pod, p.to) },
+		func() *chain { return t.whyDeviceMissing(pod, p.to) },
 	)
 }
 
-// ofClaims says why a claim of a pod has no volume. It is nil if nothing holds one back.
-func (q *startQuestions) ofClaims(pod *corev1.Pod, at sim.Time) *trails.Trail {
+// whyClaimUnbound says why a claim of a pod has no volume. It is nil if nothing holds one back.
+func (t *Tracer) whyClaimUnbound(pod *corev1.Pod, at sim.Time) *chain {
 	for i := range pod.Spec.Volumes {
 		claim, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
 		if claim == "" {
 			continue
 		}
-		if found := q.objects.unready(decision.Named(api.PersistentVolumeClaims, pod.Namespace, claim), at); found != nil && found.Lasts {
-			found = found.Then(trails.Link{At: at, About: decision.Of(pod), Text: "waits for that claim"})
+		if found := t.whyUnready(decision.Named(api.PersistentVolumeClaims, pod.Namespace, claim), at); found != nil && found.Lasts {
+			found = found.then(link{At: at, About: decision.Of(pod), Text: "waits for that claim"})
 			found.Root.Field = "volumes"
 			return found
 		}
@@ -179,17 +169,17 @@ func (q *startQuestions) ofClaims(pod *corev1.Pod, at sim.Time) *trails.Trail {
 	return nil
 }
 
-// ofDevices says why a pod lacks a ResourceClaim or its template. It is nil if all exist.
-func (q *startQuestions) ofDevices(pod *corev1.Pod, at sim.Time) *trails.Trail {
+// whyDeviceMissing says why a pod lacks a ResourceClaim or its template. It is nil if all exist.
+func (t *Tracer) whyDeviceMissing(pod *corev1.Pod, at sim.Time) *chain {
 	for _, c := range pod.Spec.ResourceClaims {
 		name := decision.Named(api.ResourceClaims, pod.Namespace, api.Deref(c.ResourceClaimName, ""))
 		if c.ResourceClaimTemplateName != nil {
 			name = decision.Named(api.ResourceClaimTemplates, pod.Namespace, *c.ResourceClaimTemplateName)
 		}
-		if q.Get(name, at) == nil {
-			d := own(decision.Of(pod), at, decision.Refuses, "Missing", "waits for "+name.String(), decision.Existence(name))
+		if t.Get(name, at) == nil {
+			d := inferred(decision.Of(pod), at, decision.Refuses, "Missing", "waits for "+name.String(), decision.Existence(name))
 			d.Obstacle = decision.Obstacle{Class: decision.Missing, By: name}
-			return q.inputs.explain(d, nil)
+			return t.explain(d, nil)
 		}
 	}
 	return nil
@@ -199,10 +189,10 @@ func (q *startQuestions) ofDevices(pod *corev1.Pod, at sim.Time) *trails.Trail {
 func stageDecision(pod *corev1.Pod, p period, took time.Duration) *decision.Recorded {
 	name := decision.Of(pod)
 	delay := func(what string, inputs ...decision.Input) *decision.Recorded {
-		if took < patience {
-			return own(name, p.to, decision.Delays, "Starting", "was still starting")
+		if took < stallThreshold {
+			return inferred(name, p.to, decision.Delays, "Starting", "was still starting")
 		}
-		return own(name, p.to, decision.Delays, "Starting", "waited "+sentences.Duration(took)+" for "+what, inputs...)
+		return inferred(name, p.to, decision.Delays, "Starting", "waited "+sentences.Duration(took)+" for "+what, inputs...)
 	}
 	slow := decision.Disturbed(name, decision.CPU)
 	switch p.stage {

@@ -81,9 +81,9 @@ func (v *view) File(claim, path string) (string, bool) {
 }
 
 // versionsRead returns the versions of what was read, oldest first.
-func (q *conditionQuestions) versionsRead(r *reads) (all []*past.Version) {
+func (t *Tracer) versionsRead(r *reads) (all []*past.Version) {
 	for _, o := range r.objects {
-		all = append(all, q.Versions[o]...)
+		all = append(all, t.Versions[o]...)
 	}
 	seen := map[*api.Resource]bool{}
 	for _, l := range r.lists {
@@ -91,7 +91,7 @@ func (q *conditionQuestions) versionsRead(r *reads) (all []*past.Version) {
 			continue
 		}
 		seen[l.kind] = true
-		for _, v := range q.OfKind[l.kind] {
+		for _, v := range t.OfKind[l.kind] {
 			if slices.ContainsFunc(r.lists, func(l listRead) bool { return l.kind == v.Of.Resource && (l.has(v.Old) || l.has(v.Object)) }) {
 				all = append(all, v)
 			}
@@ -101,9 +101,9 @@ func (q *conditionQuestions) versionsRead(r *reads) (all []*past.Version) {
 	return all
 }
 
-// lastTurn returns the last change before which a condition was true, or nil. It looks at each of the last changes, and then in growing
-// steps, so it may miss a short time in which the condition was true.
-func lastTurn(changes []*past.Version, was func(at sim.Time) bool) *past.Version {
+// lastBreakingChange returns the last change before which a condition was true, or nil. It looks at each of the last changes, and
+// then in growing steps, so it may miss a short time in which the condition was true.
+func lastBreakingChange(changes []*past.Version, was func(at sim.Time) bool) *past.Version {
 	const oneByOne = 64
 	after, step := len(changes), 1
 	for i := len(changes) - 1; i >= 0; i = max(i-step, min(i-1, 0)) {

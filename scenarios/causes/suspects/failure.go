@@ -16,8 +16,8 @@ import (
 // Failure is a finding with what the run has recorded about it.
 type Failure struct {
 	reports.Finding
-	// Trail is empty if nothing is known.
-	Trail origins.Result
+	// Chain is empty if nothing is known.
+	Chain origins.Result
 	// Reads are the objects and lists that its expression has read, and Traffic the steps whose requests it is about.
 	Reads   []expressions.Lookup
 	Traffic []string
@@ -43,7 +43,7 @@ func (s *Scene) Inquire(f Failure) *Inquiry {
 		q.known[d.ref] = true
 	}
 	for _, step := range s.Steps {
-		for _, d := range step.Deeds {
+		for _, d := range step.Actions {
 			q.known[d.Object] = true
 		}
 	}
@@ -72,8 +72,8 @@ func (q *Inquiry) findSubjects() {
 		}
 	}
 	listsPods := slices.ContainsFunc(q.Reads, func(read expressions.Lookup) bool { return read.Resource == api.Pods })
-	if len(q.subjects) == 0 && listsPods && q.Cause.Basis == reports.ByRefusal && isWorkload(q.Trail.Workload) {
-		q.subjects[q.Trail.Workload] = true
+	if len(q.subjects) == 0 && listsPods && q.Cause.Basis == reports.ByRefusal && isWorkload(q.Chain.Workload) {
+		q.subjects[q.Chain.Workload] = true
 	}
 	if len(q.subjects) == 0 { // The check names no object, so it is taken to be about the workload with which the scenario begins.
 		q.subjects[q.firstWorkload()] = true
@@ -121,7 +121,7 @@ func (q *Inquiry) createdBy(s *Step) (all []reports.Ref) {
 			all = append(all, d.ref)
 		}
 	}
-	for _, d := range s.Deeds {
+	for _, d := range s.Actions {
 		if d.Kind == origins.Created {
 			all = append(all, d.Object)
 		}
@@ -146,12 +146,12 @@ func (q *Inquiry) Owner(ref reports.Ref) reports.Ref {
 	return reports.Ref{Kind: ref.Kind, Namespace: ref.Namespace}
 }
 
-// rankOf returns how strongly the trail points to a field, which is "" for a whole object. usual is its rank without a trail.
+// rankOf returns how strongly the chain points to a field, which is "" for a whole object. usual is its rank without a chain.
 func (q *Inquiry) rankOf(object reports.Ref, field string, usual Rank) Rank {
-	for _, lead := range q.Trail.Leads {
+	for _, c := range q.Chain.Candidates {
 		switch {
-		case lead.Object != object, field != "" && !overlap(lead.Field, field):
-		case lead.Blamed:
+		case c.Object != object, field != "" && !overlap(c.Field, field):
+		case c.Blamed:
 			return Blamed
 		default:
 			usual = min(usual, Likely)
@@ -166,9 +166,9 @@ func overlap(a, b string) bool {
 	return strings.Contains(a, b) || strings.Contains(b, a)
 }
 
-// isInvolved reports whether the failure is about an object, or its trail has passed it.
+// isInvolved reports whether the failure is about an object, or its chain has passed it.
 func (q *Inquiry) isInvolved(object reports.Ref) bool {
-	return q.subjects[object] || q.Trail.Workload == object || q.rankOf(object, "", Ordinary) < Ordinary
+	return q.subjects[object] || q.Chain.Workload == object || q.rankOf(object, "", Ordinary) < Ordinary
 }
 
 // mostObjects limits the objects whose fields are suspects. The budget would not reach the others.

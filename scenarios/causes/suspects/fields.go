@@ -72,8 +72,8 @@ func ofFields(q *Inquiry, first, last *document) (all []*Suspect) {
 
 // wasChanged reports whether a step has changed a field before the failure, so that its first value is no longer the one that counts.
 func wasChanged(q *Inquiry, d *document, field string) bool {
-	changes := func(deed origins.Deed) bool { return deed.Object == d.ref && overlap(deed.Field, field) }
-	return slices.ContainsFunc(q.Steps, func(s *Step) bool { return q.isBefore(s) && slices.ContainsFunc(s.Deeds, changes) })
+	changes := func(action origins.Action) bool { return action.Object == d.ref && overlap(action.Field, field) }
+	return slices.ContainsFunc(q.Steps, func(s *Step) bool { return q.isBefore(s) && slices.ContainsFunc(s.Actions, changes) })
 }
 
 // isOpaque reports whether no field of an object can be taken back to a default.

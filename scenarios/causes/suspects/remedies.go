@@ -51,7 +51,7 @@ type workload struct {
 func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
 	for _, s := range changes {
 		s.Role, s.Rank, s.Field = Lack, Likely, field
-		if w.isOnTrail(field) { // Both the symptom and the trail point to it.
+		if w.isOnChain(field) { // Both the symptom and the chain point to it.
 			s.Rank = Blamed
 		}
 		if fact != "" {
@@ -63,7 +63,7 @@ func (w workload) lacking(field, fact string, changes ...*Suspect) []*Suspect {
 
 const preStop = "lifecycle.preStop"
 
-func (w workload) isOnTrail(field string) bool {
+func (w workload) isOnChain(field string) bool {
 	return field != "" && w.inquiry.rankOf(w.ref, field, Ordinary) <= Likely
 }
 
@@ -84,9 +84,9 @@ func (w workload) lostAt(moments ...runtime.Moment) bool {
 	})
 }
 
-// anyDeed reports whether one of the needed steps has a deed that satisfies a condition.
-func (w workload) anyDeed(is func(origins.Deed) bool) bool {
-	return slices.ContainsFunc(w.steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, is) })
+// anyAction reports whether one of the needed steps has an action that satisfies a condition.
+func (w workload) anyAction(is func(origins.Action) bool) bool {
+	return slices.ContainsFunc(w.steps, func(s *Step) bool { return slices.ContainsFunc(s.Actions, is) })
 }
 
 func (w workload) forStopping() (all []*Suspect) {
@@ -96,7 +96,7 @@ func (w workload) forStopping() (all []*Suspect) {
 	case !w.lostAt(runtime.Terminating, runtime.Gone, runtime.Interrupted):
 	case !slices.ContainsFunc(pod.Containers, hasHook):
 		all = w.lacking(preStop, "has no preStop hook", w.sleep()...)
-	case w.isOnTrail(preStop):
+	case w.isOnChain(preStop):
 		all = w.lacking(preStop, "lacks a long enough preStop sleep", w.sleep()...)
 	}
 	if w.lostAt(runtime.Interrupted) {
@@ -110,7 +110,7 @@ func (w workload) forStopping() (all []*Suspect) {
 
 // sleep returns the longer of the catalogue's sleeps, with the shorter one as a milder change.
 func (w workload) sleep() []*Suspect {
-	if !w.isOnTrail(preStop) { // A long sleep could outlast an outage that has another cause.
+	if !w.isOnChain(preStop) { // A long sleep could outlast an outage that has another cause.
 		return ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForProxies))
 	}
 	long := ofPatches(w.document, patches.Sleep(w.stored(), patches.SleepForBalancers))
@@ -134,8 +134,8 @@ func (w workload) forStarting() []*Suspect {
 }
 
 func (w workload) forRollOuts() []*Suspect {
-	rollsOut := func(d origins.Deed) bool { return d.Object == w.ref && d.RollsOut }
-	if !slices.ContainsFunc(w.inquiry.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, rollsOut) }) {
+	rollsOut := func(d origins.Action) bool { return d.Object == w.ref && d.RollsOut }
+	if !slices.ContainsFunc(w.inquiry.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Actions, rollsOut) }) {
 		return nil
 	}
 	if kind := w.inquiry.Cause.Kind; kind == reports.CauseScheduling || kind == reports.CauseQuota {
@@ -165,7 +165,7 @@ func (w workload) forDrains() []*Suspect {
 
 func (w workload) forLostNodes() []*Suspect {
 	replicas, _ := api.ReplicasOf(w.stored())
-	if replicas.Desired < 2 || !w.anyDeed(func(d origins.Deed) bool { return d.Object.Kind == api.Nodes.Kind }) {
+	if replicas.Desired < 2 || !w.anyAction(func(d origins.Action) bool { return d.Object.Kind == api.Nodes.Kind }) {
 		return nil
 	}
 	spread := patches.Spread(w.stored(), corev1.LabelHostname, corev1.LabelTopologyZone)

@@ -33,10 +33,10 @@ func (w workload) moreReplicas() []*Suspect {
 	reading := api.Deref(w.inquiry.Report.ReadingOf(&w.inquiry.Finding), reports.Reading{})
 	isOverloaded := w.lostAt(runtime.Overloaded, runtime.Serving) || reading.Topic == reports.TopicSlow
 	isOutage := len(w.inquiry.Traffic) > 0 || w.inquiry.Code == reports.CodeExpectationViolated
-	endsPod := func(d origins.Deed) bool {
+	endsPod := func(d origins.Action) bool {
 		return d.Object == w.ref && d.Field == "" || d.Object.Kind == api.Nodes.Kind
 	}
-	lostItsOnlyPod := replicas.Desired == 1 && isOutage && w.anyDeed(endsPod)
+	lostItsOnlyPod := replicas.Desired == 1 && isOutage && w.anyAction(endsPod)
 	if !has || w.Resource() == api.DaemonSets || wasChanged(w.inquiry, w.document, "replicas") || !isOverloaded && !lostItsOnlyPod {
 		return nil
 	}

@@ -37,7 +37,7 @@ type Step struct {
 	// Began is in seconds since the first step.
 	Began    float64
 	Commands []*kubectl.Command
-	Deeds    []origins.Deed
+	Actions  []origins.Action
 }
 
 // StepKind says what a step does.
@@ -52,9 +52,9 @@ const (
 	Arrives                  // it lets pods or jobs arrive
 )
 
-// did reports whether the step has a deed of a kind.
-func (s *Step) did(kind origins.DeedKind) bool {
-	return slices.ContainsFunc(s.Deeds, func(d origins.Deed) bool { return d.Kind == kind })
+// did reports whether the step has an action of a kind.
+func (s *Step) did(kind origins.ActionKind) bool {
+	return slices.ContainsFunc(s.Actions, func(d origins.Action) bool { return d.Kind == kind })
 }
 
 // runs reports whether the step has a command with one of some verbs.

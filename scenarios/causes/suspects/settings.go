@@ -93,11 +93,11 @@ func describesNewImage(q *Inquiry, f variation.Field) bool {
 	}
 	image, _ := variation.Get(q.Settings, f.Path[:depth].Below("image")).(string)
 	_, tag, hasTag := strings.Cut(path.Base(cmp.Or(image, f.Path[depth-1].Name)), ":")
-	changesImage := func(d origins.Deed) bool { return d.Kind == origins.Changed && d.Field == "image" }
-	return hasTag && tag != "*" && slices.ContainsFunc(q.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Deeds, changesImage) })
+	changesImage := func(d origins.Action) bool { return d.Kind == origins.Changed && d.Field == "image" }
+	return hasTag && tag != "*" && slices.ContainsFunc(q.Steps, func(s *Step) bool { return slices.ContainsFunc(s.Actions, changesImage) })
 }
 
-// isBehindObstacle reports whether a setting can lead to a recorded obstacle. Trails name only the fields of objects.
+// isBehindObstacle reports whether a setting can lead to a recorded obstacle. Chains name only the fields of objects.
 func isBehindObstacle(c *reports.RootCause, field string) bool {
 	switch {
 	case c.Kind == reports.CauseScheduling:

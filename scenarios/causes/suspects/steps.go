@@ -72,13 +72,13 @@ func roleOf(s *Step) Role {
 		return Demand
 	}
 	role := Occasion
-	for _, d := range s.Deeds {
-		role = min(role, roleOfDeed(s, d))
+	for _, d := range s.Actions {
+		role = min(role, roleOfAction(s, d))
 	}
 	return role
 }
 
-func roleOfDeed(s *Step, d origins.Deed) Role {
+func roleOfAction(s *Step, d origins.Action) Role {
 	isChange := d.Kind != origins.Routine || d.Field == "unschedulable" && !s.runs("drain")
 	switch {
 	case isChange && s.IsDisturbance && d.Field == "replicas":
@@ -97,8 +97,8 @@ func roleOfDeed(s *Step, d origins.Deed) Role {
 
 // roleOfEdit returns the role of a step's change to one field.
 func roleOfEdit(s *Step, object reports.Ref, field string) Role {
-	if i := slices.IndexFunc(s.Deeds, func(d origins.Deed) bool { return d.Object == object && overlap(d.Field, field) }); i >= 0 {
-		return roleOfDeed(s, s.Deeds[i])
+	if i := slices.IndexFunc(s.Actions, func(d origins.Action) bool { return d.Object == object && overlap(d.Field, field) }); i >= 0 {
+		return roleOfAction(s, s.Actions[i])
 	}
 	return Change
 }
@@ -122,13 +122,13 @@ func ofPremise(q *Inquiry, s *Step) (all []*Suspect) {
 func ofStep(q *Inquiry, s *Step) *Suspect {
 	suspect := &Suspect{
 		Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID}}},
-		Role:      roleOf(s), Rank: Unusual, Step: s, Fact: deedsInWords(q, s), Without: "without " + s.Title, ID: "step " + s.ID,
+		Role:      roleOf(s), Rank: Unusual, Step: s, Fact: actionsInWords(q, s), Without: "without " + s.Title, ID: "step " + s.ID,
 	}
-	if slices.Contains(q.Trail.Steps, s.ID) || q.Cause.Step == s.ID {
+	if slices.Contains(q.Chain.Steps, s.ID) || q.Cause.Step == s.ID {
 		suspect.Rank = Blamed
 	}
-	if deeds := mainDeeds(s); len(deeds) == 1 && s.Kind == Writes {
-		suspect.Object, suspect.Field = deeds[0].Object, deeds[0].Field
+	if actions := mainActions(s); len(actions) == 1 && s.Kind == Writes {
+		suspect.Object, suspect.Field = actions[0].Object, actions[0].Field
 	}
 	if suspect.Role == Change {
 		suspect.Restart = restartInstead(s)
@@ -139,17 +139,17 @@ func ofStep(q *Inquiry, s *Step) *Suspect {
 	return suspect
 }
 
-// mainDeeds returns the deeds of a step that are of its most telling kind.
-func mainDeeds(s *Step) []origins.Deed {
-	return slices.DeleteFunc(slices.Clone(s.Deeds), func(d origins.Deed) bool {
-		return d.Kind != s.Deeds[0].Kind && (d.Kind == origins.Routine || s.Kind != Writes)
+// mainActions returns the actions of a step that are of its most telling kind.
+func mainActions(s *Step) []origins.Action {
+	return slices.DeleteFunc(slices.Clone(s.Actions), func(d origins.Action) bool {
+		return d.Kind != s.Actions[0].Kind && (d.Kind == origins.Routine || s.Kind != Writes)
 	})
 }
 
 // restartInstead returns Suspect.Restart, or nil if a step has rolled nothing out.
 func restartInstead(s *Step) *Suspect {
 	restart := &Suspect{Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID}}}, ID: "restart in " + s.ID}
-	for _, d := range s.Deeds {
+	for _, d := range s.Actions {
 		line := layout.Command("rollout", "restart", strings.ToLower(d.Object.Kind), d.Object.Name, "-n", d.Object.Namespace)
 		if d.RollsOut && !slices.Contains(restart.Instead, line) {
 			restart.Instead = append(restart.Instead, line)
@@ -185,10 +185,10 @@ func partsOf(q *Inquiry, s *Step) (all []*Suspect) {
 	return all
 }
 
-// deedsOf returns the deeds of a step on the objects that one of its commands names.
-func deedsOf(s *Step, c *kubectl.Command) []origins.Deed {
+// actionsOf returns the actions of a step on the objects that one of its commands names.
+func actionsOf(s *Step, c *kubectl.Command) []origins.Action {
 	line := kubectl.Scan(c.Line)
-	return slices.DeleteFunc(slices.Clone(s.Deeds), func(d origins.Deed) bool {
+	return slices.DeleteFunc(slices.Clone(s.Actions), func(d origins.Action) bool {
 		isNamed := func(arg kubectl.Part) bool { return path.Base(arg.Value) == d.Object.Name }
 		return len(line.Args) > 0 && !slices.ContainsFunc(line.Args, isNamed)
 	})
@@ -200,8 +200,8 @@ func ofCommand(q *Inquiry, s *Step, index int) *Suspect {
 		role = Occasion
 	}
 	var object reports.Ref
-	if deeds := deedsOf(s, s.Commands[index]); len(deeds) > 0 {
-		object = deeds[0].Object
+	if actions := actionsOf(s, s.Commands[index]); len(actions) > 0 {
+		object = actions[0].Object
 	}
 	return &Suspect{
 		Variation: variation.Variation{Skips: []variation.Skip{{Step: s.ID, Command: index + 1}}},

@@ -2,7 +2,7 @@
 // suspect in a run of its own.
 //
 //	scene.go     what the failed run has consisted of
-//	failure.go   what a finding is about, and where its trail points
+//	failure.go   what a finding is about, and where its chain points
 //	steps.go     steps and their commands
 //	edits.go     the fields that a later manifest has changed
 //	fields.go    objects, and fields that an object has always had
@@ -74,7 +74,7 @@ type Rank int
 // Values of Rank.
 const (
 	Blamed   Rank = iota // the record points to it
-	Likely               // a decision on the trail has read it, or it suits the symptom
+	Likely               // a decision on the chain has read it, or it suits the symptom
 	Unusual              // most scenarios do not have it
 	Ordinary             // most scenarios have it
 )

@@ -27,29 +27,29 @@ func (s *Scene) short(text string) string {
 	return layout.Shorten(layout.OneLine(s.Redact(text)), longestCommand)
 }
 
-// deedsInWords says what a step has done.
-func deedsInWords(q *Inquiry, s *Step) string {
-	deeds, writing := mainDeeds(s), slices.DeleteFunc(slices.Clone(s.Commands), (*kubectl.Command).OnlyLooks)
-	isOffTrail := func(d origins.Deed) bool { return q.rankOf(d.Object, d.Field, Ordinary) > Likely }
-	refused := slices.DeleteFunc(slices.Clone(deeds), isOffTrail)
-	if q.Cause.Basis == reports.ByRefusal && len(refused) == 1 && hasOneObject(deeds) { // The refusal has read only this field.
-		deeds = refused
+// actionsInWords says what a step has done.
+func actionsInWords(q *Inquiry, s *Step) string {
+	actions, writing := mainActions(s), slices.DeleteFunc(slices.Clone(s.Commands), (*kubectl.Command).OnlyLooks)
+	isOffChain := func(d origins.Action) bool { return q.rankOf(d.Object, d.Field, Ordinary) > Likely }
+	refused := slices.DeleteFunc(slices.Clone(actions), isOffChain)
+	if q.Cause.Basis == reports.ByRefusal && len(refused) == 1 && hasOneObject(actions) { // The refusal has read only this field.
+		actions = refused
 	}
 	switch {
-	case len(deeds) == 1 && deeds[0].Field != "taints", len(deeds) > 0 && deeds[0].Kind == origins.Disturbed:
-		return deeds[0].Text
+	case len(actions) == 1 && actions[0].Field != "taints", len(actions) > 0 && actions[0].Kind == origins.Disturbed:
+		return actions[0].Text
 	case len(writing) == 1:
 		return commandInWords(q, s, writing[0])
-	case len(writing) > 1 && len(deeds) > 0:
-		return joinDeeds(s, deeds)
+	case len(writing) > 1 && len(actions) > 0:
+		return joinActions(s, actions)
 	case len(writing) > 1:
 		return s.Title + " ran " + units.Count(len(writing), "command")
 	}
 	return fmt.Sprintf("%s ran “%s”", s.Title, q.short(s.What))
 }
 
-func hasOneObject(all []origins.Deed) bool {
-	return !slices.ContainsFunc(all, func(d origins.Deed) bool { return d.Object != all[0].Object || d.Kind != origins.Changed })
+func hasOneObject(all []origins.Action) bool {
+	return !slices.ContainsFunc(all, func(d origins.Action) bool { return d.Object != all[0].Object || d.Kind != origins.Changed })
 }
 
 // plainVerbs are those whose arguments are no free text.
@@ -64,15 +64,15 @@ func commandInWords(q *Inquiry, s *Step, c *kubectl.Command) string {
 	if slices.Contains(plainVerbs, line.Verb) {
 		return fmt.Sprintf("%s ran “kubectl %s”", s.Title, q.short(strings.TrimPrefix(c.Line, "kubectl "))) //wording:allow only for display
 	}
-	deeds := deedsOf(s, c)
-	if len(deeds) == 0 {
+	actions := actionsOf(s, c)
+	if len(actions) == 0 {
 		return fmt.Sprintf("%s ran kubectl %s", s.Title, line.Verb)
 	}
-	return joinDeeds(s, deeds)
+	return joinActions(s, actions)
 }
 
-// joinDeeds names the first two deeds of a step, and counts the others.
-func joinDeeds(s *Step, all []origins.Deed) string {
+// joinActions names the first two actions of a step, and counts the others.
+func joinActions(s *Step, all []origins.Action) string {
 	text := all[0].Text
 	if len(all) > 1 {
 		text += ", and" + strings.TrimPrefix(all[1].Text, s.Title) //wording:allow It only avoids saying the same twice.

@@ -56,7 +56,7 @@ func (m *model) investigate(ctx context.Context, t *testing.T, known *experiment
 		c.Steps = append(c.Steps, &suspects.Step{ID: id, Title: "step " + id, Kind: suspects.Disturbs, Began: float64(i)})
 	}
 	c.Describe = func(f *reports.Finding) (failure suspects.Failure) {
-		failure.Finding, failure.Trail.Steps = *f, m.blamed
+		failure.Finding, failure.Chain.Steps = *f, m.blamed
 		return failure
 	}
 	if err := experiments.Investigate(ctx, c); err != nil {

@@ -15,11 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Disturbances finds the faults and loads that have acted on an object.
-type Disturbances struct{ *Run }
-
-// Harm is a fault or a load of a step.
-type Harm struct {
+// Disturbance is a fault or a load of a step.
+type Disturbance struct {
 	Step *Step
 	// What says in a few words what it does.
 	What     string
@@ -41,11 +38,11 @@ type Process struct{ Program, Machine string }
 // Aftermath is how long the effects of a fault can still appear after it has ended: the time in which a machine restarts, and is noticed.
 const Aftermath = 2 * time.Minute
 
-// LastsAt reports whether the harm acts at a time.
-func (h *Harm) LastsAt(at sim.Time) bool { return h.From <= at && at <= h.To }
+// LastsAt reports whether the disturbance acts at a time.
+func (h *Disturbance) LastsAt(at sim.Time) bool { return h.From <= at && at <= h.To }
 
-// strength is greater for a harm that is more likely to have had an effect at a time.
-func (h *Harm) strength(at sim.Time) (n int) {
+// strength is greater for a disturbance that is more likely to have had an effect at a time.
+func (h *Disturbance) strength(at sim.Time) (n int) {
 	if h.To >= at.Add(-10*time.Second) { // A probe or a request may have begun that much earlier.
 		n += 2
 	}
@@ -55,11 +52,11 @@ func (h *Harm) strength(at sim.Time) (n int) {
 	return n
 }
 
-// Strongest returns the fault or load that has disturbed an object at a time, or nil.
-func (ds *Disturbances) Strongest(o decision.Object, aspects decision.Aspect, at sim.Time) (found *Harm) {
-	for i := range ds.Harms {
-		h := &ds.Harms[i]
-		if h.Aspects&aspects == 0 || h.From > at || h.To < at.Add(-Aftermath) && h.Aspects&decision.Containers == 0 || !ds.hits(h, o, at) {
+// StrongestDisturbance returns the fault or load that has disturbed an object at a time, or nil.
+func (run *Run) StrongestDisturbance(o decision.Object, aspects decision.Aspect, at sim.Time) (found *Disturbance) {
+	for i := range run.Disturbances {
+		h := &run.Disturbances[i]
+		if h.Aspects&aspects == 0 || h.From > at || h.To < at.Add(-Aftermath) && h.Aspects&decision.Containers == 0 || !run.hits(h, o, at) {
 			continue
 		}
 		if found == nil || cmp.Or(h.strength(at)-found.strength(at), cmp.Compare(h.From, found.From)) > 0 {
@@ -69,29 +66,29 @@ func (ds *Disturbances) Strongest(o decision.Object, aspects decision.Aspect, at
 	return found
 }
 
-// hits reports whether a harm acts on an object, on its node, or on one of its pods.
-func (ds *Disturbances) hits(h *Harm, name decision.Object, at sim.Time) bool {
+// hits reports whether a disturbance acts on an object, on its node, or on one of its pods.
+func (run *Run) hits(h *Disturbance, name decision.Object, at sim.Time) bool {
 	if name.Resource == nil || h.Aspects&(decision.Load|decision.Traffic) != 0 && h.Selector == nil {
 		return true
 	}
 	if name.Resource == api.Nodes {
-		return ds.HitsNode(h, name.Key, at)
+		return run.HitsNode(h, name.Key, at)
 	}
-	o := ds.LastKnown(name, at)
+	o := run.LastKnown(name, at)
 	if o == nil {
 		return slices.Contains(h.Objects, RefOf(name))
 	}
-	_, pods := ds.Family(o, at)
+	_, pods := run.Family(o, at)
 	return slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
 		if h.Selector != nil {
 			return pod.Namespace == h.Namespace && h.Selector.Matches(labels.Set(pod.Labels))
 		}
-		return slices.Contains(h.Objects, refs.Of(pod)) || pod.Spec.NodeName != "" && ds.HitsNode(h, pod.Spec.NodeName, at)
+		return slices.Contains(h.Objects, refs.Of(pod)) || pod.Spec.NodeName != "" && run.HitsNode(h, pod.Spec.NodeName, at)
 	})
 }
 
-// HitsNode reports whether a harm acts on a node, or on a pod that shares the disturbed part of it.
-func (ds *Disturbances) HitsNode(h *Harm, node string, at sim.Time) bool {
+// HitsNode reports whether a disturbance acts on a node, or on a pod that shares the disturbed part of it.
+func (run *Run) HitsNode(h *Disturbance, node string, at sim.Time) bool {
 	if slices.ContainsFunc(h.Processes, func(p Process) bool { return p.Machine == node }) {
 		return true
 	}
@@ -99,7 +96,7 @@ func (ds *Disturbances) HitsNode(h *Harm, node string, at sim.Time) bool {
 		if ref.Kind == api.Nodes.Kind {
 			return ref.Name == node
 		}
-		pod, known := ds.LastKnown(ds.NameOf(ref), at).(*corev1.Pod)
+		pod, known := run.LastKnown(run.NameOf(ref), at).(*corev1.Pod)
 		if !known || pod.Spec.NodeName != node {
 			return false
 		}

@@ -126,6 +126,15 @@ func (run *Run) Family(o api.Object, at sim.Time) (workloads []api.Object, pods 
 	return workloads, pods
 }
 
+// Members is Family as one list.
+func (run *Run) Members(o api.Object, at sim.Time) []api.Object {
+	all, pods := run.Family(o, at)
+	for _, pod := range pods {
+		all = append(all, pod)
+	}
+	return all
+}
+
 // Exists reports whether an object of that name existed at a time.
 func (run *Run) Exists(o api.Object, at sim.Time) bool { return run.Get(decision.Of(o), at) != nil }
 

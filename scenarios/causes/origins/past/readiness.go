@@ -49,11 +49,11 @@ func (run *Run) Serves(pod *corev1.Pod, at sim.Time) bool {
 		p := health.Of(run.Cluster).Replica(pod)
 		return p != nil && p.Serves
 	}
-	return len(run.Turns(pod, at))%2 == 1
+	return len(run.ServingChanges(pod, at))%2 == 1
 }
 
-// Turns returns the times up to another at which a pod began and ceased to serve, in turn.
-func (run *Run) Turns(pod *corev1.Pod, at sim.Time) []sim.Time {
+// ServingChanges returns the times up to another at which a pod began and ceased to serve, in turn.
+func (run *Run) ServingChanges(pod *corev1.Pod, at sim.Time) []sim.Time {
 	all := run.serving[pod.UID]
 	n, _ := slices.BinarySearch(all, at+1)
 	return all[:n]
@@ -61,7 +61,7 @@ func (run *Run) Turns(pod *corev1.Pod, at sim.Time) []sim.Time {
 
 // LastService returns when a pod last began to serve, and when it then ceased. Both are 0 if that has not happened.
 func (run *Run) LastService(pod *corev1.Pod, at sim.Time) (began, ceased sim.Time) {
-	switch all := run.Turns(pod, at); {
+	switch all := run.ServingChanges(pod, at); {
 	case len(all) == 0:
 		return 0, 0
 	case len(all)%2 == 1:

@@ -113,6 +113,11 @@ func (r *Record) LastWhere(o decision.Object, at sim.Time, is func(*Version) boo
 	return nil
 }
 
+// Deletion returns the version up to a time that has removed an object or marked it for deletion, or nil.
+func (r *Record) Deletion(o decision.Object, at sim.Time) *Version {
+	return r.LastWhere(o, at, (*Version).Deletes)
+}
+
 // Get returns an object as it was at a time, or nil.
 func (r *Record) Get(o decision.Object, at sim.Time) api.Object {
 	all := r.Versions[o]

@@ -13,9 +13,9 @@ type Run struct {
 	*Record
 	Cluster *cluster.Cluster
 	// Began is when the steps began.
-	Began, Now sim.Time
-	Steps      []*Step
-	Harms      []Harm
+	Began, Now   sim.Time
+	Steps        []*Step
+	Disturbances []Disturbance
 
 	// present has the objects that exist now, by the UID of their controller. It is filled on demand.
 	present map[types.UID][]decision.Object

@@ -29,14 +29,6 @@ func UpTo(all []*Version, at sim.Time) []*Version {
 	return all[:n]
 }
 
-// Creation returns the version if it has created its object, and otherwise nil.
-func (v *Version) Creation() *Version {
-	if v.Old != nil {
-		return nil
-	}
-	return v
-}
-
 // Latest returns the object after the change, or before its removal.
 func (v *Version) Latest() api.Object { return cmp.Or(v.Object, v.Old) }
 

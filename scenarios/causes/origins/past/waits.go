@@ -9,13 +9,10 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// Waits finds where the requests of a run have spent their time.
-type Waits struct{ *Run }
-
-// Reach returns the pods that requests from some pods have passed, including these. "" stands for the outside.
-func (ws *Waits) Reach(from ...string) map[string]bool {
+// ReachedPods returns the pods that requests from some pods have passed, including these. "" stands for the outside.
+func (run *Run) ReachedPods(from ...string) map[string]bool {
 	peers := map[string][]string{}
-	for _, w := range ws.Decisions.Waits() {
+	for _, w := range run.Decisions.Waits() {
 		if w.Peer != "" && !slices.Contains(peers[w.Pod], w.Peer) {
 			peers[w.Pod] = append(peers[w.Pod], w.Peer)
 		}
@@ -29,21 +26,21 @@ func (ws *Waits) Reach(from ...string) map[string]bool {
 	return reached
 }
 
-// Heaviest returns the longest wait at the place where requests have lost most time, or nil. Waits shorter than least do not count.
-func (ws *Waits) Heaviest(from, to sim.Time, least time.Duration, counts func(*decision.Wait) bool) *decision.Wait {
+// HeaviestWait returns the longest wait at the place where requests have lost most time, or nil. Waits shorter than least do not count.
+func (run *Run) HeaviestWait(from, to sim.Time, least time.Duration, counts func(*decision.Wait) bool) *decision.Wait {
 	type place struct {
 		reason   decision.WaitReason
 		workload decision.Object
 	}
 	sums, worst, workloads := map[place]time.Duration{}, map[place]*decision.Wait{}, map[string]decision.Object{}
 	var best place
-	for _, w := range ws.Decisions.Waits() {
+	for _, w := range run.Decisions.Waits() {
 		if w.At < from || w.At > to || w.Longest < least || w.For == decision.ForNothing || !counts(w) {
 			continue
 		}
 		pod := cmp.Or(w.Peer, w.Pod)
 		if _, known := workloads[pod]; !known {
-			workloads[pod] = ws.WorkloadOf(pod)
+			workloads[pod] = run.WorkloadOf(pod)
 		}
 		p, lost := place{w.For, workloads[pod]}, w.Total
 		if w.Total < least*time.Duration(w.Count) {
@@ -59,15 +56,15 @@ func (ws *Waits) Heaviest(from, to sim.Time, least time.Duration, counts func(*d
 	return worst[best]
 }
 
-// Onset returns when the waits began of which one is a part.
-func (ws *Waits) Onset(last *decision.Wait) sim.Time {
+// WaitOnset returns when the waits began of which one is a part.
+func (run *Run) WaitOnset(last *decision.Wait) sim.Time {
 	const gap = 15 * time.Second
-	workload, began := ws.WorkloadOf(last.Pod), last.At
-	for _, w := range slices.Backward(ws.Decisions.Waits()) {
+	workload, began := run.WorkloadOf(last.Pod), last.At
+	for _, w := range slices.Backward(run.Decisions.Waits()) {
 		if w.At < began.Add(-gap) {
 			break
 		}
-		if w.At < began && w.For == last.For && 3*w.Longest >= last.Longest && ws.WorkloadOf(w.Pod) == workload {
+		if w.At < began && w.For == last.For && 3*w.Longest >= last.Longest && run.WorkloadOf(w.Pod) == workload {
 			began = w.At
 		}
 	}

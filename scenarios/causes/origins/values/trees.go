@@ -55,3 +55,8 @@ func (t *Trees) Shown(o api.Object) Tree {
 	t.shownTrees[o] = shown
 	return shown
 }
+
+// Diff returns the leaves of a field that a version has added, and those that it has removed.
+func (t *Trees) Diff(v *past.Version, r Reader) (added, removed []Leaf) {
+	return Difference(r.Leaves(t.Of(v.Old)), r.Leaves(t.Of(v.Object)))
+}

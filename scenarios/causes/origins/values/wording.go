@@ -73,6 +73,6 @@ func (t *Trees) Describe(r Reader, o api.Object, field string) string {
 
 // Edit describes what a version has changed in a field, in a way that continues the name of its author.
 func (t *Trees) Edit(v *past.Version, r Reader) string {
-	added, removed := Difference(r.Leaves(t.Of(v.Old)), r.Leaves(t.Of(v.Object)))
+	added, removed := t.Diff(v, r)
 	return DescribeEdit(v, added, removed, r.Leaves(t.Shown(v.Object)))
 }
