@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// fitColumn shortens the texts of a column to a width. Texts that differ still differ afterwards.
-func fitColumn(texts []string, width int) []string {
+// FitColumn shortens the texts of a column to a width. Texts that differ still differ afterwards.
+func FitColumn(texts []string, width int) []string {
 	short := map[string]string{}
 	for _, text := range texts {
 		short[text] = fitText(text, width)

@@ -17,7 +17,7 @@ func TestShortenedNamesKeepWhatTellsThemApart(t *testing.T) {
 		"the loss of the node…a1 the loss of the node…a2": {"the loss of the node called a1", "the loss of the node called a2"},
 		"a sentence that has no…":                         {"a sentence that has no rival"},
 	} {
-		if got := strings.Join(fitColumn(names, 23), " "); got != want {
+		if got := strings.Join(FitColumn(names, 23), " "); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
@@ -29,8 +29,8 @@ func TestCellsThatDifferStillDifferInAnyWidth(t *testing.T) {
 		return OneLine(strings.Join(rapid.SliceOfN(parts, 1, 12).Draw(t, "parts"), ""))
 	})
 	rapid.Check(t, func(t *rapid.T) {
-		texts, width := rapid.SliceOfN(text, 1, 30).Draw(t, "texts"), rapid.IntRange(minColumn, 60).Draw(t, "width")
-		short := fitColumn(texts, width)
+		texts, width := rapid.SliceOfN(text, 1, 30).Draw(t, "texts"), rapid.IntRange(10, 60).Draw(t, "width")
+		short := FitColumn(texts, width)
 		for i := range texts {
 			if Width(short[i]) > width || Width(texts[i]) <= width && short[i] != texts[i] {
 				t.Fatalf("%q has become %q", texts[i], short[i])

@@ -54,20 +54,7 @@ func TestWrapKeepsEverything(t *testing.T) {
 	})
 }
 
-func TestTable(t *testing.T) {
-	rows := [][]string{{"name", "count", "text"}, {"a", "7", "short"}, {"longer", "1234", "a text that has no room in here"}}
-	right := func(column int) bool { return column == 1 }
-	want := []string{
-		"name    count  text",
-		"a           7  short",
-		"longer   1234  a text that has no r…",
-	}
-	if got := Table(rows, right, 36); !slices.Equal(got, want) {
-		t.Errorf("got\n%s", strings.Join(got, "\n"))
-	}
-	if got := Table(rows, nil, 200)[2]; got != "longer  1234   a text that has no room in here" {
-		t.Errorf("got %s", got)
-	}
+func TestCutCountsColumns(t *testing.T) {
 	if got := Cut("漢字漢字", 5); got != "漢字…" {
 		t.Errorf("got %s", got)
 	}

@@ -35,13 +35,17 @@ var (
 	pageScript template.JS
 	//go:embed page.html
 	pageText string
+	//go:embed style.css
+	baseStyle template.CSS // colours for light and dark screens and for paper, and the text
+	//go:embed answer.css
+	answerStyle template.CSS // the top of a page: the badge, the question, the answer and its cause
 	//go:embed page.css
 	pageStyle template.CSS
 )
 
 var page = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("page").Funcs(template.FuncMap{
-		"style":    func() template.CSS { return layout.Style + layout.AnswerStyle + pageStyle + chart.Style },
+		"style":    func() template.CSS { return baseStyle + answerStyle + pageStyle + chart.Style },
 		"script":   func() template.JS { return pageScript },
 		"open":     func(all []Finding) int { return min(len(all), openFindings) },
 		"next":     func(n int) int { return n + 1 },

@@ -273,7 +273,7 @@ func (t *terminal) section(s *Section) {
 		if !t.Verbose {
 			rows = withNarrowHeader(rows, t.Width-2)
 		}
-		t.indented(layout.Table(rows, func(column int) bool { return hasFigures(table, column) }, t.Width-2))
+		t.indented(Align(rows, func(column int) bool { return hasFigures(table, column) }, t.Width-2))
 		t.countRest(len(s.Table) - 1)
 	}
 	if s.Code != "" {

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // flagPurpose is a heading in the help of a command, with the names of its flags. "COMMAND:NAME" is for a name with another meaning there.
@@ -121,7 +121,7 @@ func commandOverview(root *cobra.Command) string {
 // columns aligns rows without cutting any cell.
 func columns(indent string, rows [][]string) string {
 	var text strings.Builder
-	for _, line := range layout.Table(rows, nil, math.MaxInt32) {
+	for _, line := range sheet.Align(rows, nil, math.MaxInt32) {
 		text.WriteString(indent + line + "\n")
 	}
 	return text.String()

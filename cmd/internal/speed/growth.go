@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 const (
@@ -49,7 +49,7 @@ func measureGrowth(out io.Writer, chosen []shape, program string) error {
 		}
 		table = append(table, growthCells(s.name, attempts, err))
 	}
-	_, err := fmt.Fprintln(out, strings.Join(layout.Table(table, nil, math.MaxInt32), "\n"))
+	_, err := fmt.Fprintln(out, strings.Join(sheet.Align(table, nil, math.MaxInt32), "\n"))
 	return errors.Join(append(failures, err)...)
 }
 

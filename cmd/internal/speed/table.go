@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -17,7 +17,7 @@ func printTable(out io.Writer, results []result) error {
 	for _, r := range results {
 		rows = append(rows, r.cells())
 	}
-	_, err := fmt.Fprintln(out, strings.Join(layout.Table(rows, nil, math.MaxInt32), "\n"))
+	_, err := fmt.Fprintln(out, strings.Join(sheet.Align(rows, nil, math.MaxInt32), "\n"))
 	return err
 }
 

@@ -9,5 +9,5 @@
 //	Strip        values over time, as a part of a timeline
 //
 // A chart has the width of its container. Shapes are SVG with positions in percent, and all text is HTML, so that labels keep their
-// size on a telephone, and wrap instead of being cut off. A page that has charts must include Style after layout.Style.
+// size on a telephone, and wrap instead of being cut off. A page that has charts must include Style after the style of package sheet.
 package chart

@@ -1,4 +1,4 @@
-package layout
+package sheet
 
 import (
 	"fmt"
@@ -7,29 +7,31 @@ import (
 	"github.com/olekukonko/tablewriter"
 	"github.com/olekukonko/tablewriter/renderer"
 	"github.com/olekukonko/tablewriter/tw"
+
+	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
 // minColumn is the minimum width to which a table's column is reduced.
 const minColumn = 10
 
-// gap separates columns.
-const gap = "  "
+// columnGap separates columns.
+const columnGap = "  "
 
-// Table aligns rows in columns. If the table is wider than width, the widest columns are truncated, but not below a
+// Align arranges rows in columns. If the table is wider than width, the widest columns are truncated, but not below a
 // minimum width. Cells that differ keep what tells them apart. Columns are left-aligned unless right returns true for them.
 // A header is simply the first row.
-func Table(rows [][]string, right func(column int) bool, width int) []string {
+func Align(rows [][]string, right func(column int) bool, width int) []string {
 	var widths []int
 	for _, row := range rows {
 		for i, cell := range row {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], Width(OneLine(cell)))
+			widths[i] = max(widths[i], layout.Width(layout.OneLine(cell)))
 		}
 	}
 	shrink(widths, width)
-	return render(fitCells(rows, widths), widths, right)
+	return joinColumns(fitCells(rows, widths), widths, right)
 }
 
 // fitCells shortens each cell to the width of its column.
@@ -39,10 +41,10 @@ func fitCells(rows [][]string, widths []int) [][]string {
 		column := make([]string, len(rows))
 		for k, row := range rows {
 			if i < len(row) {
-				column[k] = OneLine(row[i])
+				column[k] = layout.OneLine(row[i])
 			}
 		}
-		for k, cell := range fitColumn(column, width) {
+		for k, cell := range layout.FitColumn(column, width) {
 			if i < len(rows[k]) {
 				cells[k] = append(cells[k], cell)
 			}
@@ -51,8 +53,8 @@ func fitCells(rows [][]string, widths []int) [][]string {
 	return cells
 }
 
-// render formats the columns with tablewriter, without borders.
-func render(cells [][]string, widths []int, right func(column int) bool) []string {
+// joinColumns formats the columns with tablewriter, without borders.
+func joinColumns(cells [][]string, widths []int, right func(column int) bool) []string {
 	if len(cells) == 0 {
 		return nil
 	}
@@ -72,7 +74,7 @@ func render(cells [][]string, widths []int, right func(column int) bool) []strin
 			Behavior: tw.Behavior{TrimSpace: tw.Off},
 			Row: tw.CellConfig{
 				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone}, Alignment: tw.CellAlignment{PerColumn: alignment},
-				Padding: tw.CellPadding{Global: tw.Padding{Right: gap, Overwrite: true}},
+				Padding: tw.CellPadding{Global: tw.Padding{Right: columnGap, Overwrite: true}},
 			},
 		}))
 	err := t.Bulk(cells)
@@ -80,7 +82,7 @@ func render(cells [][]string, widths []int, right func(column int) bool) []strin
 		err = t.Render()
 	}
 	if err != nil {
-		panic(fmt.Sprintf("layout: a table of %d rows cannot be rendered: %v", len(cells), err))
+		panic(fmt.Sprintf("sheet: a table of %d rows cannot be rendered: %v", len(cells), err))
 	}
 	lines := strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
 	for i := range lines {
@@ -92,7 +94,7 @@ func render(cells [][]string, widths []int, right func(column int) bool) []strin
 // shrink reduces the widest column repeatedly until the table fits.
 func shrink(widths []int, width int) {
 	for {
-		sum, widest := len(gap)*(len(widths)-1), 0
+		sum, widest := len(columnGap)*(len(widths)-1), 0
 		for i, w := range widths {
 			sum += w
 			if w >= widths[widest] {
