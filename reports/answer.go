@@ -3,16 +3,10 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"math"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -33,8 +27,8 @@ type Answer struct {
 	// Focus is the name of the Breakdown that the cause or the result is about.
 	Focus string `json:"focus,omitempty"`
 
-	// plain is true if the finding itself says all this.
-	plain bool
+	// Plain is true if the finding itself says all this.
+	Plain bool `json:"-"`
 }
 
 // Reading is what an expression saw and what it had to see, in words.
@@ -96,7 +90,7 @@ func (r *Report) Answer() Answer {
 	if n := len(r.NotMeasured()); n > 0 {
 		text += fmt.Sprintf("; %d not measured", n)
 	}
-	return Answer{Question: r.Scenario.Description, Text: text, plain: true}
+	return Answer{Question: r.Scenario.Description, Text: text, Plain: true}
 }
 
 // Lead returns the finding that Answer is about, or nil if there is none. What the scenario asks for comes before the objects that
@@ -106,11 +100,11 @@ func (r *Report) Lead() *Finding {
 	if len(all) == 0 {
 		return nil
 	}
-	if end := onlyCutOff(all); end >= 0 {
+	if end := OnlyCutOff(all); end >= 0 {
 		return &all[end]
 	}
 	i := slices.IndexFunc(all, func(f Finding) bool { return !f.Undecided && f.Source != SourceObject })
-	if end := slices.IndexFunc(all, Finding.showsEarlyEnd); end >= 0 && i >= 0 && all[i].Code == CodeMeasureMissing {
+	if end := slices.IndexFunc(all, Finding.ShowsEarlyEnd); end >= 0 && i >= 0 && all[i].Code == CodeMeasureMissing {
 		return &all[end]
 	}
 	if i < 0 && all[0].Code == CodeNotReady {
@@ -169,8 +163,8 @@ func (r *Report) TimeTakenBy(f *Finding) (time.Duration, bool) {
 	return 0, false
 }
 
-// longestName is the width at which an answer shortens a name, which may be a whole expression.
-const longestName = 80
+// LongestName is the width at which an answer shortens a name, which may be a whole expression.
+const LongestName = 80
 
 // AnswerTo returns the answer for one of the run's findings.
 func (r *Report) AnswerTo(f *Finding) Answer {
@@ -185,33 +179,25 @@ func (r *Report) AnswerTo(f *Finding) Answer {
 	if unready := r.Unready[f.Object]; len(r.Explanations) == 0 && len(unready) > 0 { // The report is of an older version.
 		a.Cause = "at that time, " + unready[0]
 	}
-	reading, name := r.ReadingOf(f), layout.Shorten(layout.OneLine(f.name()), longestName)
+	reading, name := r.ReadingOf(f), layout.Shorten(layout.OneLine(f.Name()), LongestName)
 	switch {
 	case f.Undecided || reading == nil:
-		a.plain = a.Cause == ""
+		a.Plain = a.Cause == ""
 	case reading.Subject != "":
 		a.Text, a.When = reading.String(), reading.When
 		if f.Source != SourceMeasure {
-			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.Title, f.Object)), longestName))
+			a.Check = fmt.Sprintf("%s “%s”", f.Source, layout.Shorten(layout.OneLine(cmp.Or(f.Title, f.Object)), LongestName))
 		}
 	case f.Source == SourceExpectation:
 		a.Text, a.When = "“"+name+"” was not met: "+reading.String(), reading.When
 	default:
 		a.Text, a.When = name+": "+reading.String(), reading.When
 	}
-	if !a.plain && !a.Established && !a.Timing {
-		a.Cause = f.Cause.notEstablished() + "; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
+	if !a.Plain && !a.Established && !a.Timing {
+		a.Cause = f.Cause.NotEstablished() + "; " + cmp.Or(a.Cause, "nothing else in this run points to a cause")
 	}
 	a.Text, a.Cause = r.NameSteps(a.Text), r.NameSteps(a.Cause)
 	return a
-}
-
-// Label is the heading of the cause.
-func (a Answer) Label() string {
-	if a.Timing {
-		return "Where the time went"
-	}
-	return "Why"
 }
 
 // String returns what was seen and what was wanted.
@@ -222,142 +208,20 @@ func (r *Reading) String() string {
 	return r.Seen + "; " + r.Wanted
 }
 
-// Reading returns the measure's value and bound in words, or nil if nothing was measured.
-func (m *Measure) Reading() *Reading {
-	if m.Value == nil {
-		return nil
-	}
-	var limits []float64
-	write := units.Number
-	unit, isTime := m.unit()
-	if isTime {
-		write = units.Seconds
-	} else if period, isMoney := strings.CutPrefix(unit, " $"); isMoney {
-		write, unit = units.Dollars, period
-	}
-	for word := range strings.FieldsSeq(m.Bound) {
-		if number, err := strconv.ParseFloat(word, 64); err == nil {
-			limits = append(limits, number)
-		} else if d, err := time.ParseDuration(word); err == nil {
-			limits, write, unit = append(limits, d.Seconds()), units.Seconds, ""
-		}
-	}
-	r := &Reading{Subject: m.Metric, Value: write(*m.Value, limits...), Bound: m.Bound, Number: m.Value}
-	if len(limits) == 1 {
-		r.Limit = &limits[0]
-	}
-	if r.Value += unit; m.AtLeast {
-		r.Value = "at least " + r.Value
-	}
-	r.Seen, r.Wanted = m.Title()+" was "+r.Value+m.remarkSuffix(), m.Bound+" was wanted"
-	return r
+// ShowsEarlyEnd reports whether the run was stopped, or ended before its steps did.
+func (f Finding) ShowsEarlyEnd() bool {
+	return f.Source == SourceRun || slices.Contains([]Code{CodeBootFailed, CodeStepUnfinished, CodeStepNotStarted}, f.Code)
 }
 
-// remarkSuffix returns the remark in parentheses and after a space, or "".
-func (m *Measure) remarkSuffix() string {
-	if m.Remark == "" {
-		return ""
+// OnlyCutOff returns the index of a finding about the early end of a run, if all others only say that something was not done yet.
+// Otherwise it returns -1.
+func OnlyCutOff(all []Finding) int {
+	isEnd := func(f Finding) bool { return f.Undecided && (f.ShowsEarlyEnd() || f.Code == CodeExpectationUndecided) }
+	saysMore := func(f Finding) bool {
+		return !isEnd(f) && f.Code != CodeMeasureMissing && (f.Code != CodeNotReady || f.Reason != "NotReady")
 	}
-	return " (" + m.Remark + ")"
+	if slices.ContainsFunc(all, saysMore) {
+		return -1
+	}
+	return slices.IndexFunc(all, isEnd)
 }
-
-// cell is the value in a table. A finding or a warning says how a convergence has ended.
-func (m *Measure) cell() string {
-	switch {
-	case m.LastEpisode.IsUncertain():
-		return m.amount() + ", uncertain"
-	case m.LastEpisode != nil:
-		return m.amount()
-	}
-	return m.amount() + m.remarkSuffix()
-}
-
-// unit returns what follows the measure's value, or says that the value is a time.
-func (m *Measure) unit() (suffix string, isTime bool) {
-	f, listed := catalogue.ParseFigure(m.Metric)
-	if !listed { // It is a benchmark's.
-		return unitsOfMetrics[namedUnit.FindString(m.Metric)], m.isUnbounded() && inSeconds.MatchString(m.Metric)
-	}
-	unit := catalogue.Get(f.Metric).ShortUnit()
-	if unit == "" || unit == catalogue.Seconds {
-		return "", unit == catalogue.Seconds
-	}
-	return " " + unit, false
-}
-
-// The names of some of the benchmarks' metrics contain a unit.
-var (
-	unitsOfMetrics = map[string]string{" pods_per_second": " pods/s", " percent": " %"}
-	namedUnit      = regexp.MustCompile(` (pods_per_second|percent)\b`)
-)
-
-// metricTitles puts into words what the catalogue does not: the names that benchmarks give their measurements.
-var metricTitles = []struct {
-	metric *regexp.Regexp
-	title  string
-}{
-	{regexp.MustCompile(`^(?:\S+ )?pod_startup(?:_seconds)? (p[\d.]+)$`), "the $1 start-up time of pods"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Max$`), "the longest time to $2 of the pods of “$1”"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) Avg$`), "the mean time to $2 of the pods of “$1”"},
-	{regexp.MustCompile(`^(.+): pod_latency_seconds (\w+) P(\d+)$`), "the p$3 time to $2 of the pods of “$1”"},
-	{regexp.MustCompile(`^(.+): elapsed_seconds$`), "the duration of “$1”"},
-}
-
-// Title returns what is measured: in words if it is a common metric, and otherwise its name.
-func (m *Measure) Title() string {
-	for _, t := range metricTitles {
-		if t.metric.MatchString(m.Metric) {
-			return t.metric.ReplaceAllString(m.Metric, t.title)
-		}
-	}
-	f, listed := catalogue.ParseFigure(m.Metric)
-	if !listed {
-		return m.Metric
-	}
-	switch {
-	case f.Step != "" && f.Metric == catalogue.RepairConvergence:
-		return "the time to converge after the repair of step " + f.Step + f.ScopeSuffix()
-	case f.Step != "" && f.Metric == catalogue.StepTime:
-		return "the duration of step " + f.Step
-	case f.Step != "":
-		return "the time to converge after step " + f.Step + f.ScopeSuffix()
-	}
-	if f.Percentile > 0 && catalogue.Get(f.Metric).Source != catalogue.Objective {
-		percentile := f.Percentile
-		f.Percentile = 0
-		return fmt.Sprintf("the p%v %s", percentile, f.Title())
-	}
-	if metric := catalogue.Get(f.Metric); metric.Unit == "" && metric.Digits == 0 {
-		return "the number of " + f.Title()
-	}
-	return "the " + f.Title()
-}
-
-// answerHeight limits the lines of each sentence of an answer without Verbose.
-const answerHeight = 4
-
-// Lines returns the result and its cause for a terminal, or nothing if there is no result or the first finding says the same.
-func (a Answer) Lines(indent string, s sheet.Screen) []string {
-	if a.plain || a.Text == "" {
-		return nil
-	}
-	height := answerHeight
-	if s.Verbose {
-		height = math.MaxInt
-	}
-	text := a.Text
-	if a.When != "" {
-		text += " (" + a.When + ")"
-	}
-	label := "cause:  "
-	if a.Timing {
-		label = "time:   "
-	}
-	hanging := indent + strings.Repeat(" ", len("result: "))
-	return slices.Concat(
-		layout.Limit(layout.Wrap(text, indent+"result: ", hanging, min(s.Width, maxTextWidth)), height, min(s.Width, maxTextWidth)),
-		layout.Limit(layout.Wrap(a.Cause, indent+label, hanging, min(s.Width, maxTextWidth)), height, min(s.Width, maxTextWidth)))
-}
-
-// maxTextWidth limits the width of sentences, for readability.
-const maxTextWidth = 120

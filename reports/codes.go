@@ -128,3 +128,9 @@ const (
 	// CodeControllersUnused says that the program has real controllers, and none has started.
 	CodeControllersUnused Code = "controllers-unused"
 )
+
+// AcceptAll begins the note with the flag that accepts all inactive objects.
+const AcceptAll = "to accept all: "
+
+// CodeFailpointFired is the code of the note that says how often a failpoint has fired.
+const CodeFailpointFired Code = "failpoint-fired"

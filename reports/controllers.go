@@ -74,28 +74,9 @@ func (c *Controller) Name() string {
 	return "controller " + c.Image
 }
 
-// hasPlain reports whether one of them is no controller.
-func hasPlain(all []Controller) bool {
+// HasPlain reports whether one of them is no controller.
+func HasPlain(all []Controller) bool {
 	return slices.ContainsFunc(all, func(c Controller) bool { return c.Plain })
-}
-
-// nounFor returns the word that fits each of them.
-func nounFor(all []Controller) string {
-	if hasPlain(all) {
-		return "program"
-	}
-	return "controller"
-}
-
-// controllersTitle returns the title of the section about them.
-func controllersTitle(all []Controller) string {
-	switch {
-	case !hasPlain(all):
-		return "Controllers"
-	case slices.ContainsFunc(all, func(c Controller) bool { return c.Work.IsMetered() }):
-		return "Programs (only the computation of metered ones takes simulated time)"
-	}
-	return "Programs (their computation takes no simulated time)"
 }
 
 // String names the controller and its figures.
@@ -124,56 +105,6 @@ func (c *Controller) String() string {
 		text += "; log --controller-output shows why it exited"
 	}
 	return text
-}
-
-// ControllerTime says how much of the host's CPU time the controllers and Fauxkube have taken. It is empty if no controller's process ran.
-func (r *Report) ControllerTime() string {
-	if r.Host.ControllerCPUSeconds == 0 {
-		return ""
-	}
-	text := fmt.Sprintf("host CPU: %s for %ss", seconds(r.Host.ControllerCPUSeconds), nounFor(r.Controllers))
-	if r.Host.CPUSeconds > 0 {
-		text += fmt.Sprintf(", %s for Fauxkube", seconds(r.Host.CPUSeconds))
-	}
-	return text
-}
-
-func controllerSentences(all []Controller) (texts []string) {
-	for i := range all {
-		texts = append(texts, all[i].String())
-	}
-	return texts
-}
-
-// controllers returns the starts and requests of each controller, summed over all runs.
-func (g *group) controllers() (sums []Controller) {
-	for _, r := range g.runs {
-		for _, c := range r.Controllers {
-			i := slices.IndexFunc(sums, func(sum Controller) bool { return sum.Image == c.Image })
-			if i < 0 {
-				i, sums = len(sums), append(sums, Controller{Image: c.Image, Plain: true})
-			}
-			sums[i].Plain = sums[i].Plain && c.Plain
-			sums[i].Starts += c.Starts
-			sums[i].Requests += c.Requests
-			sums[i].Writes += c.Writes
-			sums[i].Refused += c.Refused
-			sums[i].Work.add(c.Work)
-			sums[i].RefusedWith = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sums[i].RefusedWith, c.RefusedWith))))
-		}
-	}
-	return sums
-}
-
-// controllers adds the table of --verbose.
-func (t *tables) controllers(r *Report) {
-	var rows [][]string
-	for _, c := range r.Controllers {
-		rows = append(rows, []string{c.Image, fmt.Sprint(c.Starts), fmt.Sprint(c.Requests), fmt.Sprint(c.Writes), fmt.Sprint(c.Refused), strings.Join(c.Handles, ", ")})
-	}
-	t.folded("Real "+nounFor(r.Controllers)+"s", []string{"image", "starts", "requests", "writes", "refused", "handles"}, rows)
-	t.assertions(r)
-	t.meters(r)
 }
 
 func (c *figureList) controllers() {

@@ -2,7 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -37,14 +36,4 @@ func (t *CostTable) Same(other *CostTable) bool {
 		return t == other
 	}
 	return t.Fingerprint == other.Fingerprint
-}
-
-// costTables returns the different cost tables that runs name.
-func costTables(runs []*Report) (names []string) {
-	for _, r := range runs {
-		if name := r.CostTable.String(); r.CostTable != nil && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
 }

@@ -31,7 +31,7 @@ func (r *Report) SetChecks(all []CheckCoverage) {
 	r.Checks = all
 	r.noteIdleChecks("NeverSeen", "nobody was seen to do the work of their component")
 	r.noteIdleChecks("Disabled", "their component or plugin is switched off")
-	paused := pausedChecks(all)
+	paused := PausedChecks(all)
 	if len(paused) == 0 {
 		return
 	}
@@ -45,7 +45,7 @@ func (r *Report) SetChecks(all []CheckCoverage) {
 	}
 	least := slices.MinFunc(paused, func(a, b CheckCoverage) int { return cmp.Compare(a.JudgedShare, b.JudgedShare) })
 	r.AddNote(Note{Kind: Skipped, Code: CodeChecksPaused, Message: fmt.Sprintf("%d of %d checks paused (%s); each judged at least %s of the run",
-		len(paused), len(all), strings.Join(reasons, ", "), judgedPercent(least.JudgedShare))})
+		len(paused), len(all), strings.Join(reasons, ", "), JudgedPercent(least.JudgedShare))})
 }
 
 // CodeChecksIdle is the code of the note that names checks which have judged nothing.
@@ -65,22 +65,9 @@ func (r *Report) noteIdleChecks(reason Reason, why string) {
 	}
 }
 
-func pausedChecks(all []CheckCoverage) []CheckCoverage {
+func PausedChecks(all []CheckCoverage) []CheckCoverage {
 	return slices.DeleteFunc(slices.Clone(all), func(c CheckCoverage) bool { return len(c.Pauses) == 0 })
 }
 
-// judgedPercent rounds down, so that a check that paused never shows 100 %.
-func judgedPercent(share float64) string { return fmt.Sprintf("%.0f %%", math.Floor(100*share)) }
-
-// checks adds the checks that were paused.
-func (t *tables) checks(r *Report) {
-	var rows [][]string
-	for _, c := range pausedChecks(r.Checks) {
-		var pauses []string
-		for _, pause := range c.Pauses {
-			pauses = append(pauses, fmt.Sprintf("%s %s", pause.Reason, seconds(pause.Seconds)))
-		}
-		rows = append(rows, []string{string(c.Guarantee), judgedPercent(c.JudgedShare), strings.Join(pauses, ", ")})
-	}
-	t.folded("Checks that paused", []string{"guarantee", "judged", "paused"}, rows)
-}
+// JudgedPercent rounds down, so that a check that paused never shows 100 %.
+func JudgedPercent(share float64) string { return fmt.Sprintf("%.0f %%", math.Floor(100*share)) }

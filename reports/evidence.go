@@ -2,10 +2,7 @@ package reports
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -95,95 +92,17 @@ func (c *RootCause) IsEstablished() bool {
 	return c != nil && c.Basis != OnlySeen && (c.Kind != CauseUntraced || c.Basis == ByRace)
 }
 
-// Lines returns the sentence that names the origin, and the links that follow.
-func (c *RootCause) Lines() (summary string, chain []string) {
-	switch {
-	case c.Evidence != nil && c.Evidence.Summary != "":
-		return c.Evidence.Summary, c.Evidence.Chain
-	case c.Origin != nil && len(c.Origin.Links) > 0:
-		return c.Origin.Links[0], c.Origin.Links[1:]
-	}
-	return c.Text, nil
-}
-
-// Facts returns what experiments have shown: the confirmations, a race, and the fixes. c may be nil.
-func (c *RootCause) Facts() (all []sheet.Fact) {
-	e := c.evidence()
-	var ways []string
-	for _, confirmed := range e.Confirmed {
-		ways = append(ways, confirmed.Text)
-	}
-	if len(ways) > 0 {
-		all = append(all, sheet.Fact{Label: "confirmed", Text: "the failure is gone " + strings.Join(slices.Compact(ways), ", and also ")})
-	}
-	if len(e.Cleared) > 0 && !c.IsEstablished() {
-		steps := e.ClearedTitles
-		if steps == nil {
-			steps = e.Cleared
-		}
-		text := "the failure remains without step " + strings.Join(steps, ", or without ")
-		all = append(all, sheet.Fact{Label: "ruled out", Text: text})
-	}
-	if e.Race != nil && c.Basis != ByRace { // Otherwise the summary says it.
-		all = append(all, sheet.Fact{Label: "race", Text: e.Race.String()})
-	}
-	for _, fix := range e.Fixes {
-		if e.Shared {
-			fix.Effect += fmt.Sprintf(" (seed %d)", e.Seed)
-		}
-		all = append(all, sheet.Fact{Label: sheet.Try, Text: fix.String()})
-	}
-	return all
-}
-
-// UntriedAdvice returns what may help, or "" if experiments have found a fix or have refuted the advice. c may be nil.
-func (c *RootCause) UntriedAdvice() string {
-	switch e := c.evidence(); {
-	case c == nil, len(e.Fixes) > 0, e.AdviceFailed:
-		return ""
-	case c.Origin != nil && c.Origin.Advice != "":
-		return c.Origin.Advice
-	case !c.IsEstablished(), c.Basis == ByExperiment, c.Basis == ByRace:
-		return ""
-	case c.Origin != nil && c.Origin.Kind != OriginField && !slices.Contains([]CauseKind{CauseWebhook, CauseMissing}, c.Kind):
-		return ""
-	}
-	return c.adviceForKind()
-}
-
-func (c *RootCause) adviceForKind() string {
-	switch {
-	case c.Kind == CauseMissing && c.Object != Ref{}:
-		return fmt.Sprintf("add %s to the manifests, or correct its name in the pods' spec", c.Object)
-	case c.Kind == CauseImage:
-		return fmt.Sprintf("check the name %s, and that the nodes can pull it", c.Subject)
-	case c.Kind == CauseScheduling && c.Field == "schedulerName":
-		return "correct the pods' schedulerName, or add that scheduler to the cluster"
-	case c.Kind == CauseScheduling && c.Field != "" && c.Origin == nil:
-		return fmt.Sprintf("check the pods' %s, or add nodes that suit them", c.Field)
-	case c.Kind == CauseQuota:
-		return fmt.Sprintf("compare what the pods request with spec.hard of %s", c.Object)
-	case c.Kind == CauseBudget && c.Object == Ref{}:
-		return "have more ready replicas than the disruption budget requires"
-	case c.Kind == CauseBudget:
-		return fmt.Sprintf("have more ready replicas than %s requires", c.Object)
-	case c.Kind == CauseWebhook:
-		return fmt.Sprintf("check that the webhook %s has ready pods, and that it allows this object", c.Subject)
-	}
-	return ""
-}
-
-// evidence returns an empty value if there is no evidence. c may be nil.
-func (c *RootCause) evidence() Evidence {
+// EvidenceOrZero returns an empty value if there is no evidence. c may be nil.
+func (c *RootCause) EvidenceOrZero() Evidence {
 	if c == nil || c.Evidence == nil {
 		return Evidence{}
 	}
 	return *c.Evidence
 }
 
-// notEstablished says that a cause is unknown, and what was tried. c may be nil.
-func (c *RootCause) notEstablished() string {
-	switch e := c.evidence(); {
+// NotEstablished says that a cause is unknown, and what was tried. c may be nil.
+func (c *RootCause) NotEstablished() string {
+	switch e := c.EvidenceOrZero(); {
 	case e.Experiments == 0:
 		return "not established"
 	case e.OutOfBudget:

@@ -116,7 +116,7 @@ func (r *Report) eachRow(visit func(Verdict, **Problem, Finding)) {
 		m := &r.Measures[i]
 		f := Finding{Source: SourceMeasure, Subject: m.ID, Object: m.ID, Message: m.Message}
 		if m.Verdict != Held { // A benchmark has many measures, and titles take time.
-			f.Title = r.checkOf(m)
+			f.Title = r.CheckOf(m)
 		}
 		visit(m.Verdict, &m.Problem, f)
 	}
@@ -176,8 +176,8 @@ func (f *Finding) failedAt() float64 {
 	return *f.At
 }
 
-// name returns what the finding is about, for users.
-func (f *Finding) name() string {
+// Name returns what the finding is about, for users.
+func (f *Finding) Name() string {
 	if f.Source == SourceStep {
 		return "step " + f.Object
 	}
@@ -189,10 +189,10 @@ func (f *Finding) name() string {
 }
 
 // String returns the finding without its details.
-func (f Finding) String() string { return f.called(f.name()) }
+func (f Finding) String() string { return f.Called(f.Name()) }
 
-// called returns the finding with a different name for its object.
-func (f *Finding) called(name string) string {
+// Called returns the finding with a different name for its object.
+func (f *Finding) Called(name string) string {
 	if f.Source == SourceRun || f.Source == SourceMeasure { // Measures have no names, and the message begins with the metric.
 		return f.Message
 	}

@@ -1,18 +1,6 @@
 package reports
 
-import (
-	"testing"
-
-	"github.com/fauxkube/fauxkube/cluster/invariants"
-)
-
-func TestEachInvariantHasASentenceForItsViolation(t *testing.T) {
-	for _, c := range invariants.Checks() {
-		if violations[Guarantee(c.ID)] == "" {
-			t.Errorf("add %s to violations", c.ID)
-		}
-	}
-}
+import "testing"
 
 func TestNamesOfStepsAreQuoted(t *testing.T) {
 	r := &Report{Timeline: []Step{{ID: "up"}, {ID: "up again"}, {ID: "step-1a2b", Unnamed: true, What: "kubectl drain a"}}}
@@ -58,21 +46,5 @@ func TestKubeletsAreNotCalledTheControlPlane(t *testing.T) {
 	slow := &Report{Saturation: []Saturation{{Resource: Disk, Component: "etcd", To: 30}}}
 	if got := SaturationSummary(limited, slow); got != wasSaturated {
 		t.Errorf("with a slow disk in another run: %s", got)
-	}
-}
-
-func TestAFindingDoesNotRepeatTheFiguresOfTheFirstLine(t *testing.T) {
-	reading := &Reading{Subject: "deployment default/web", Seen: "no replica served", Wanted: "1 was wanted", When: "at 5s"}
-	r := &Report{Expectations: []Expectation{{ID: "it serves", Kind: "always", Verdict: Failed, Reading: reading}}}
-	s := r.Sheet()
-	if s.Reason != "no replica served; 1 was wanted" || s.Findings[0].Text != "“it serves” was not met (at 5s)" {
-		t.Errorf("got %q and %q", s.Reason, s.Findings[0].Text)
-	}
-}
-
-func TestTheFirstLineSaysThatAFailedJobWasRemoved(t *testing.T) {
-	f := &Finding{Source: SourceObject, Code: CodeFailedAndRemoved, Object: "job default/backup"}
-	if got := new(Report).failureOf(f); got != "job default/backup failed, and was then removed" {
-		t.Errorf("got %q", got)
 	}
 }

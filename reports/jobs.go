@@ -39,9 +39,9 @@ func (j ReplayedJobs) causes() []string {
 }
 
 // String returns the main figures, in several lines.
-func (j ReplayedJobs) String() string { return strings.Join(j.sentences(), "\n") }
+func (j ReplayedJobs) String() string { return strings.Join(j.Sentences(), "\n") }
 
-func (j ReplayedJobs) sentences() []string {
+func (j ReplayedJobs) Sentences() []string {
 	m := j.Metrics
 	seconds := func(name string) string { return units.Seconds(m[name]) }
 	finished := m["jobs"] - m["jobs_never_fit"] - m["jobs_unfinished"]
@@ -63,13 +63,6 @@ func (j ReplayedJobs) sentences() []string {
 		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f",
 			units.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
 	}, j.causes()...)
-}
-
-func jobSentences(all []ReplayedJobs) (sentences []string) {
-	for _, j := range all {
-		sentences = append(sentences, j.sentences()...)
-	}
-	return sentences
 }
 
 func (c *figureList) jobs() {

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/units"
@@ -19,12 +18,6 @@ type Work struct {
 
 // IsMetered reports whether anything was counted.
 func (w Work) IsMetered() bool { return w != Work{} }
-
-func (w *Work) add(more Work) {
-	w.Instructions += more.Instructions
-	w.Allocations += more.Allocations
-	w.Bytes += more.Bytes
-}
 
 // String names the instructions and allocations.
 func (w Work) String() string {
@@ -64,15 +57,6 @@ func (r *Report) MeteredSeconds() (seconds float64) {
 		}
 	}
 	return seconds
-}
-
-// meters adds the table of --verbose.
-func (t *tables) meters(r *Report) {
-	var rows [][]string
-	for _, p := range r.Metered() {
-		rows = append(rows, []string{p.Name, fmt.Sprint(p.Instructions), fmt.Sprint(p.Allocations), fmt.Sprint(p.Bytes)})
-	}
-	t.folded("Metered programs", []string{"program", "instructions", "allocations", "allocated bytes"}, rows)
 }
 
 func (c *figureList) meters() {

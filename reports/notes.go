@@ -37,16 +37,18 @@ const (
 	ClassRemark     NoteClass = "remark"     // anything else, such as something that happened in the run
 )
 
-// class returns Class, or the default of the note's code.
-func (n *Note) class() NoteClass { return cmp.Or(n.Class, n.Code.class()) }
+// EffectiveClass returns Class, or the default of the note's code.
+func (n *Note) EffectiveClass() NoteClass { return cmp.Or(n.Class, n.Code.class()) }
 
 // IsDefect reports whether the note is a defect that is neither known nor accepted.
-func (n *Note) IsDefect() bool { return n.class() == ClassDefect && !n.Known && n.Kind != Accepted }
+func (n *Note) IsDefect() bool {
+	return n.EffectiveClass() == ClassDefect && !n.Known && n.Kind != Accepted
+}
 
 // MarshalJSON adds the default class.
 func (n Note) MarshalJSON() ([]byte, error) {
 	type plain Note
-	n.Class = n.class()
+	n.Class = n.EffectiveClass()
 	return json.Marshal(plain(n))
 }
 
@@ -121,24 +123,24 @@ func (r *Report) addedNotes() []Note {
 // expectations that held. No two of them have the same Code and Subject: a number is appended to a subject that would be repeated.
 func (r *Report) AllNotes() []Note {
 	added := r.addedNotes()
-	all := slices.DeleteFunc(slices.Clone(added), func(n Note) bool { return !isSaturation(n) })
+	all := slices.DeleteFunc(slices.Clone(added), func(n Note) bool { return !IsSaturation(n) })
 	list := func(kind NoteKind, code Code, introduction string, names []string) {
 		if text := strings.Join(names, ", "); text != "" {
-			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + firstNames(names)})
+			all = append(all, Note{Kind: kind, Code: code, Subject: text, Message: introduction + ": " + FirstNames(names)})
 		}
 	}
 	c := &r.Cluster
 	list(Skipped, codeKindsSkipped, "skipped, not served", c.SkippedKinds)
 	list(Assumed, codeExitsAssumed, "assumed to exit after 1s, with code 0 unless described otherwise", c.AssumedExits)
 	list(Assumed, codeUsageAssumed, "assumed to use 1m of CPU and 4Mi of memory, where the scenario doesn't say how much", c.AssumedUsage)
-	all = append(all, slices.DeleteFunc(added, isSaturation)...)
+	all = append(all, slices.DeleteFunc(added, IsSaturation)...)
 	for i := range r.Expectations {
 		if e := &r.Expectations[i]; e.Verdict == Held && e.Message != "" {
 			all = append(all, Note{Kind: Remark, Code: codeHeldWithNote, Subject: e.ID, Message: e.Title() + ": " + e.Message})
 		}
 	}
 	for i := range r.Measures {
-		if m := &r.Measures[i]; m.Verdict == Held && m.Remark != "" && !m.isUnbounded() {
+		if m := &r.Measures[i]; m.Verdict == Held && m.Remark != "" && !m.IsUnbounded() {
 			all = append(all, Note{Kind: Remark, Code: codeMeasureRemark, Subject: m.ID, Message: m.Title() + " held, but " + m.Remark})
 		} else if m.Verdict == Held && m.Remark != "" && m.LastEpisode.IsUncertain() {
 			all = append(all, Note{Kind: Remark, Code: codeMeasureRemark, Subject: m.ID, Message: m.Title() + ": " + m.Remark})
@@ -146,10 +148,10 @@ func (r *Report) AllNotes() []Note {
 	}
 	list(Assumed, codeImagesAssumed,
 		"assumed of unknown images (100Mi, starts in 1s, answers every probe, exits 1s after SIGTERM; only plain commands are read)", c.DefaultImages)
-	seen := map[noteKey]int{}
+	seen := map[NoteKey]int{}
 	for i := range all {
 		all[i].Message = r.withoutHashes(all[i].Message)
-		key := all[i].key()
+		key := all[i].Key()
 		if seen[key]++; seen[key] > 1 {
 			all[i].Subject = fmt.Sprintf("%s#%d", key.subject, seen[key])
 		}
@@ -160,17 +162,17 @@ func (r *Report) AllNotes() []Note {
 // namesInNote is how many names the message of a note lists. Its subject has all of them.
 const namesInNote = 12
 
-func firstNames(names []string) string {
+func FirstNames(names []string) string {
 	if len(names) <= namesInNote+1 {
 		return strings.Join(names, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:namesInNote], ", "), len(names)-namesInNote)
 }
 
-// noteKey is equal for the same note in runs with different seeds.
-type noteKey struct {
+// NoteKey is equal for the same note in runs with different seeds.
+type NoteKey struct {
 	code    Code
 	subject string
 }
 
-func (n *Note) key() noteKey { return noteKey{n.Code, n.Subject} }
+func (n *Note) Key() NoteKey { return NoteKey{n.Code, n.Subject} }

@@ -1,8 +1,6 @@
 package reports
 
-import (
-	"slices"
-)
+import "slices"
 
 // CodeNotMeasured is the code of a note about a measurement that a benchmark or a scenario asks for and that was not made.
 // Its subject is the measurement's name.
@@ -24,9 +22,9 @@ func IsThreshold(bound string) bool {
 	return bound != LowerIsBetter && bound != HigherIsBetter && bound != NoThreshold
 }
 
-func isNotMeasured(n Note) bool { return n.Code == CodeNotMeasured }
+func IsNotMeasured(n Note) bool { return n.Code == CodeNotMeasured }
 
 // NotMeasured returns the notes about measurements that were not made.
 func (r *Report) NotMeasured() []Note {
-	return slices.DeleteFunc(r.AllNotes(), func(n Note) bool { return !isNotMeasured(n) })
+	return slices.DeleteFunc(r.AllNotes(), func(n Note) bool { return !IsNotMeasured(n) })
 }

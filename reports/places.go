@@ -52,15 +52,5 @@ func (r *Report) SetPlaces(ofFinding func(*Finding), ofNote func(*Note)) {
 	})
 }
 
-// place returns that of the first finding that has one.
-func (c runCause) place() string {
-	for i := range c.findings {
-		if place := c.findings[i].Place.String(); place != "" {
-			return place
-		}
-	}
-	return ""
-}
-
 // Meaning returns what the manual's table of codes says about the code, as Markdown. It is empty for an unknown code.
 func (c Code) Meaning() string { return codes.Find(string(c)).Meaning }

@@ -1,13 +1,8 @@
 package reports
 
 import (
-	"cmp"
-	"encoding/csv"
-	"io"
-	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -32,41 +27,6 @@ type Pod struct {
 	// there, they are the time that it waited. They are nil if the pod does not count.
 	SchedulingLatency *float64 `json:"schedulingLatencySeconds,omitempty"`
 	Startup           *float64 `json:"startupSeconds,omitempty"`
-}
-
-// PodsCSVHeader is the first line of the table of pods as CSV.
-const PodsCSVHeader = "scenario,candidate,seed,namespace,pod,kind,workload,step,node,created,bound,running,ready,ended,gone," +
-	"scheduling_latency,startup\n"
-
-// WritePodsCSV writes a row for each pod of some runs.
-func WritePodsCSV(w io.Writer, runs []*Report) error {
-	_, err := io.WriteString(w, PodsCSVHeader)
-	for _, r := range runs {
-		err = cmp.Or(err, WritePodRows(w, r.Scenario.Name, "", r.Seed, r.Pods))
-	}
-	return err
-}
-
-// WritePodRows writes the rows of one run. candidate is empty outside of a comparison.
-func WritePodRows(w io.Writer, scenario, candidate string, seed uint64, pods []Pod) error {
-	out := csv.NewWriter(w)
-	for i := range pods {
-		p := &pods[i]
-		row := []string{
-			scenario, candidate, strconv.FormatUint(seed, 10), p.Namespace, p.Name, p.Workload.Kind, p.Workload.Name, p.Step, p.Node,
-		}
-		for j := range row {
-			row[j] = layout.TextCell(row[j])
-		}
-		for _, seconds := range []*float64{&p.Created, p.Bound, p.Running, p.Ready, p.Ended, p.Gone, p.SchedulingLatency, p.Startup} {
-			if row = append(row, ""); seconds != nil {
-				row[len(row)-1] = strconv.FormatFloat(*seconds, 'f', 9, 64)
-			}
-		}
-		_ = out.Write(row) // Error returns any failure at the end.
-	}
-	out.Flush()
-	return out.Error()
 }
 
 // SlowPod is one of the pods that took longest.

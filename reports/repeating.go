@@ -133,7 +133,7 @@ func (r *Report) UseRecording(path string) {
 	}
 	if r.Repeating.State != Replayed {
 		text := "--replay repeats this run exactly, without the controllers; its file can contain Secrets"
-		if hasPlain(r.Controllers) {
+		if HasPlain(r.Controllers) {
 			text = "--replay repeats the recorded programs: leave it out to run the current ones; its file can contain Secrets"
 		}
 		r.AddNote(Note{Kind: Remark, Code: CodeRecorded, Message: text})

@@ -1,11 +1,6 @@
 package reports
 
-import (
-	"math"
-	"slices"
-
-	"github.com/fauxkube/fauxkube/reports/statistics"
-)
+import "math"
 
 // Replay puts the run of a history beside its recording. It decides no verdict.
 type Replay struct {
@@ -63,55 +58,6 @@ func (r *Replay) Add(f ReplayFigure, distance float64) {
 
 // IsWhole reports whether the run has lasted as long as the recording.
 func (r *Replay) IsWhole() bool { return r.ComparedSeconds >= r.RecordedSeconds }
-
-// Replays are those of one scenario with several seeds. All have compared the same time.
-type Replays []*Replay
-
-// LongestReplays returns those that have compared the longest time. It ignores nil.
-func LongestReplays(all ...*Replay) (longest Replays) {
-	for _, r := range all {
-		switch {
-		case r == nil:
-		case len(longest) == 0 || r.ComparedSeconds > longest[0].ComparedSeconds:
-			longest = Replays{r}
-		case r.ComparedSeconds == longest[0].ComparedSeconds:
-			longest = append(longest, r)
-		}
-	}
-	return longest
-}
-
-// figures returns a metric of each replay. It is empty where a replay lacks it.
-func (all Replays) figures(metric string) []ReplayFigure {
-	found := make([]ReplayFigure, len(all))
-	for i, r := range all {
-		if j := slices.IndexFunc(r.Figures, func(f ReplayFigure) bool { return f.Metric == metric }); j >= 0 {
-			found[i] = r.Figures[j]
-		}
-	}
-	return found
-}
-
-// ErrorIn returns the median of the seeds' errors in a metric. It is nil unless each seed has one.
-func (all Replays) ErrorIn(metric string) *Deviation {
-	var absolute, relative []float64
-	for _, f := range all.figures(metric) {
-		if f.Error == nil {
-			return nil
-		}
-		if absolute = append(absolute, f.Error.Absolute); f.Error.Relative != nil {
-			relative = append(relative, *f.Error.Relative)
-		}
-	}
-	if len(absolute) == 0 {
-		return nil
-	}
-	median := &Deviation{Absolute: statistics.Median(absolute)}
-	if len(relative) > 0 {
-		median.Relative = new(statistics.Median(relative))
-	}
-	return median
-}
 
 // replay adds the figures of the run's side of a replay.
 func (c *figureList) replay() {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/reports/layout"
-	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Version is the version of the Report format.
@@ -268,9 +267,12 @@ type StepEnd struct {
 // derivedID matches the IDs of expectations without a name.
 var derivedID = regexp.MustCompile(`^expect-[0-9a-f]{8}(-\d+)?$`)
 
+// IsUnnamed reports whether the scenario gives the expectation no name. Its ID is then a hash.
+func (e *Expectation) IsUnnamed() bool { return derivedID.MatchString(e.ID) }
+
 // Title returns the expectation's name, or its expression if it has none.
 func (e *Expectation) Title() string {
-	if derivedID.MatchString(e.ID) {
+	if e.IsUnnamed() {
 		return layout.OneLine(e.Text)
 	}
 	return e.ID
@@ -421,21 +423,6 @@ type Host struct {
 	Time   string `json:"time,omitempty"`
 	Build  string `json:"build,omitempty"`
 	Commit string `json:"commit,omitempty"`
-}
-
-// Workers says how many worker nodes the cluster had, and how that changed. noun is what one of them is called.
-func (r *Report) Workers(noun string) string {
-	last, first := r.Cluster.Nodes, r.Cluster.Nodes
-	if r.Cluster.FirstNodes != nil {
-		first = *r.Cluster.FirstNodes
-	}
-	switch a := r.Autoscaling; {
-	case a != nil && a.PeakNodes > max(first, last):
-		return fmt.Sprintf("up to %s, %d at the end", units.Count(a.PeakNodes, noun), last)
-	case first != last:
-		return fmt.Sprintf("%s at first, %d at the end", units.Count(first, noun), last)
-	}
-	return units.Count(last, noun)
 }
 
 // SetHost sets the fields of Host from the run's duration.

@@ -111,9 +111,9 @@ func (s *Saturation) String() string {
 	queue := "with up to " + units.Count(s.LongestQueue, "request") + " waiting"
 	switch s.Resource {
 	case CPU:
-		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), seconds(s.LongestWait))
+		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), units.Elapsed(s.LongestWait))
 	case Disk:
-		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, seconds(s.LongestWait))
+		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, units.Elapsed(s.LongestWait))
 	case Seats:
 		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), units.Count(int(s.Limit), "seat"), when, queue)
 	}
@@ -163,17 +163,17 @@ func (s *Saturation) use() string {
 // moment formats seconds since the steps began, without fractions.
 func moment(s float64) string {
 	if s = math.Round(s); s < 0 {
-		return seconds(-s) + " before the first step"
+		return units.Elapsed(-s) + " before the first step"
 	}
-	return seconds(s)
+	return units.Elapsed(s)
 }
 
-func isSaturation(n Note) bool { return n.Code == CodeSaturated }
+func IsSaturation(n Note) bool { return n.Code == CodeSaturated }
 
 // SplitSaturation returns the messages of the notes with CodeSaturated, and all other notes.
 func SplitSaturation(notes []Note) (saturation []string, others []Note) {
 	for _, n := range notes {
-		if isSaturation(n) {
+		if IsSaturation(n) {
 			saturation = append(saturation, n.Message)
 		} else {
 			others = append(others, n)
@@ -187,9 +187,6 @@ func (r *Report) Saturated() []string {
 	saturation, _ := SplitSaturation(r.NoteValues)
 	return saturation
 }
-
-// saturation returns a message for each resource that ran out in any run of a scenario.
-func (g *group) saturation() []string { return messages(g.notes(isSaturation, false)) }
 
 // capacity lists the size of the control plane and its saturation in one table, which reports of older versions lack.
 func (c *figureList) capacity() {
@@ -219,3 +216,27 @@ func (c *figureList) capacity() {
 		}
 	}
 }
+
+// SaturationSummary says what was saturated in any of the runs. It returns "" if nothing was, apart from the boot.
+func SaturationSummary(runs ...*Report) string {
+	text := ""
+	for _, r := range runs {
+		if len(r.Saturation) == 0 && len(r.Saturated()) > 0 {
+			return wasSaturated
+		}
+		for i := range r.Saturation {
+			switch s := &r.Saturation[i]; {
+			case s.isOfBoot():
+			case s.Resource == RateLimit && s.Component == "kubelet":
+				text = "kubelets reached their rate limit for API requests"
+			case s.Resource == RateLimit:
+				text = s.Component + " reached its rate limit for API requests"
+			default:
+				return wasSaturated
+			}
+		}
+	}
+	return text
+}
+
+const wasSaturated = "the control plane was saturated"

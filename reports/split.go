@@ -132,7 +132,7 @@ func (r *Report) SplitOfFinding(f *Finding) *Split {
 }
 
 // IsNamed reports whether at least half of the time has a name.
-func (s *Split) IsNamed() bool { return s.Share(BasisUnnamed) <= mostOf }
+func (s *Split) IsNamed() bool { return s.Share(BasisUnnamed) <= MostOf }
 
 func (r *Report) findSplit(matches func(*Split) bool) *Split {
 	for i := range r.Splits {

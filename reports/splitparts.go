@@ -158,7 +158,7 @@ func (s *partSums) parts() []Part {
 	parts := []Part{}
 	for _, one := range s.withoutSmallParts() {
 		part := Part{Wait: one.wait, Basis: one.basis, Fault: one.class == sim.OfFaults, Seconds: one.time.Seconds()}
-		if part.Seconds > mostOf*s.total.Seconds() || len(one.queues) > 0 {
+		if part.Seconds > MostOf*s.total.Seconds() || len(one.queues) > 0 {
 			part.Object = one.mainObject()
 		}
 		for _, q := range one.queues {

@@ -15,14 +15,9 @@ func (r *Report) StepTitle(id string) string {
 	return id
 }
 
-// quotedStep returns the name of a step, or else what it does, in quotation marks.
-func (r *Report) quotedStep(id string) string {
-	return "“" + strings.Trim(r.NameSteps(id), "“”") + "”"
-}
-
 // NameSteps puts the names of steps in quotation marks. It replaces the IDs of steps without a name, which are hashes, by what the
 // steps do.
-func (r *Report) NameSteps(text string) string { return r.quoteSteps(r.withoutHashes(text)) }
+func (r *Report) NameSteps(text string) string { return r.QuoteSteps(r.withoutHashes(text)) }
 
 // withoutHashes replaces the IDs of steps without a name by what the steps do.
 func (r *Report) withoutHashes(text string) string {
@@ -32,7 +27,7 @@ func (r *Report) withoutHashes(text string) string {
 			for _, verb := range []string{" begins: ", " ran “"} {
 				text = strings.ReplaceAll(text, "step "+s.ID+verb, "a step"+verb) //wording:allow It only avoids saying the same twice.
 			}
-			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), longestName)+"”") //wording:allow for display
+			text = strings.ReplaceAll(text, s.ID, "“"+layout.Shorten(layout.OneLine(s.What), LongestName)+"”") //wording:allow for display
 		}
 	}
 	return text
@@ -80,8 +75,8 @@ func (r *Report) namedCause(c RootCause) *RootCause {
 	return &c
 }
 
-// quoteSteps puts the longest name of a step that follows the word "step" in quotation marks.
-func (r *Report) quoteSteps(text string) string {
+// QuoteSteps puts the longest name of a step that follows the word "step" in quotation marks.
+func (r *Report) QuoteSteps(text string) string {
 	const noun = "step "
 	parts := strings.Split(text, noun) //wording:allow It only adds quotation marks.
 	for i := 1; i < len(parts); i++ {

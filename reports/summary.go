@@ -1,6 +1,10 @@
 package reports
 
-import "slices"
+import (
+	"encoding/json"
+	"io"
+	"slices"
+)
 
 // SummaryVersion is the version of the Summary format.
 const SummaryVersion = "fauxkube.dev/findings/v1"
@@ -153,4 +157,29 @@ func (s *Summary) Verdict() Verdict {
 		}
 	}
 	return verdict
+}
+
+// MarshalJSON adds the version, the verdict, and the notes about saturation, each after the name of its subject.
+func (s *Summary) MarshalJSON() ([]byte, error) {
+	type plain Summary
+	var saturated []string
+	for _, t := range s.Tallies {
+		texts, _ := SplitSaturation(t.Notes)
+		for _, text := range texts {
+			saturated = append(saturated, t.Name+": "+text)
+		}
+	}
+	return json.Marshal(struct {
+		Version   string   `json:"version"`
+		Verdict   Verdict  `json:"verdict"`
+		Saturated []string `json:"saturated,omitempty"`
+		*plain
+	}{SummaryVersion, s.Verdict(), saturated, (*plain)(s)})
+}
+
+// WriteJSON writes the summary as indented JSON.
+func (s *Summary) WriteJSON(w io.Writer) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(s)
 }

@@ -33,7 +33,7 @@
 //
 //  1. Write a function in a file of its own, or next to related checks. Its comment lists the exceptions that real clusters have.
 //  2. table.go: add a row with an ID, the guarantee, the cost, the planted bugs, and the function. Give it the sentence with which a result
-//     names its violation, in violations.go below reports.
+//     names its violation, in reports/wording/violations.go.
 //  3. Plant the bug: a name in the component's bugs.go, and an if with Planted in the component, asked once when it starts.
 //  4. If scenarios/internal/selftest/mutants/testdata/ordinary.yaml does not trigger the bug, extend it.
 //

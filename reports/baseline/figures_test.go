@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // notFigures are the numbers of a report that are neither compared nor exported, each with the reason. A key stands for a field and
@@ -115,7 +116,7 @@ func TestEveryFigureIsComparedAndExported(t *testing.T) {
 	}
 	csv := func(runs []*reports.Report) string {
 		var b strings.Builder
-		if err := reports.WriteCSV(&b, runs); err != nil {
+		if err := wording.WriteCSV(&b, runs); err != nil {
 			t.Fatal(err)
 		}
 		return b.String()

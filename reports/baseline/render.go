@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // headline is the result in a few words.
@@ -114,13 +114,13 @@ func (r *Result) shown() []string {
 }
 
 // Checks returns the result as a single test case. There is none without a baseline.
-func (r *Result) Checks() []reports.Check {
+func (r *Result) Checks() []wording.Check {
 	if r == nil {
 		return nil
 	}
-	check := reports.Check{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}
+	check := wording.Check{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}
 	for _, n := range r.suspectNotes() {
 		check.Skipped = n.Message
 	}
-	return []reports.Check{check}
+	return []wording.Check{check}
 }

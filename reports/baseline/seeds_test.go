@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // seeded returns a run for each value of a measure, with the seeds 1, 2 and so on. A run with a negative value fails.
@@ -70,7 +71,7 @@ func TestMoreSeedsTellAChangeFromChance(t *testing.T) {
 			t.Errorf("%s: %s with the extra seeds %v, want %s with %s, and %q in\n%s", name, s.Tone(), extra, x.tone, x.extra, x.want, text)
 		}
 		verdict := (&reports.Summary{Tallies: []*reports.Tally{r.Tally()}}).Verdict()
-		if verdict.Status() != s.Status || r.Regressed() != (verdict != reports.Held) {
+		if wording.Status(verdict) != s.Status || r.Regressed() != (verdict != reports.Held) {
 			t.Errorf("%s: the sheet says %s, the findings say %s, and Regressed is %t", name, s.Status, verdict, r.Regressed())
 		}
 		if slices.Contains(codes(r), codeSeedsNotInBaseline) {

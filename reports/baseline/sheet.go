@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the comparison for people. Its harms are the regressions, and those of the later runs.
@@ -62,7 +63,7 @@ func (r *Result) sheet() *sheet.Sheet {
 		}
 	}
 	inHeading := func(n reports.Note) bool { return n.Code == codeWinnerChanged || n.Code == codeExtraSeeds }
-	reports.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, inHeading)...)
+	wording.AddNotes(s, slices.DeleteFunc(r.Tally().Notes, inHeading)...)
 	if r.Host != "" {
 		s.Notes = append(s.Notes, sheet.Note{Code: "host-time", Text: r.Host})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 func TestUnnamedStepsAreShownByWhatTheyDoAndKeepTheirKeys(t *testing.T) {
@@ -31,7 +32,7 @@ func TestUnnamedStepsAreShownByWhatTheyDoAndKeepTheirKeys(t *testing.T) {
 	summary := &reports.Summary{Tallies: []*reports.Tally{result.Tally()}}
 	var shown bytes.Buffer
 	if err := errors.Join(result.Sheet().WriteTerminal(&shown, sheet.Screen{Width: 500, Verbose: true}),
-		result.Sheet().WriteMarkdown(&shown), summary.WriteJUnit(&shown)); err != nil {
+		result.Sheet().WriteMarkdown(&shown), wording.WriteSummaryJUnit(&shown, summary)); err != nil {
 		t.Fatal(err)
 	}
 	failed := run(5, 0)

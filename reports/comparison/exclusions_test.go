@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // cheapAndDear compares two schedulers over six seeds, after edit has changed their runs, and sends the result through its JSON.
@@ -88,7 +89,8 @@ func TestEveryOutputHasFindingsAndNotes(t *testing.T) {
 	})
 	for name, write := range map[string]func(io.Writer) error{
 		"terminal": func(w io.Writer) error { return d.Sheet().WriteTerminal(w, sheet.Screen{Width: 500}) },
-		"Markdown": d.Sheet().WriteMarkdown, "page": d.Page().WriteHTML, "JUnit": (&reports.Summary{Tallies: d.Tallies()}).WriteJUnit,
+		"Markdown": d.Sheet().WriteMarkdown, "page": d.Page().WriteHTML,
+		"JUnit": func(w io.Writer) error { return wording.WriteSummaryJUnit(w, &reports.Summary{Tallies: d.Tallies()}) },
 	} {
 		var b strings.Builder
 		if err := write(&b); err != nil {

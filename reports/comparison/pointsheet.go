@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // sheet has a table for each curve. The details of the points are folded.
@@ -39,7 +39,7 @@ func (v pointsView) sheet(drawn bool) *sheet.Sheet {
 		}
 	}
 	s.Sections = append(s.Sections, v.host().shown(sheet.Verbose), v.method().shown(sheet.Verbose))
-	reports.AddNotes(s, v.pointNotes()...)
+	wording.AddNotes(s, v.pointNotes()...)
 	s.Next = append(s.Next, v.separation()...)
 	return s
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Recording is the Reference of a comparison that replays a history. Its values are those of the real cluster.
@@ -22,14 +23,14 @@ const (
 )
 
 // replays returns the unchanged replays of a scenario.
-func (d *Document) replays(scenario string) reports.Replays {
+func (d *Document) replays(scenario string) wording.Replays {
 	var all []*reports.Replay
 	for i := range d.runs {
 		if r := &d.runs[i]; r.Scenario == scenario {
 			all = append(all, r.Replay)
 		}
 	}
-	return reports.LongestReplays(all...)
+	return wording.LongestReplays(all...)
 }
 
 // withdrawWithinError withdraws a verdict whose lead the error of a replay can explain. A scenario with faults may have much higher values
@@ -91,6 +92,6 @@ func (d prose) closeness() (sentences []string, sections []sheet.Section) {
 // addCloseness begins a sheet with the error of the unchanged replay.
 func (d prose) addCloseness(s *sheet.Sheet) {
 	sentences, sections := d.closeness()
-	reports.Introduce(s, sentences)
+	wording.Introduce(s, sentences)
 	s.Sections = append(s.Sections, sections...)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the comparison for people, without charts.
@@ -52,7 +53,7 @@ func (d view) sheet(drawn bool) *sheet.Sheet {
 		s.Sections = append(s.Sections, d.sections(x.Name, drawn)...)
 	}
 	s.Sections = append(s.Sections, d.host().shown(sheet.Verbose), d.method().shown(sheet.Verbose))
-	reports.AddNotes(s, d.notes()...)
+	wording.AddNotes(s, d.notes()...)
 	s.Next = append(s.Next, d.separation()...)
 	return s
 }

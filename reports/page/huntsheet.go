@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the hunt for people. Its notes have no codes, so all of them are warnings.
@@ -35,7 +35,7 @@ func (h *Hunt) Sheet() *sheet.Sheet {
 		}
 		if f.Explanation != nil {
 			s.Sections = append(s.Sections, f.Explanation.Outline("What led to it: "+f.Title))
-			s.Sections = append(s.Sections, reports.PrintedSections(f.Explanation.Printed, " before “"+f.Title+"”")...)
+			s.Sections = append(s.Sections, wording.PrintedSections(f.Explanation.Printed, " before “"+f.Title+"”")...)
 		}
 		if f.Story != "" {
 			links := [][]sheet.Cell{sheet.Cells("story", "scenario"), {{Text: f.Story, Link: f.Story}, {Text: f.File, Link: f.File}}}

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // latency is a latency of one run.
@@ -59,7 +60,7 @@ func latencies(r *reports.Report) (all []latency) {
 	}
 	for _, m := range r.Latencies {
 		l := latency{key: strings.TrimSpace(m.Name + " " + m.Labels), Count: m.Count, P50: m.P50 / 1000, P99: m.P99 / 1000}
-		l.omission = m.Omission()
+		l.omission = wording.Omission(&m)
 		l.Title, l.main = l.key, slices.Contains(mainLatencies, m.Name)
 		if f, listed := catalogue.ParseFigure(reports.LatencyName(m.Name, m.Labels)); listed {
 			l.Title = strings.ToUpper(f.Title()[:1]) + f.Title()[1:]

@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 var (
@@ -62,7 +63,7 @@ func Illustrate(s *sheet.Sheet, runs []*reports.Report, compared *baseline.Resul
 		if i >= maxRuns && g.state == "held" {
 			break
 		}
-		part := g.shown.Sheet()
+		part := wording.RunSheet(g.shown)
 		if part.ID = fmt.Sprint("run-", slices.Index(runs, g.shown)+1); g.state == "worse" {
 			part.Status = sheet.Failed
 			part.Lead(compared.Worse(g.shown))
@@ -182,7 +183,7 @@ func byScenario(runs []*reports.Report, compared *baseline.Result) (all []*group
 
 // mostHarmedFirst orders runs as a heading orders their harms.
 func mostHarmedFirst(a, b *reports.Report) int {
-	x, y := sheet.WorstOfEach(a.Harms()), sheet.WorstOfEach(b.Harms())
+	x, y := sheet.WorstOfEach(wording.Harms(a)), sheet.WorstOfEach(wording.Harms(b))
 	common := min(len(x), len(y))
 	return cmp.Or(slices.CompareFunc(x[:common], y[:common], sheet.WorstFirst), len(y)-len(x))
 }

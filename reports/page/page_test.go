@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 func seconds(s float64) *float64 { return &s }
@@ -281,7 +282,7 @@ func TestStepsAreNotShownByHashes(t *testing.T) {
 func TestOnlyThePageIsIllustrated(t *testing.T) {
 	r := failing()
 	r.Traffic = []reports.Traffic{{Step: "outage", Sent: 100, Failed: 7}}
-	for i, s := range []*sheet.Sheet{r.Sheet(), reports.SuiteSheet([]*reports.Report{r, r})} {
+	for i, s := range []*sheet.Sheet{wording.RunSheet(r), wording.SuiteSheet([]*reports.Report{r, r})} {
 		text := func() string {
 			var b strings.Builder
 			if err := errors.Join(s.WriteMarkdown(&b), s.WriteTerminal(&b, sheet.Screen{Width: 100})); err != nil {
@@ -319,9 +320,9 @@ func TestScenariosOfOneNameHaveTheirOwnLinks(t *testing.T) {
 
 // illustrated returns the page of runs. compared may be nil.
 func illustrated(runs []*reports.Report, compared *baseline.Result) *sheet.Sheet {
-	s := reports.SuiteSheet(runs)
+	s := wording.SuiteSheet(runs)
 	if len(runs) == 1 {
-		s = runs[0].Sheet()
+		s = wording.RunSheet(runs[0])
 	}
 	if compared != nil {
 		compared.AddTo(s)

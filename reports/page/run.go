@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // folded is a list of which the first screen has only the beginning.
@@ -106,7 +107,7 @@ func raise(s *sheet.Sheet) {
 
 // raiseMeasures puts the table of the scenario's own measures on the first screen. A benchmark has too many for that.
 func raiseMeasures(s *sheet.Sheet, r *reports.Report) {
-	if i := slices.IndexFunc(s.Sections, reports.HasMeasures); i >= 0 && len(r.Phases) == 0 {
+	if i := slices.IndexFunc(s.Sections, wording.HasMeasures); i >= 0 && len(r.Phases) == 0 {
 		s.Page.Overview = append(s.Page.Overview, s.Sections[i])
 		s.Sections[i].Shown = sheet.AsText
 	}
@@ -118,7 +119,7 @@ func timing(s *sheet.Sheet, r *reports.Report) sheet.Section {
 	if !a.Timing || len(s.Findings) > 0 && slices.ContainsFunc(s.Findings[0].Facts, func(f sheet.Fact) bool { return f.Text == a.Cause }) {
 		return sheet.Section{}
 	}
-	return sheet.Section{Title: a.Label(), Lines: sheet.Lines(a.Cause)}
+	return sheet.Section{Title: wording.CauseLabel(a), Lines: sheet.Lines(a.Cause)}
 }
 
 func chainOfCauses(r *reports.Report) sheet.Section {

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 const (
@@ -28,7 +29,7 @@ const aboutBases = "Timers and limits are those of Kubernetes. Measured costs co
 // splitCharts says where the time of a run went. Reports of older versions have only the stages of a pod's start.
 func splitCharts(r *reports.Report) (open, folded sheet.Section) {
 	var charts []template.HTML
-	for _, s := range r.MainSplits() {
+	for _, s := range wording.MainSplits(r) {
 		charts = append(charts, splitChart(s))
 	}
 	if len(charts) == 0 {
@@ -39,7 +40,7 @@ func splitCharts(r *reports.Report) (open, folded sheet.Section) {
 		sheet.Section{Title: "Where the time of other figures went", Shown: sheet.Folded, Charts: charts[n:]}
 }
 
-func splitChart(s reports.TitledSplit) template.HTML {
+func splitChart(s wording.TitledSplit) template.HTML {
 	c := chart.Bars{Caption: s.Title + ": " + strings.ReplaceAll(units.Seconds(s.Seconds), " ", "\u00a0"), Whole: s.Seconds}
 	rest := 0.0
 	for i := range s.Parts {
@@ -48,14 +49,14 @@ func splitChart(s reports.TitledSplit) template.HTML {
 			rest += p.Seconds
 			continue
 		}
-		key := chart.Key{Name: p.Basis.Title(), Color: basisColors[p.Basis]}
+		key := chart.Key{Name: wording.BasisTitle(p.Basis), Color: basisColors[p.Basis]}
 		c.Bars = append(c.Bars, chart.Bar{Name: p.Title(), Note: units.Seconds(p.Seconds), Value: p.Seconds, Key: key})
 	}
 	if rest > 0 {
 		key := chart.Key{Name: reports.OtherWaits, Color: chart.Faint}
 		c.Bars = append(c.Bars, chart.Bar{Name: reports.OtherWaits, Note: units.Seconds(rest), Value: rest, Key: key})
 	}
-	if c.Remark = "Basis: " + s.Bases() + "."; s.InQueue() != "" {
+	if c.Remark = "Basis: " + wording.Bases(s.Split) + "."; s.InQueue() != "" {
 		c.Remark = "Of this time, " + s.InQueue() + ". " + c.Remark
 	}
 	return c.HTML()

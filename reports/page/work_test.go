@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 func line(name string, values ...int64) reports.Line {
@@ -150,7 +151,7 @@ func TestABenchmarkHasTheTablesOfTheTerminal(t *testing.T) {
 		P50: 6, P95: 7, P99: 7.5, Max: 8, Mean: 6.1,
 	}}
 	var terminal strings.Builder
-	if err := r.Sheet().WriteTerminal(&terminal, sheet.Screen{Width: 100}); err != nil {
+	if err := wording.RunSheet(r).WriteTerminal(&terminal, sheet.Screen{Width: 100}); err != nil {
 		t.Fatal(err)
 	}
 	page := written(t, r)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the whole story with its drawings.
@@ -26,7 +26,7 @@ func (s *Story) Sheet() *sheet.Sheet {
 		doc.Notes = append(doc.Notes, sheet.Note{Code: "saturated", Text: text, Warning: true})
 	}
 	doc.Sections = slices.Concat([]sheet.Section{{HTML: drawing("timeline", data)}}, list("What happened", s.Timeline), list("What led to it", s.Causes))
-	doc.Sections = append(doc.Sections, reports.PrintedSections(s.Printed, "")...)
+	doc.Sections = append(doc.Sections, wording.PrintedSections(s.Printed, "")...)
 	for _, c := range s.Changes {
 		title := fmt.Sprintf("%s, from %s to %s", c.Object, units.Clock(c.From), units.Clock(s.At))
 		doc.Sections = append(doc.Sections, sheet.Section{Title: title, Shown: sheet.AsText, Code: strings.Join(c.Lines, "\n")},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // flow is work that has a throughput: the requests or jobs of a step, the requests to etcd alone, or the starts of pods.
@@ -92,7 +93,7 @@ const requestsPerSecond = "req/s"
 func readRequests(r *reports.Report) (all []*reading) {
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		if r.IsMeantToBeBlocked(t) {
+		if wording.IsMeantToBeBlocked(r, t) {
 			continue
 		}
 		one := &reading{

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // setGrid makes the cells of two axes the document's values.
@@ -147,7 +148,7 @@ func (o *overview) heatMaps() (all []template.HTML) {
 		colors := map[reports.Verdict]chart.Color{reports.Held: chart.Good, reports.Failed: chart.Bad, reports.NotSeen: chart.Mild}
 		all = append(all, o.heatMap("verdict", func(cell int) chart.Square {
 			r := o.Whole.Results[cell]
-			return chart.Square{Text: string(r.Verdict.Status()), Tip: o.seeds(r), Color: colors[r.Verdict], Shade: .6}
+			return chart.Square{Text: string(wording.Status(r.Verdict)), Tip: o.seeds(r), Color: colors[r.Verdict], Shade: .6}
 		}))
 	}
 	for _, c := range slices.Concat(o.changing, o.flat) {

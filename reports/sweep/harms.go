@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // harms returns the losses, the plateaus, the longest outage, and what the control plane has run out of.
@@ -29,7 +30,7 @@ func (d *Document) harms(limits []*limit) (all []sheet.Harm) {
 func (d *Document) harmsOfRuns() (all []sheet.Harm) {
 	for i, ofValue := range d.runs {
 		for _, r := range ofValue {
-			for _, h := range r.Harms() {
+			for _, h := range wording.Harms(r) {
 				if h.Severity == sheet.ControlPlaneOutage || h.Severity == sheet.Degradation && !h.InReason {
 					h.Text += " at " + d.setting(i)
 					all = append(all, h)
@@ -52,7 +53,7 @@ func (d *Document) slowValues() (all []sheet.Harm) {
 				best = min(best, cmp.Or(r.delay, best))
 			}
 		}
-		if worst >= reports.SlowSeconds && worst >= reports.MuchSlower*best {
+		if worst >= wording.SlowSeconds && worst >= wording.MuchSlower*best {
 			const format = "the mean latency of %s grows from %s to %s at %s"
 			text := fmt.Sprintf(format, f.title, units.Seconds(best), units.Seconds(worst), d.setting(at))
 			all = append(all, sheet.Harm{Severity: sheet.Degradation, Size: worst, Text: text})

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // overview has the main curves of a sweep, divided into those that matter and those that are flat.
@@ -226,7 +227,7 @@ func (o *overview) rowName(c *baseline.Curve) string {
 
 func (o *overview) verdictCell(value int) sheet.Cell {
 	verdict := o.Whole.Results[value].Verdict
-	cell := sheet.Cell{Text: string(verdict.Status()), Status: verdict.Status()}
+	cell := sheet.Cell{Text: string(wording.Status(verdict)), Status: wording.Status(verdict)}
 	harmed := slices.ContainsFunc(o.limits, func(l *limit) bool { return slices.Contains(l.losing, value) || l.isCapped(value) })
 	down := slices.ContainsFunc(o.runsAt(value), func(r *reports.Report) bool { return len(r.Outages) > 0 })
 	if verdict == reports.Held && (harmed || down || len(o.controlPlaneShortages(value)) > 0) {

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the result for people, without charts.
@@ -22,7 +23,7 @@ func (d *Document) Page() *sheet.Sheet { return d.sheet(true) }
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	o := d.overview()
 	s := &sheet.Sheet{
-		Status: d.Verdict.Status(), Subject: d.Scenario, Question: d.Question,
+		Status: wording.Status(d.Verdict), Subject: d.Scenario, Question: d.Question,
 		Reason: "the scenario " + d.describeRange(d.Whole), Also: d.aboutLimit(o.limits), HarmFirst: true,
 		Harms: slices.Clone(d.Harms), Findings: append(d.causes(), d.limitFindings(o.limits)...),
 		Extent: fmt.Sprintf("%s of %s, each with %s", units.Count(len(d.Values), "value"), d.Name, units.SeedRanges(d.Seeds)),
@@ -46,7 +47,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 		s.Sections = append(s.Sections, d.curveTable(c))
 	}
 	s.Sections = append(s.Sections, d.findings(), d.allCurves())
-	reports.AddNotes(s, d.notes()...)
+	wording.AddNotes(s, d.notes()...)
 	for i, n := range s.Notes {
 		if n.Code == string(CodeFewSeeds) { // No verdict depends on the intervals, and they are shown only together with details.
 			s.Notes[i].Warning = false
@@ -149,7 +150,7 @@ func (d *Document) advice(r *Result) sheet.Fact {
 	if isFewerJobs(*r.Finding) {
 		return sheet.Fact{Label: sheet.Hint, Text: "a value of " + d.Name + " at which these jobs fit, or a table without them"}
 	}
-	for _, f := range r.run.SheetFindings([]reports.Finding{*r.Finding})[0].Facts {
+	for _, f := range wording.SheetFindings(r.run, []reports.Finding{*r.Finding})[0].Facts {
 		//wording:allow The flags of one run do not apply to a sweep.
 		if f.Label == sheet.NotTried || f.Label == sheet.Hint && !strings.HasPrefix(f.Text, "run --") {
 			return f
@@ -167,7 +168,7 @@ func (d *Document) checkTable() sheet.Section {
 	for _, c := range append(slices.Clone(d.Checks), d.Whole) {
 		row := sheet.Cells(c.Title)
 		for _, r := range c.Results {
-			row = append(row, sheet.Cell{Text: d.seeds(r), Status: r.Verdict.Status()})
+			row = append(row, sheet.Cell{Text: d.seeds(r), Status: wording.Status(r.Verdict)})
 		}
 		s.Table = append(s.Table, row)
 	}

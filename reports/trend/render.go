@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the result for people, without charts.
@@ -30,7 +30,7 @@ const shownScenarios = 2
 const firstCharts = 2
 
 func (d *Document) sheet(drawn bool) *sheet.Sheet {
-	s := &sheet.Sheet{Status: d.Verdict.Status(), Reason: d.answer(), Findings: d.findings()}
+	s := &sheet.Sheet{Status: wording.Status(d.Verdict), Reason: d.answer(), Findings: d.findings()}
 	s.Extent = units.Count(len(d.Scenarios), "scenario") + " in " + units.Count(len(d.Reports), "report")
 	// The scenario that has had trouble most recently comes first.
 	for i, scenario := range slices.SortedStableFunc(slices.Values(d.Scenarios), func(a, b *Scenario) int { return b.lastTrouble() - a.lastTrouble() }) {
@@ -56,7 +56,7 @@ func (d *Document) sheet(drawn bool) *sheet.Sheet {
 	if !d.comparesLastReport() {
 		s.Next = []sheet.Fact{{Label: "next", Text: "store another report of the same scenarios in the folder"}}
 	}
-	reports.AddNotes(s, d.Warnings()...)
+	wording.AddNotes(s, d.Warnings()...)
 	for _, text := range d.method() {
 		s.Notes = append(s.Notes, sheet.Note{Text: text})
 	}

@@ -43,3 +43,15 @@ func TickStep(end time.Duration) time.Duration {
 	}
 	return (end / 6).Round(time.Hour)
 }
+
+// Elapsed writes a number of seconds without a space: 412ms, 7.78s, 5m6s.
+func Elapsed(s float64) string {
+	d := time.Duration(s * float64(time.Second))
+	switch {
+	case d < time.Second:
+		return d.Round(time.Millisecond).String()
+	case d < time.Minute:
+		return d.Round(10 * time.Millisecond).String()
+	}
+	return d.Round(time.Second).String()
+}

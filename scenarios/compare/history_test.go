@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -136,7 +137,7 @@ func TestEveryComparisonOnAHistoryHasTheUnchangedReplay(t *testing.T) {
 			if r.Replay == nil {
 				continue
 			}
-			e := reports.Replays{r.Replay}.ErrorIn(catalogue.MeanScheduling)
+			e := wording.Replays{r.Replay}.ErrorIn(catalogue.MeanScheduling)
 			if first == nil {
 				first = e
 			}
@@ -159,7 +160,7 @@ func TestOnlyAnUnchangedRunOfRecordedFiguresHasAnError(t *testing.T) {
 		noError(t, err)
 		return report.Replay
 	}
-	hasError := func(r *reports.Replay) bool { return reports.Replays{r}.ErrorIn(catalogue.MeanPending) != nil }
+	hasError := func(r *reports.Replay) bool { return wording.Replays{r}.ErrorIn(catalogue.MeanPending) != nil }
 	if r := play(scenarios.Options{}, nil); !hasError(r) || !r.IsWhole() {
 		t.Errorf("unchanged: %+v", r)
 	}

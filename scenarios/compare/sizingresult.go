@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 
@@ -234,7 +235,7 @@ func (s *Sizing) Sheet() *sheet.Sheet {
 	}
 	page.Sections = []sheet.Section{s.answers(), s.oneFewer(), s.trials()}
 	page.Extent = units.Count(len(s.Answers), "scheduler") + ", " + units.SeedRanges(s.Seeds)
-	reports.AddNotes(page, s.namedNotes()...)
+	wording.AddNotes(page, s.namedNotes()...)
 	return page
 }
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // rowFormat is a CSV file with many rows for each run, which a comparison itself does not keep.
@@ -23,11 +23,11 @@ type rowFormat struct {
 }
 
 var podsCSV = rowFormat{
-	of: "pods", header: reports.PodsCSVHeader, where: "a scenario, an imported cluster, or with --whole-cluster",
+	of: "pods", header: wording.PodsCSVHeader, where: "a scenario, an imported cluster, or with --whole-cluster",
 	expects: func(r *comparison.Run) bool { return r.Latency != nil },
 	has:     func(r *comparison.Run) bool { return r.Pods != nil },
 	write: func(to io.Writer, c Cell, r *comparison.Run) error {
-		return reports.WritePodRows(to, c.Scenario, c.Scheduler, c.Seed, r.Pods)
+		return wording.WritePodRows(to, c.Scenario, c.Scheduler, c.Seed, r.Pods)
 	},
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 )
 
@@ -96,7 +97,7 @@ func (r *Result) whyFailed() string {
 // sentenceOf returns a finding as one sentence. The message of a harm of a change calls its object "it".
 func sentenceOf(f *reports.Tallied) string {
 	if f.Source == reports.SourcePromise {
-		return f.Violation()
+		return wording.Violation(&f.Finding)
 	}
 	for _, start := range []string{"the change leaves ", "the change keeps "} {
 		if rest, found := strings.CutPrefix(f.Message, start+"it "); found { //wording:allow It only puts the name into the sentence.

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
@@ -93,7 +94,7 @@ func (r *Result) withFirstRun(s *sheet.Sheet) {
 	if r.PartlyReady == nil {
 		return
 	}
-	first := r.PartlyReady.SheetFindings(r.PartlyReady.Findings())
+	first := wording.SheetFindings(r.PartlyReady, r.PartlyReady.Findings())
 	s.Reason = "a part of the application fails without any fault"
 	switch {
 	case r.Trials == 0:

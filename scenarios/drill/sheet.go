@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the result for people. Page adds the drawings.
@@ -72,7 +73,7 @@ func (r *Result) addNotes(s *sheet.Sheet) {
 			others = append(others, n)
 		}
 	}
-	reports.AddNotesOfVerdict(s, r.Findings, others...)
+	wording.AddNotesOfVerdict(s, r.Findings, others...)
 	for i := range s.Notes {
 		if n := &s.Notes[i]; n.Topic != "" {
 			n.Topic = "left out"
@@ -84,7 +85,7 @@ func (r *Result) addNotes(s *sheet.Sheet) {
 // aboutHarm returns a note about what trials did as the sheet has it. Each cause has a line of its own, because it has its own fix.
 func (r *Result) aboutHarm(n reports.Note) sheet.Note {
 	var alone sheet.Sheet
-	reports.AddNotes(&alone, n)
+	wording.AddNotes(&alone, n)
 	shown := alone.Notes[0]
 	shown.Code, shown.Topic = n.Subject, "harm"
 	if c := r.causeOfNote(&n); c != nil {
@@ -122,7 +123,7 @@ func (r *Result) status() sheet.Status {
 
 // notReadySheet is the sheet of the first run, with the reason why no trial has followed.
 func (r *Result) notReadySheet() *sheet.Sheet {
-	s, found := r.withMarkedNotes(r.NotReady).Sheet(), r.NotReady.Findings()
+	s, found := wording.RunSheet(r.withMarkedNotes(r.NotReady)), r.NotReady.Findings()
 	why := "the application never became ready"
 	switch {
 	case len(r.Inactive) > 0:
@@ -147,7 +148,7 @@ func (r *Result) notReadySheet() *sheet.Sheet {
 	}
 	if r.Change.hasOldVersion() { // The run's own sheet has all that the old version has done too.
 		s.Subject, s.Sections, s.Notes = r.name, slices.DeleteFunc(s.Sections, isTableInTerminal), nil
-		reports.AddNotesOfVerdict(s, r.Findings, r.Notes...)
+		wording.AddNotesOfVerdict(s, r.Findings, r.Notes...)
 	}
 	if r.changed || r.Diff != nil {
 		addStubs(s, found)

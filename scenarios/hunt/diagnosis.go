@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/story"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/uses"
 )
@@ -169,12 +170,12 @@ func (d *diagnosis) circumstances() string {
 func (d *diagnosis) Sheet() sheet.Finding {
 	f := d.finding
 	f.Cause = d.Cause()
-	out := d.report.SheetCause(&f)
+	out := wording.SheetCause(d.report, &f)
 	out.Facts = slices.DeleteFunc(out.Facts, func(fact sheet.Fact) bool { return fact.Label == sheet.Hint })
 	if f.Source == reports.SourceController && out.Text == "" && len(d.needed) > 0 { // A program's own words name no fault.
 		out.Text = "it broke after " + listEvents(d.needed)
 	}
-	evidence := f.Cause.Facts()
+	evidence := wording.CauseFacts(f.Cause)
 	for i, fact := range out.Facts { // A terminal must not cut the list of needed steps.
 		out.Facts[i].Whole = fact.Label != sheet.Try && slices.Contains(evidence, fact)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // String counts the findings, and says what keeps the hunt from being complete.
@@ -112,7 +113,7 @@ func (o *Outcome) worstFailure() []string {
 	case f.Code == reports.CodeStepFailed && layout.Width(text) > longestTitle:
 		text = "step “" + f.Object + "” failed"
 	case f.Source == reports.SourcePromise:
-		text = f.Violation()
+		text = wording.Violation(&f.Tallied.Finding)
 	case f.Source == reports.SourceController:
 		text = f.Object + " failed"
 	}

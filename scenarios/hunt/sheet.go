@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -38,7 +39,7 @@ func (o *Outcome) Sheet() *sheet.Sheet {
 // sheet has links to the stories if it is for the hunt's folder.
 func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 	if o.Hunt == nil && len(o.Findings) > 0 {
-		s := o.Survey.Sheet()
+		s := wording.RunSheet(o.Survey)
 		s.Lead(o.String())
 		s.Digest = ""
 		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: "make it hold with fauxkube run, and then hunt again"})
@@ -74,7 +75,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 		}
 	}
 	tally := o.Tally()
-	s.Status, s.Notes = (&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict().Status(), nil
+	s.Status, s.Notes = wording.Status((&reports.Summary{Tallies: []*reports.Tally{tally}}).Verdict()), nil
 	s.Harms = o.harms(s.Status)
 	if o.err != nil && s.Status == sheet.Held {
 		s.Status = sheet.Undecided
@@ -87,7 +88,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 		s.Notes = append(s.Notes, sheet.Note{Code: "follow-ups", Text: fmt.Sprintf("%d runs follow up on earlier seeds", o.Hunt.Varied)})
 	}
 	hasOwnLine := func(n reports.Note) bool { return n.Code == codeWorstOutage || n.Code == codeWorstLoss }
-	reports.AddNotesOfVerdict(s, tally.Findings, slices.DeleteFunc(tally.Notes, hasOwnLine)...)
+	wording.AddNotesOfVerdict(s, tally.Findings, slices.DeleteFunc(tally.Notes, hasOwnLine)...)
 	return s
 }
 
@@ -95,7 +96,7 @@ func (o *Outcome) sheet(inFolder bool) *sheet.Sheet {
 // holds counts those findings, and names the outage.
 func (o *Outcome) harms(status sheet.Status) (all []sheet.Harm) {
 	if o.Survey != nil {
-		for _, h := range o.Survey.Harms() {
+		for _, h := range wording.Harms(o.Survey) {
 			h.Text, h.InReason = "without any added fault, "+h.Text, false
 			all = append(all, h)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/sim"
@@ -101,7 +102,7 @@ func TestStoreChaosReport(t *testing.T) {
 		t.Errorf("%d elections, %d answers", len(r.StoreLoad.Elections), answered)
 	}
 	var text strings.Builder
-	if err := r.Sheet().WriteTerminal(&text, sheet.Screen{Width: 100, Verbose: true}); err != nil {
+	if err := wording.RunSheet(r).WriteTerminal(&text, sheet.Screen{Width: 100, Verbose: true}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"The store under load", "answers/s", "write p50", "p99", "new leader", "blackout", "etcd_disk_wal_fsync_duration_seconds"} {

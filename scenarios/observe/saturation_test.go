@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/page"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -93,7 +94,7 @@ func TestAShortageOfTheBootIsOnlyADetail(t *testing.T) {
 	if i < 0 || r.AllNotes()[i].Code.Level() != reports.Detail {
 		t.Errorf("no detail is about the boot: %v", r.AllNotes())
 	}
-	if s := r.Sheet(); len(r.Saturation)+len(r.Saturated())+len(s.Harms) > 0 || strings.Contains(s.Heading(), "saturated") {
+	if s := wording.RunSheet(r); len(r.Saturation)+len(r.Saturated())+len(s.Harms) > 0 || strings.Contains(s.Heading(), "saturated") {
 		t.Errorf("%s: %v", s.Heading(), r.Saturation)
 	}
 }
@@ -123,18 +124,18 @@ func TestEveryOutputHasTheCauseBeforeTheFindings(t *testing.T) {
 	runs, summary := []*reports.Report{r}, &reports.Summary{Tallies: []*reports.Tally{{Name: "test"}}}
 	summary.Tallies[0].AddRun(r)
 	for name, write := range map[string]func(io.Writer) error{
-		"terminal": func(w io.Writer) error { return r.Sheet().WriteTerminal(w, sheet.Screen{Width: 100}) },
-		"runs":     func(w io.Writer) error { return reports.SuiteSheet(runs).WriteTerminal(w, sheet.Screen{Width: 100}) },
+		"terminal": func(w io.Writer) error { return wording.RunSheet(r).WriteTerminal(w, sheet.Screen{Width: 100}) },
+		"runs":     func(w io.Writer) error { return wording.SuiteSheet(runs).WriteTerminal(w, sheet.Screen{Width: 100}) },
 		"JSON":     func(w io.Writer) error { _, err := w.Write(r.JSON()); return err },
-		"Markdown": func(w io.Writer) error { return reports.SuiteSheet(runs).WriteMarkdown(w) },
-		"JUnit":    func(w io.Writer) error { return reports.WriteJUnit(w, runs) },
+		"Markdown": func(w io.Writer) error { return wording.SuiteSheet(runs).WriteMarkdown(w) },
+		"JUnit":    func(w io.Writer) error { return wording.WriteJUnit(w, runs) },
 		"HTML": func(w io.Writer) error {
-			s := r.Sheet()
+			s := wording.RunSheet(r)
 			page.Illustrate(s, runs, nil)
 			return s.WriteHTML(w)
 		},
 		"findings":    summary.WriteJSON,
-		"summary XML": summary.WriteJUnit,
+		"summary XML": func(w io.Writer) error { return wording.WriteSummaryJUnit(w, summary) },
 	} {
 		var b bytes.Buffer
 		if err := write(&b); err != nil {

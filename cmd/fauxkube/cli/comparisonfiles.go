@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 )
@@ -33,7 +34,7 @@ const codeNothingCompared reports.Code = "nothing-compared"
 // comparisonResult completes the summary, and returns it with the sheet. ended is the error that stopped the runs, or nil.
 func comparisonResult(files *resultWriter, s *reports.Summary, d *comparison.Document, ended error) result {
 	shown := drawnIfWanted(files, d)
-	if reports.AddNotes(shown, s.Notes...); ended != nil {
+	if wording.AddNotes(shown, s.Notes...); ended != nil {
 		shown.Status = sheet.Undecided
 	}
 	s.Build, s.Tallies = d.Binary, d.Tallies()

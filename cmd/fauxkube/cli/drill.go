@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/collector"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
@@ -137,7 +138,7 @@ func (a *app) drill(ctx context.Context, f *drillFlags) error {
 		s, err = cmp.Or(page, s), errors.Join(err, drawErr)
 	}
 	written, unwritten := stubs.write(missingInTally(found.Findings))
-	reports.AddNotes(s, written...)
+	wording.AddNotes(s, written...)
 	summary.Notes = append(summary.Notes, written...)
 	err = errors.Join(err, unwritten, out.write(result{sheet: s, summary: summary, json: found.WriteJSON}.endedBy(err)))
 	return cmp.Or(f.batch.saved(err), verdictError(summary))

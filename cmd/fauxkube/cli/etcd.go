@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/etcd/backup"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -147,7 +148,7 @@ func notSaved(ctx context.Context, a *app, r *reports.Report) error {
 		return errInterrupted
 	}
 	r.Add(reports.Finding{Object: "snapshot", Message: "the run ended before it was taken"})
-	if err := r.Sheet().WriteTerminal(a.out, a.layout(true, false)); err != nil {
+	if err := wording.RunSheet(r).WriteTerminal(a.out, a.layout(true, false)); err != nil {
 		return err
 	}
 	return errFailed

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 func explainCommand(a *app) *cobra.Command {
@@ -56,7 +57,7 @@ func explainPod(a *app, pod, file string) error {
 		}
 		found = true
 		fmt.Fprintf(a.out, "%s  seed %d\n", r.Scenario.Name, r.Seed)
-		if err := reports.WriteDecisions(a.out, about, a.layout(false, false)); err != nil {
+		if err := wording.WriteDecisions(a.out, about, a.layout(false, false)); err != nil {
 			return err
 		}
 	}

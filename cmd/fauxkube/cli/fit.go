@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/compare/fit"
@@ -119,7 +120,7 @@ func fitAndWrite(ctx context.Context, a *app, f *fitFlags, workload string) erro
 	summary.Tallies = append(summary.Tallies, tally)
 	s := answer.Sheet()
 	if f.atLeast > 0 {
-		s.Status = summary.Verdict().Status()
+		s.Status = wording.Status(summary.Verdict())
 	}
 	for _, finding := range tally.Findings {
 		if finding.Code == codeTooFewFit {

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/annotations"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // result is what a command has found. Only sheet and summary are required.
@@ -49,7 +50,9 @@ type resultFormat struct {
 var resultFormats = []resultFormat{
 	{"json", "write the result as JSON to `FILE`, or - for standard output", func(r result) func(io.Writer) error { return ownOr(r.json, r.summary.WriteJSON) }},
 	{"findings", "write findings and notes to `FILE`, in a JSON format that all commands share", func(r result) func(io.Writer) error { return r.summary.WriteJSON }},
-	{"junit", "write the result as JUnit XML to `FILE`", func(r result) func(io.Writer) error { return ownOr(r.junit, r.summary.WriteJUnit) }},
+	{"junit", "write the result as JUnit XML to `FILE`", func(r result) func(io.Writer) error {
+		return ownOr(r.junit, func(w io.Writer) error { return wording.WriteSummaryJUnit(w, r.summary) })
+	}},
 	{"markdown", "write the result as Markdown to `FILE`", func(r result) func(io.Writer) error { return r.sheet.WriteMarkdown }},
 	{"html", "write the result to `FILE` as a self-contained page", func(r result) func(io.Writer) error { return r.sheet.WriteHTML }},
 	{"csv", "write the result as CSV to `FILE`, a value in each row", func(r result) func(io.Writer) error { return ownOr(r.csv, r.sheet.WriteCSV) }},
@@ -63,7 +66,7 @@ const (
 
 // podsFormat is a result of the commands that call addPodsCSV. A comparison writes that file itself.
 var podsFormat = resultFormat{podsCSVFlag, podsCSVUsage, func(r result) func(io.Writer) error {
-	return func(w io.Writer) error { return reports.WritePodsCSV(w, r.runs) }
+	return func(w io.Writer) error { return wording.WritePodsCSV(w, r.runs) }
 }}
 
 // addPodsCSV adds the flag to a command that has --journal. A journal keeps no pods.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
@@ -161,7 +162,7 @@ func (a *app) hunt(ctx context.Context, f *huntFlags, args []string) error {
 		return out.saveError(summary, err)
 	}
 	s := hunt.SheetOf(outcomes)
-	reports.AddNotes(s, summary.Notes...)
+	wording.AddNotes(s, summary.Notes...)
 	return cmp.Or(errors.Join(err, out.write(result{sheet: s, summary: summary}.endedBy(err))), verdictError(summary))
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/drill/project"
@@ -130,7 +131,7 @@ func refuseStarter(a *app, f *initFlags, report *reports.Report) error {
 		report.Repeat = layout.Command(slices.Concat([]string{"fauxkube", "init", "-o", f.output}, f.runWords())...)
 		why = fmt.Errorf("%w: a scenario needs files that `kubectl apply` accepts on an empty cluster", why)
 	}
-	return errors.Join(printSheet(a, report.Sheet()), why, errFailed)
+	return errors.Join(printSheet(a, wording.RunSheet(report)), why, errFailed)
 }
 
 func (f *initFlags) starters(a *app) ([]*scenarios.Scenario, error) {

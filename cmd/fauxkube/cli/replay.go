@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -76,11 +77,11 @@ func replaySession(ctx context.Context, a *app, path, scenario string) error {
 	s.Digest = replayed.Report.Digest
 	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began", replayed.Requests, units.Seconds(replayed.Until.Seconds()))
 	if opening := replayed.Opening; opening != nil {
-		for _, f := range opening.SheetFindings(findingsNotIn(replayed.Report, opening.Findings())) {
+		for _, f := range wording.SheetFindings(opening, findingsNotIn(replayed.Report, opening.Findings())) {
 			f.Text = "before clients connected: " + f.Text
 			s.Findings = append(s.Findings, f)
 		}
-		reports.AddNotes(s, opening.AllNotes()...)
+		wording.AddNotes(s, opening.AllNotes()...)
 	}
 	notes, leftOut := uncompared(recording), replayed.Refused
 	if out != nil {
@@ -93,7 +94,7 @@ func replaySession(ctx context.Context, a *app, path, scenario string) error {
 	for _, request := range leftOut {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: codeRequestLeftOut, Subject: request, Message: "left out: " + request})
 	}
-	reports.AddNotes(s, notes...)
+	wording.AddNotes(s, notes...)
 	summary := a.summarize([]*reports.Report{replayed.Report}, notes)
 	for _, f := range summary.Tallies[0].Findings {
 		if !failsSession(f.Finding) {

@@ -13,20 +13,21 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/page"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // sheetOfRuns returns the sheet of one run or of several, with the notes of the command. compared may be nil.
 func sheetOfRuns(runs []*reports.Report, notes []reports.Note, compared *baseline.Result) (s *sheet.Sheet) {
 	if len(runs) == 1 {
-		s = runs[0].Sheet()
+		s = wording.RunSheet(runs[0])
 	} else {
-		s = reports.SuiteSheet(runs)
+		s = wording.SuiteSheet(runs)
 		s.Digest = commonDigest(runs)
 	}
 	if compared != nil {
 		compared.AddTo(s)
 	}
-	reports.AddNotes(s, notes...)
+	wording.AddNotes(s, notes...)
 	return s
 }
 
@@ -39,8 +40,8 @@ func saveRuns(files *resultWriter, s *sheet.Sheet, summary *reports.Summary, run
 	return files.save(result{
 		sheet: s, summary: summary, runs: runs,
 		json:  func(w io.Writer) error { _, err := w.Write(reportsJSON(stamped(runs, summary.Build))); return err },
-		junit: func(w io.Writer) error { return reports.WriteJUnit(w, runs, compared.Checks()...) },
-		csv:   func(w io.Writer) error { return reports.WriteCSV(w, runs) },
+		junit: func(w io.Writer) error { return wording.WriteJUnit(w, runs, compared.Checks()...) },
+		csv:   func(w io.Writer) error { return wording.WriteCSV(w, runs) },
 	})
 }
 
@@ -49,7 +50,7 @@ func printRuns(a *app, runs []*reports.Report, notes []reports.Note, compared *b
 	s := sheetOfRuns(runs, notes, compared)
 	if len(runs) > 1 && isVerbose(a.command) {
 		for _, r := range runs {
-			own := r.Sheet()
+			own := wording.RunSheet(r)
 			lines := sheet.Lines(string(own.Status)+": "+own.Heading(), "digest: "+own.Digest)
 			s.Sections = append(s.Sections, sheet.Section{Title: own.Subject, Lines: lines})
 			s.Sections = append(s.Sections, own.Sections...)

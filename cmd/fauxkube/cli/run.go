@@ -15,6 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/openmetrics"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -198,7 +199,7 @@ func (a *app) run(ctx context.Context, f *runFlags, args []string) error {
 	jobs, err := a.runJobs(f, args)
 	if err != nil {
 		runs := nothingRan(append(args, f.inputs()...), err)
-		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, saveRuns(files, wording.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	if a.split.Sharding() {
 		return a.executeShard(ctx, f.batch.options(), jobs)

@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // printOpening prints the findings and notes that a scenario had before clients connected. opening is nil if there was no scenario.
@@ -14,10 +15,10 @@ func (a *app) printOpening(opening *reports.Report) {
 	if opening == nil {
 		return
 	}
-	own := opening.Sheet()
+	own := wording.RunSheet(opening)
 	s := &sheet.Sheet{Status: own.Status, Subject: "before clients connected", Reason: own.Reason, Also: own.Also}
-	s.Findings, s.Harms = opening.SheetFindings(opening.Findings()), opening.Harms()
-	reports.AddNotes(s, opening.AllNotes()...)
+	s.Findings, s.Harms = wording.SheetFindings(opening, opening.Findings()), wording.Harms(opening)
+	wording.AddNotes(s, opening.AllNotes()...)
 	printInFull(a, s)
 	fmt.Fprintln(a.out)
 }
@@ -48,7 +49,7 @@ func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Subject: "session", Reason: "no guarantee was violated"}
 	findings, notes := closing.Findings(), closing.AllNotes()
 	if slices.ContainsFunc(findings, failsSession) {
-		own := closing.Sheet()
+		own := wording.RunSheet(closing)
 		s.Status, s.Reason, s.Also = sheet.Failed, own.Reason, own.Also
 	} else if len(findings) > 0 {
 		s.Also = []string{"it ended with " + units.Count(len(findings), "other finding")}
@@ -60,12 +61,12 @@ func sessionSheet(shown, closing *reports.Report) *sheet.Sheet {
 			return slices.ContainsFunc(known, func(k reports.Note) bool { return k.Message == n.Message }) //wording:allow The same text was already printed.
 		})
 	}
-	s.Findings = closing.SheetFindings(findings)
-	for _, h := range closing.Harms() {
+	s.Findings = wording.SheetFindings(closing, findings)
+	for _, h := range wording.Harms(closing) {
 		h.InReason = h.InReason && s.Status == sheet.Failed
 		s.Harms = append(s.Harms, h)
 	}
-	reports.AddNotes(s, notes...)
+	wording.AddNotes(s, notes...)
 	return s
 }
 

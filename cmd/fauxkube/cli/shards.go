@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
@@ -118,7 +119,7 @@ func shardSheet(split *batch.Split, path string) *sheet.Sheet {
 		s.Next = append(s.Next, sheet.Fact{Label: "journal", Text: n.Message})
 	}
 	if withError > 0 {
-		reports.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: units.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
+		wording.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: units.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
 	}
 	return s
 }

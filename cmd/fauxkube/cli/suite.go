@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/sim"
@@ -169,14 +170,14 @@ func (s *suite) all() (all []*reports.Report) {
 
 // sheet returns the result of the suite. compared may be nil.
 func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.Sheet {
-	shown := reports.SuiteSheet(runs)
+	shown := wording.SuiteSheet(runs)
 	if errors.Is(s.stopped, errOutOfTime) && len(shown.Findings) > 0 {
 		shown.Findings[0].Facts = append(shown.Findings[0].Facts, sheet.Fact{Label: "to run all", Text: "give a longer --timeout, or spread the runs with --shard"})
 	}
 	if compared != nil {
 		compared.AddTo(shown)
 	}
-	reports.AddNotes(shown, s.notes...)
+	wording.AddNotes(shown, s.notes...)
 	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
 	if shards := s.app.split.Merged(); shards > 0 {
 		extent = units.Count(shards, "shard")

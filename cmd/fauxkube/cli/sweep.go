@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/sweep"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -50,8 +51,8 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 		none := nothingRan(append(args, f.inputs()...), err)
 		return errors.Join(err, files.save(result{
 			sheet: &sheet.Sheet{Status: sheet.Undecided, Subject: none[0].Scenario.Name, Reason: none[0].Partial}, summary: a.summarize(none, nil),
-			junit: func(w io.Writer) error { return reports.WriteJUnit(w, none) },
-			csv:   func(w io.Writer) error { return reports.WriteCSV(w, none) },
+			junit: func(w io.Writer) error { return wording.WriteJUnit(w, none) },
+			csv:   func(w io.Writer) error { return wording.WriteCSV(w, none) },
 			json: func(w io.Writer) error {
 				_, err := w.Write(none[0].JSON())
 				return err
@@ -62,7 +63,7 @@ func (a *app) sweep(ctx context.Context, f *runFlags, args []string) error {
 	summary := a.newSummary()
 	summary.Notes, summary.Tallies = d.Notes, d.Subjects()
 	r := result{sheet: drawnIfWanted(files, d), summary: summary, json: d.WriteJSON, runs: s.named(runs)}
-	r.csv = func(w io.Writer) error { return reports.WriteCSV(w, r.runs) }
+	r.csv = func(w io.Writer) error { return wording.WriteCSV(w, r.runs) }
 	if err := errors.Join(err, f.batch.saved(files.write(r))); err != nil {
 		return err
 	}

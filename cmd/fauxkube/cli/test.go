@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/drill/project"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -108,7 +109,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	}
 	if err != nil {
 		runs := nothingRan(args, err)
-		return errors.Join(err, saveRuns(files, reports.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
+		return errors.Join(err, saveRuns(files, wording.SuiteSheet(runs), a.summarize(runs, nil), runs, nil))
 	}
 	runs := s.leveled(s.all())
 	var compared *baseline.Result

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Of returns the failure of the runs of one scenario, if any, and their worst harm of each severity.
@@ -16,7 +17,7 @@ func Of(runs []*reports.Report) (all []sheet.Harm) {
 	if len(failed) > 0 {
 		all = append(all, Failure(len(failed), len(runs), failed[0].Answer().Text))
 	}
-	for _, h := range sheet.WorstOfEach(reports.SuiteSheet(runs).Harms) {
+	for _, h := range sheet.WorstOfEach(wording.SuiteSheet(runs).Harms) {
 		h.InReason = false
 		all = append(all, h)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the answer, the pools, and why they are not smaller.
@@ -19,9 +20,9 @@ func (p *Plan) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Reason: p.headline(), Next: p.next(), Extent: p.effort()}
 	s.Sections = []sheet.Section{{Table: p.table()}, p.limits(), p.candidates()}
 	if p.PendingPods > 0 {
-		reports.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + units.Count(p.PendingPods, "pending pod")})
+		wording.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + units.Count(p.PendingPods, "pending pod")})
 	}
-	reports.AddNotes(s, p.Notes...)
+	wording.AddNotes(s, p.Notes...)
 	s.Notes = append(s.Notes, sheet.Note{Text: p.requirement()})
 	return s
 }
@@ -43,7 +44,7 @@ func (p *Plan) refusal() *sheet.Sheet {
 		s.Findings = append(s.Findings, sheet.Finding{Text: f.String(), Affects: []string{f.Object}, Details: slices.Clone(f.Details)})
 	}
 	s.Findings[0].Facts = []sheet.Fact{{Label: "see", Text: "fauxkube run with the same --cluster, and fauxkube help twin"}}
-	reports.AddNotes(s, p.Notes...)
+	wording.AddNotes(s, p.Notes...)
 	return s
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // Sheet returns the number, what stops the next replica, and where the replicas go.
@@ -23,7 +23,7 @@ func (r *Room) Sheet() *sheet.Sheet {
 	s.Sections = []sheet.Section{
 		{Table: r.poolTable()}, {Table: r.nodeTable(true)}, {Title: "Nodes that get no replica", Shown: sheet.Verbose, Table: r.nodeTable(false)},
 	}
-	reports.AddNotes(s, r.Notes...)
+	wording.AddNotes(s, r.Notes...)
 	return s
 }
 

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // WriteJSON writes the result as JSON.
@@ -80,7 +80,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		s.Sections = append(s.Sections, sheet.Section{Table: r.medians()})
 	}
 	s.Sections = append(s.Sections, scorings, r.evidence(), sheet.Section{Title: "Configuration", Shown: sheet.Verbose, Code: r.Configuration})
-	reports.AddNotes(s, r.Notes...)
+	wording.AddNotes(s, r.Notes...)
 	return s
 }
 

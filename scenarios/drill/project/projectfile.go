@@ -17,6 +17,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
@@ -163,25 +164,25 @@ func (c *contents) sheet() *sheet.Sheet {
 		names = append(names, t.Name)
 		if t.err != nil {
 			message := t.unreadablePart() + " cannot be read yet: " + firstLine(t.err)
-			reports.AddNotes(s, reports.Note{Code: codeUnreadable, Message: message})
+			wording.AddNotes(s, reports.Note{Code: codeUnreadable, Message: message})
 		}
 	}
 	s.Sections = []sheet.Section{{Title: "Targets", Lines: sheet.Lines(names...)}, {Title: "Suites", Lines: sheet.Lines(c.suites...)}}
 	if len(c.idle) > 0 {
 		message := "left out, because there is no workload in " + format.Abridge(c.idleNames())
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+		wording.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	if len(c.dormant) > 0 {
 		message := "left out, because only a suspended unit or a comment leads to " + format.Abridge(c.dormant)
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+		wording.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	if len(c.samples) > 0 {
 		message := "left out as documentation or test fixtures: " + format.Abridge(c.samples) + "; add a target for any that you deploy"
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+		wording.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	for _, t := range c.unreadable {
 		message := t.Name + " is left out, because it cannot be read: " + firstLine(t.err)
-		reports.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
+		wording.AddNotes(s, reports.Note{Code: codeLeftOut, Message: message})
 	}
 	s.Next = []sheet.Fact{{Label: "check a change with", Text: layout.Command("fauxkube", "drill", "--from", "main..."), Command: true}}
 	if files := c.placeholderFiles(); len(files) > 0 {

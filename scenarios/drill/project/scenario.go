@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/demo"
@@ -52,7 +53,7 @@ func WriteScenario(
 			s.Spec.Controllers = append(s.Spec.Controllers, c.Image)
 		}
 		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, units.Count(len(report.Expectations), "expectation"))}
-		reports.AddNotes(written, scenarioNotes(s, report, failed)...)
+		wording.AddNotes(written, scenarioNotes(s, report, failed)...)
 		if err = outfile.WriteNew(path, textOf(s)); err == nil {
 			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile), scenarios.Schema(), "schema")
 		}

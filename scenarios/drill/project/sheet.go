@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
@@ -23,11 +24,11 @@ type part struct {
 // Sheet returns the result for people, with the drawings of a page if that is wanted. There is a sheet even if there is an error.
 func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 	parts, err := r.parts(withDrawings)
-	s := &sheet.Sheet{Status: r.Verdict.Status(), Findings: findingsOf(parts), Notes: notesOf(parts)}
+	s := &sheet.Sheet{Status: wording.Status(r.Verdict), Findings: findingsOf(parts), Notes: notesOf(parts)}
 	r.summarize(s, parts)
 	s.Harms = harmsOf(parts)
 	r.leveling.Mention(s)
-	reports.AddNotes(s, r.Notes...)
+	wording.AddNotes(s, r.Notes...)
 	s.Sections = []sheet.Section{r.table(parts)}
 	for _, p := range parts {
 		p.addSections(s)
@@ -219,7 +220,7 @@ func (r *Result) table(parts []part) sheet.Section {
 	}
 	s := sheet.Section{Table: sheet.Table([]string{"target", "verdict", "why"}, rows)}
 	for i, p := range parts {
-		s.Table[1+i][1].Status = cmp.Or(p.sheet.Tone(), p.Verdict.Status())
+		s.Table[1+i][1].Status = cmp.Or(p.sheet.Tone(), wording.Status(p.Verdict))
 	}
 	switch {
 	case len(parts) == 0:

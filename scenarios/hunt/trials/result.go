@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/internal/timeline"
@@ -261,7 +262,7 @@ func (r *Result) readHarms(report *reports.Report) {
 	}
 	var lost, decided int64
 	for i := range report.Traffic {
-		if t := &report.Traffic[i]; !report.IsMeantToBeBlocked(t) {
+		if t := &report.Traffic[i]; !wording.IsMeantToBeBlocked(report, t) {
 			lost += t.Lost()
 			decided += t.Decided()
 		}

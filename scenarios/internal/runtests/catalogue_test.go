@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/judges/measures"
@@ -52,7 +53,7 @@ func TestAMeasureNeedsNoBound(t *testing.T) {
 		t.Errorf("the longest convergence is %+v", m)
 	}
 	var text strings.Builder
-	if err := r.Sheet().WriteMarkdown(&text); err != nil {
+	if err := wording.RunSheet(r).WriteMarkdown(&text); err != nil {
 		t.Fatal(err)
 	}
 	if !r.Held() || !strings.Contains(text.String(), "the run met its threshold\n\n- 1 measurement could not be made") {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -103,7 +104,7 @@ func TestARefusalThatHoldsAtTheDeadlineStaysTheCause(t *testing.T) {
 	if f.Cause.Kind != reports.CauseQuota || r.SplitOfFinding(f) == nil {
 		t.Fatalf("want the quota and a split, got %+v", f.Cause)
 	}
-	if facts := fmt.Sprint(r.SheetCause(f).Facts); !strings.Contains(facts, r.SplitOfFinding(f).String()) {
+	if facts := fmt.Sprint(wording.SheetCause(r, f).Facts); !strings.Contains(facts, r.SplitOfFinding(f).String()) {
 		t.Errorf("the split is not shown: %s", facts)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -48,7 +49,7 @@ func TestACauseNamesTheWeaknessBehindADisturbance(t *testing.T) {
 		if err != nil || r.Held() {
 			t.Fatalf("%s: it does not fail: %v", want, err)
 		}
-		if got, _ := r.Lead().Cause.Lines(); !strings.HasPrefix(got, want) {
+		if got, _ := wording.CauseLines(r.Lead().Cause); !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

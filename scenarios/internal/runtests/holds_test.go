@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // heldCase is a scenario that fails. The causes of its findings, each followed by its advice, match says and do not match lacks.
@@ -21,7 +23,7 @@ func checkHolds(t *testing.T, all map[string]*heldCase) {
 			var text strings.Builder
 			for _, f := range c.run(t, 1).Findings() {
 				if f.Cause != nil {
-					fmt.Fprintln(&text, f.Cause.Text, "=>", f.Cause.UntriedAdvice())
+					fmt.Fprintln(&text, f.Cause.Text, "=>", wording.UntriedAdvice(f.Cause))
 				}
 			}
 			t.Log(&text)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 func TestTheSummaryClaimsNoMoreThanTheRecord(t *testing.T) {
@@ -36,7 +37,7 @@ func TestTheSummaryClaimsNoMoreThanTheRecord(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cause := c.run(t, 1).Lead().Cause
-			summary, chain := cause.Lines()
+			summary, chain := wording.CauseLines(cause)
 			if cause.Basis != c.basis || !regexp.MustCompile(c.summary).MatchString(summary) {
 				t.Errorf("the summary is %q (%s), want %s (%s)", summary, cause.Basis, c.summary, c.basis)
 			}

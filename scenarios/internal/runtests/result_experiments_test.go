@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -77,7 +78,7 @@ func (a application) fail(t *testing.T, o scenarios.Options) *reports.Report {
 
 // printed returns the basis of a run's first cause, followed by the lines that a user sees of it.
 func printed(r *reports.Report) string {
-	cause := r.SheetCause(r.Lead())
+	cause := wording.SheetCause(r, r.Lead())
 	lines := append([]string{fmt.Sprint(r.Lead().Cause.Basis, ": ", cause.Text)}, cause.Chain...)
 	for _, fact := range cause.Facts {
 		lines = append(lines, fact.Label+": "+fact.Text)
@@ -242,7 +243,7 @@ func TestTwoMistakesOfOneStepAreTwoCauses(t *testing.T) {
 		steps:  []string{"{name: x, kubectl: [scale deployment cart --replicas=1, set image deployment/web app=bad]}"},
 		expect: `finally: "get('Deployment', 'default/cart').spec.replicas == 3"`,
 	}.fail(t, scenarios.Options{})
-	if all := report.SheetFindings(report.Findings()); len(all) != 2 || !strings.Contains(all[1].Text, "bad") {
+	if all := wording.SheetFindings(report, report.Findings()); len(all) != 2 || !strings.Contains(all[1].Text, "bad") {
 		t.Errorf("got %+v", all)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
@@ -169,7 +170,7 @@ func TestOneAttemptListsAllAndTheSecondHolds(t *testing.T) {
 			if !slices.Equal(got, c.want) {
 				t.Errorf("missing:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(c.want, "\n"))
 			}
-			if causes := first.SheetFindings(first.Findings()); len(causes) != 1 {
+			if causes := wording.SheetFindings(first, first.Findings()); len(causes) != 1 {
 				t.Errorf("%d causes, want one: %+v", len(causes), causes)
 			}
 			if second := runSpec(t, c.app, stubs, options{}); !second.Held() || second.Scenario.Name != "app" {
@@ -192,7 +193,7 @@ func TestWhatIsNotMissing(t *testing.T) {
 	if got, _ := listed(r); !slices.Equal(got, []string{"secret default/db with the key password, for deployment default/web"}) {
 		t.Errorf("missing: %q", got)
 	}
-	if causes := r.SheetFindings(r.Findings()); len(causes) != 3 {
+	if causes := wording.SheetFindings(r, r.Findings()); len(causes) != 3 {
 		t.Errorf("%d causes, want the Secret, the key and the size: %+v", len(causes), causes)
 	}
 }
@@ -335,7 +336,7 @@ func TestAClassThatComesAfterItsClaimIsNoCause(t *testing.T) {
 		app += object("v1", "ConfigMap", fmt.Sprint("name: c", i), "")
 	}
 	r := runSpec(t, app+class, "", options{})
-	if causes := r.SheetFindings(r.Findings()); len(causes) != 1 || strings.Contains(fmt.Sprint(r.Findings()), "not found") {
+	if causes := wording.SheetFindings(r, r.Findings()); len(causes) != 1 || strings.Contains(fmt.Sprint(r.Findings()), "not found") {
 		t.Errorf("%d causes, want only the label: %+v", len(causes), causes)
 	}
 }
@@ -356,7 +357,7 @@ func TestJobsThatWaitUntilTheirDeadlineAreNoFurtherCause(t *testing.T) {
 	app := claim("data", "accessModes: [ReadWriteOnce], storageClassName: fast,") +
 		job("backup", mounts("data"), "") + job("migrate", "", reads("db", "password"))
 	r := runSpec(t, app, "", options{})
-	if causes := r.SheetFindings(r.Findings()); len(causes) != 1 {
+	if causes := wording.SheetFindings(r, r.Findings()); len(causes) != 1 {
 		t.Errorf("%d causes, want one: %+v", len(causes), causes)
 	}
 }

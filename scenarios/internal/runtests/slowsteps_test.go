@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -35,7 +36,7 @@ func TestLatencyThatIsHighForAWholeStep(t *testing.T) {
 	} {
 		r := run(t, fmt.Sprintf(spec, c.serviceTime, c.before, c.delay), scenarios.Options{Seed: 1})
 		var got string
-		for _, h := range r.Harms() {
+		for _, h := range wording.Harms(r) {
 			got += h.Text
 		}
 		if !r.Held() || !regexp.MustCompile(c.want).MatchString(got) {

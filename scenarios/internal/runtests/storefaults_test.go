@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -124,8 +125,8 @@ func TestAHealthyStoreAnswersEverything(t *testing.T) {
 	for duration, windows := range map[string]int{"5s": 1, "15s": 1, "15010ms": 1, "18s": 2} {
 		r := run(t, "  store: {duration: "+duration+", requestsPerSecond: 200}\n", scenarios.Options{Seed: 1})
 		load := r.StoreLoad
-		if load.Lost() != 0 || load.AnsweredWithError == 0 || len(r.Harms()) > 0 || len(load.Windows) != windows {
-			t.Errorf("for %s: harms %v, %+v", duration, r.Harms(), load)
+		if load.Lost() != 0 || load.AnsweredWithError == 0 || len(wording.Harms(r)) > 0 || len(load.Windows) != windows {
+			t.Errorf("for %s: harms %v, %+v", duration, wording.Harms(r), load)
 		}
 		for _, w := range load.Windows {
 			if w.PerSecond < 170 || w.PerSecond > 230 {
@@ -140,7 +141,7 @@ func TestAStoreWithoutQuorumLosesRequests(t *testing.T) {
   steps:
   - {name: s, at: 10s, chaos: {kind: EtcdChaos, spec: {action: pause, mode: all, duration: 40s}}}
 `, scenarios.Options{Seed: 1})
-	if r.StoreLoad.Lost() == 0 || len(r.Harms()) == 0 {
-		t.Errorf("harms %v, %+v", r.Harms(), r.StoreLoad)
+	if r.StoreLoad.Lost() == 0 || len(wording.Harms(r)) == 0 {
+		t.Errorf("harms %v, %+v", wording.Harms(r), r.StoreLoad)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -21,7 +22,7 @@ func TestAnEventuallyShowsTheTimeSinceItsStep(t *testing.T) {
   - {name: sometime, eventually: *three, within: 11m}
 `, scenarios.Options{Seed: 1})
 	var text strings.Builder
-	if err := r.Sheet().WriteTerminal(&text, sheet.Screen{Width: 100}); err != nil {
+	if err := wording.RunSheet(r).WriteTerminal(&text, sheet.Screen{Width: 100}); err != nil {
 		t.Fatal(err)
 	}
 	for _, row := range []string{`grows +\d\.\d+ s after step “grow”\n`, `later +30 s after step “grow”\n`, `sometime +after 10m\ds\n`} {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/gitops"
 )
@@ -126,7 +127,7 @@ func checkRepositories(t *testing.T, all []repository) {
 
 func (r repository) compare(t *testing.T, report *reports.Report) {
 	t.Helper()
-	causes := report.SheetFindings(report.Findings())
+	causes := wording.SheetFindings(report, report.Findings())
 	if len(causes) != len(r.causes) {
 		t.Fatalf("the causes are %+v, want %q", causes, r.causes)
 	}

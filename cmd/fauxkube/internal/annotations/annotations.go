@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
 // level is how serious an annotation is. Both formats use these words.
@@ -130,7 +131,7 @@ const mostDetails = 8
 func textOf(f *reports.Tallied) string {
 	var lines []string
 	if f.Cause.IsEstablished() {
-		summary, chain := f.Cause.Lines()
+		summary, chain := wording.CauseLines(f.Cause)
 		lines = append([]string{summary}, chain...)
 	}
 	lines = append(lines, f.String())
@@ -142,10 +143,10 @@ func textOf(f *reports.Tallied) string {
 			lines = append(lines, detail)
 		}
 	}
-	for _, fact := range f.Cause.Facts() {
+	for _, fact := range wording.CauseFacts(f.Cause) {
 		lines = append(lines, fact.Label+": "+fact.Text)
 	}
-	if advice := f.Cause.UntriedAdvice(); advice != "" {
+	if advice := wording.UntriedAdvice(f.Cause); advice != "" {
 		lines = append(lines, sheet.NotTried+": "+advice)
 	}
 	if f.Repeat != "" {

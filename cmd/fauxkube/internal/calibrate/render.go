@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -76,7 +77,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 		Reason:   "the metrics determine " + units.Count(len(r.Table.Rows), "row"),
 		Sections: []sheet.Section{fitted, how, {Title: "Left as in the built-in table", Lines: sheet.Lines(r.Left...)}},
 	}
-	reports.AddNotes(s, r.Warnings()...)
+	wording.AddNotes(s, r.Warnings()...)
 	return s
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
@@ -73,7 +74,7 @@ func Sheet(d *dump.Dump, notes []reports.Note, path string, isFile bool) *sheet.
 	if isFile && nodes > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "next", Text: next, Command: true})
 	}
-	reports.AddNotes(s, notes...)
+	wording.AddNotes(s, notes...)
 	return s
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
 
@@ -50,7 +51,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 	} else if r.stopped {
 		s.Status, s.Reason = sheet.Undecided, "stopped after "+ran
 	}
-	reports.AddNotes(s, notes...)
+	wording.AddNotes(s, notes...)
 	return s
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
 
@@ -35,7 +36,7 @@ func (r *Result) whereTimeWent() sheet.Section {
 	section := sheet.Section{Title: "Where the simulated time went"}
 	for i := range r.splits {
 		s := &r.splits[i]
-		section.Lines = append(section.Lines, sheet.Line{Text: s.Measure + ": " + s.String(), Details: []string{"basis: " + s.Bases()}})
+		section.Lines = append(section.Lines, sheet.Line{Text: s.Measure + ": " + s.String(), Details: []string{"basis: " + wording.Bases(s)}})
 	}
 	return section
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim/lockstep"
 )
@@ -90,7 +91,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 			{Label: "seeds", Text: units.Numbers(f.Seeds)}, {Label: "see", Text: "fauxkube help repeating"}, sheet.Repeat(f.Repeat),
 		}})
 	}
-	reports.AddNotes(s, tally.Notes...)
+	wording.AddNotes(s, tally.Notes...)
 	return s
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 	"github.com/fauxkube/fauxkube/scenarios/hunt"
@@ -196,7 +197,7 @@ func TestAProgramsAnswersDecide(t *testing.T) {
 		c := answersCase{args: "-takes=8s, -abrupt"}
 		o := scenarios.Options{Seed: 1, Trail: true, NoExperiments: true}
 		r := runDiskScenario(t, fmt.Appendf(nil, answersScenario, "", c.manifest(image), "http://web.default/"), o)
-		requireTexts(t, fmt.Sprint(r.Sheet()), []string{"without answering its open requests"}, []string{"not established"})
+		requireTexts(t, fmt.Sprint(wording.RunSheet(r)), []string{"without answering its open requests"}, []string{"not established"})
 	})
 	t.Run("a hunt keeps its claims", func(t *testing.T) {
 		all, err := scenarios.Decode("hunt.yaml", fmt.Appendf(nil, answersHunt, image))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/hosting/containers"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
@@ -56,7 +57,7 @@ func TestFaultsHitAProgram(t *testing.T) {
 		var during string
 		for seed := range uint64(4) {
 			requireTexts(t, playPod(t, programFault(darkAtSync+"after-sync}"), scenarios.Options{Seed: seed}), []string{"held true"}, nil)
-			during += fmt.Sprint(runDiskScenario(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed}).Sheet())
+			during += fmt.Sprint(wording.RunSheet(runDiskScenario(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed})))
 		}
 		requireTexts(t, during, []string{"an announced write is lost", "worker-0 lost power at", "/data/log lost unsynced"}, nil)
 	})

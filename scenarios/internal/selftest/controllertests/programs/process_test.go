@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/wording"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 )
@@ -173,11 +174,11 @@ func checkFailedJobs(t *testing.T, image string) {
 	} {
 		r := runDiskScenario(t, fmt.Appendf(nil, jobScenario, c.policy, image, c.actions, c.step), o)
 		var xml strings.Builder
-		if err := reports.WriteJUnit(&xml, []*reports.Report{r}); err != nil {
+		if err := wording.WriteJUnit(&xml, []*reports.Report{r}); err != nil {
 			t.Fatal(err)
 		}
 		requireTexts(t, xml.String(), []string{"which follows from program"}, []string{"not established", "BackoffLimitExceeded"})
-		if strings.Count(xml.String(), "<failure") != 1 || len(r.Sheet().Findings) != 1 {
+		if strings.Count(xml.String(), "<failure") != 1 || len(wording.RunSheet(r).Findings) != 1 {
 			t.Errorf("%v: got %s", c, &xml)
 		}
 	}
@@ -203,7 +204,7 @@ func (c processCase) run(t *testing.T, image string, o scenarios.Options) *repor
 
 func (c processCase) check(t *testing.T, r *reports.Report) {
 	var terminal strings.Builder
-	if err := r.Sheet().WriteTerminal(&terminal, sheet.Screen{Width: 140}); err != nil {
+	if err := wording.RunSheet(r).WriteTerminal(&terminal, sheet.Screen{Width: 140}); err != nil {
 		t.Fatal(err)
 	}
 	t.Log(terminal.String())
@@ -217,7 +218,7 @@ func (c processCase) check(t *testing.T, r *reports.Report) {
 		t.Errorf("the notes are %v, want %q", r.AllNotes(), c.note)
 	}
 	requireTexts(t, terminal.String(), c.want, []string{"controller ", "Controllers"})
-	if causes := r.Sheet().Findings; c.lead == reports.CodeProgramFailed && len(causes) > 1 {
+	if causes := wording.RunSheet(r).Findings; c.lead == reports.CodeProgramFailed && len(causes) > 1 {
 		t.Errorf("the pod's state is a further cause: %v", causes)
 	}
 }
