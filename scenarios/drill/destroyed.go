@@ -9,8 +9,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/diffsheet"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
-	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
@@ -104,7 +104,7 @@ func (r *Result) addDestruction(s *sheet.Sheet) {
 		if entry.Recreated != "" && len(s.Findings) > 0 {
 			fact := entry.fact()
 			fact.Label = "if you delete it first, add to accept"
-			s.Findings[0].Facts = slices.Concat(diff.FixedFields(r.Diff, entry.Recreated), []sheet.Fact{fact}, s.Findings[0].Facts)
+			s.Findings[0].Facts = slices.Concat(diffsheet.FixedFields(r.Diff, entry.Recreated), []sheet.Fact{fact}, s.Findings[0].Facts)
 		}
 	}
 	var losses []sheet.Finding

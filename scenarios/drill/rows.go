@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/diffsheet"
 	"github.com/fauxkube/fauxkube/scenarios/drill/internal/usage"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
@@ -97,8 +98,8 @@ func (r *Result) addRows(s *sheet.Sheet) {
 	if r.Diff == nil {
 		return
 	}
-	r.Diff.Summarize(s, r.repeat)
-	s.Sections = append([]sheet.Section{diff.ObjectSection(r.Diff), r.Diff.FileSection()}, s.Sections...)
+	diffsheet.Summarize(s, r.Diff, r.repeat)
+	s.Sections = append([]sheet.Section{diffsheet.ObjectSection(r.Diff), diffsheet.FileSection(r.Diff)}, s.Sections...)
 }
 
 // whyNothingIsJudged is the reason for the status done.

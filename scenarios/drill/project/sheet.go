@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/reports/wording"
+	"github.com/fauxkube/fauxkube/scenarios/drill/internal/diffsheet"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/lint"
 )
 
@@ -44,8 +45,8 @@ func (r *Result) Sheet(withDrawings bool) (*sheet.Sheet, error) {
 		s.Findings = append(s.Findings, sheet.Finding{Text: f.Message, Place: f.Place.String(), Details: f.Details})
 	}
 	if r.Diff != nil {
-		r.Diff.Summarize(s, r.Repeat)
-		s.Sections = append(s.Sections, r.Diff.FileSection())
+		diffsheet.Summarize(s, r.Diff, r.Repeat)
+		s.Sections = append(s.Sections, diffsheet.FileSection(r.Diff))
 	}
 	return s, err
 }

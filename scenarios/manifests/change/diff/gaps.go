@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -55,14 +54,14 @@ func untestedOf(o *Object) (names []string) {
 	return names
 }
 
-// gapFacts returns a fact for each kind of value that some object has.
-func gapFacts(d *Diff) (facts []sheet.Fact) {
+// gapRemarks returns a remark for each kind of value that some object has.
+func gapRemarks(d *Diff) (all []Remark) {
 	for _, g := range gaps {
 		if text := g.describe(d); text != "" {
-			facts = append(facts, sheet.Fact{Label: g.label, Text: text, Whole: true})
+			all = append(all, Remark{Label: g.label, Text: text, IsGap: true})
 		}
 	}
-	return facts
+	return all
 }
 
 const (

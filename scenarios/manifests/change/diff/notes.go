@@ -5,15 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -122,7 +118,7 @@ func (d *Diff) Reservation() string {
 	switch {
 	case len(ObjectNotes(d))+len(d.FileNotes()) > 0:
 		return "a part of the change cannot be judged"
-	case len(gapFacts(d))+len(newWorkloads(d))+len(newSecretSources(d)) > 0:
+	case len(gapRemarks(d))+len(newWorkloads(d))+len(newSecretSources(d)) > 0:
 		return "the application's new settings are not tested"
 	case slices.ContainsFunc(d.Objects, hasNewImage):
 		return "the drill passes, and assumes that the new images work"
@@ -161,13 +157,18 @@ func movedImages(d *Diff) (all []string) {
 	return all
 }
 
-// Summarize adds the counts and the names of deleted and restarted objects to a sheet. If nothing is judged, the sheet no longer holds.
-// command is the one that has given the result.
-func (d *Diff) Summarize(s *sheet.Sheet, command string) {
-	var facts []sheet.Fact
+// Remark names the objects or values of a change that have something in common.
+type Remark struct {
+	Label, Text string
+	// IsGap is true if Text has the untested values of objects that are judged.
+	IsGap bool
+}
+
+// Remarks returns what a result says about a change: what is deleted, moved or restarted, and what is not tested.
+func Remarks(d *Diff) (all []Remark) {
 	add := func(label string, names []string) {
 		if len(names) > 0 {
-			facts = append(facts, sheet.Fact{Label: label, Text: format.Abridge(names)})
+			all = append(all, Remark{Label: label, Text: format.Abridge(names)})
 		}
 	}
 	add("deleted", namesOf(d.Objects, func(o *Object) bool { return o.Action == Deleted }))
@@ -176,107 +177,7 @@ func (d *Diff) Summarize(s *sheet.Sheet, command string) {
 	add("images from another registry or owner, assumed to exist", movedImages(d))
 	add("new, and not tested with the real programs", newWorkloads(d))
 	add("new, and not tested with the real store, key or issuer", newSecretSources(d))
-	facts = append(facts, gapFacts(d)...)
+	all = append(all, gapRemarks(d)...)
 	add("not judged, and only a version label differs", namesOf(unjudged(d.Objects), hasOnlyVersionLabels))
-	if hasSkipped(d) && command != "" && !slices.Contains(strings.Fields(command), "--download") {
-		facts = append(facts, sheet.Fact{Label: "to judge the skipped sources", Text: command + " --download", Command: true, Whole: true})
-	}
-	s.Next = append(facts, s.Next...)
-	s.Extent = strings.Trim(extent(d)+"; "+s.Extent, "; ")
-	if s.Status == sheet.Held && d.JudgesNothing() {
-		s.Status = sheet.Done
-	}
-	for i := range s.Notes {
-		// A terminal shortens the warnings of one code to the first. That is right only beside a failure, which needs the room.
-		if n := &s.Notes[i]; n.Code == string(CodeNotJudged) && s.Status != sheet.Failed {
-			n.Code += " " + n.Text
-		}
-	}
-}
-
-func hasSkipped(d *Diff) bool {
-	needsSource := func(o *Object) bool {
-		return strings.HasSuffix(o.NotJudged, IsSkipped) || strings.Contains(o.NotJudged, "only a skipped source could create")
-	}
-	return slices.ContainsFunc(d.Objects, needsSource) ||
-		slices.ContainsFunc(d.Files, func(f *File) bool { return strings.HasSuffix(f.NotJudged, IsSkipped) })
-}
-
-func extent(d *Diff) string {
-	c := Count(d)
-	var parts []string
-	if len(d.Objects) > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.ObjectsJudged, units.Count(len(d.Objects), "changed object")))
-	}
-	if len(d.Files) > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.FilesJudged, units.Count(len(d.Files), "file")))
-	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return "judged " + strings.Join(parts, " and ")
-}
-
-// ObjectSection lists the objects with their changed fields.
-func ObjectSection(d *Diff) sheet.Section {
-	s := sheet.Section{Title: "Changed objects", Shown: sheet.Verbose}
-	for _, o := range d.Objects {
-		action := string(o.Action)
-		if o.Restarted {
-			action += " and restarted"
-		}
-		text := fmt.Sprintf("%s: %s; %s", o.Ref, action, state(o.NotJudged))
-		if len(o.Untested) > 0 {
-			text += "; not tested: " + format.Abridge(o.Untested)
-		}
-		s.Lines = append(s.Lines, sheet.Line{Text: text, Details: fieldLines(o)})
-	}
-	return s
-}
-
-// mostFields limits the fields of an object in a sheet, since a definition can have thousands. JSON has all.
-const mostFields = 30
-
-func fieldLines(o *Object) (lines []string) {
-	for _, f := range o.Fields[:min(len(o.Fields), mostFields)] {
-		lines = append(lines, fmt.Sprintf("%s: %s → %s", f.Path, cmp.Or(f.Old, "(not set)"), cmp.Or(f.New, "(not set)")))
-	}
-	if rest := len(o.Fields) - mostFields; rest > 0 {
-		lines = append(lines, "and "+units.Count(rest, "more field"))
-	}
-	return lines
-}
-
-// FileSection lists the files.
-func (d *Diff) FileSection() sheet.Section {
-	s := sheet.Section{Title: "Changed files", Shown: sheet.Folded}
-	for _, f := range d.Files {
-		s.Lines = append(s.Lines, sheet.Line{Text: f.Path + ": " + state(f.NotJudged)})
-	}
-	return s
-}
-
-func state(reason string) string {
-	if reason == "" {
-		return "judged"
-	}
-	return "not judged, because " + reason
-}
-
-var isFixedInStatefulSet = regexp.MustCompile(`^spec\.(selector|serviceName|podManagementPolicy|volumeClaimTemplates)`).MatchString
-
-// FixedFields names the changed fields for which the update of a StatefulSet is refused, because the API server does not. d may be nil.
-func FixedFields(d *Diff, object string) []sheet.Fact {
-	var paths []string
-	for _, o := range cmp.Or(d, &Diff{}).Objects {
-		for _, f := range o.Fields {
-			if o.Ref.Kind == api.StatefulSets.Kind && o.Ref.String() == object && isFixedInStatefulSet(f.Path) {
-				paths = appendNew(paths, f.Path)
-			}
-		}
-	}
-	if len(paths) == 0 {
-		return nil
-	}
-	return []sheet.Fact{{Label: "changed in " + object, Text: format.Abridge(paths)}}
+	return all
 }
