@@ -21,10 +21,10 @@ func (r *run) boot() {
 	boot := r.cluster.Boot()
 	r.operator().Go("boot", func(t *sim.Task) {
 		if err := boot.Await(t); err != nil {
-			r.fail("%v%s", err, missingStages(r))
+			r.fail("%v%s", err, r.missingStages())
 			return
 		}
-		if err := setUp(r, t); err != nil {
+		if err := r.setUp(t); err != nil {
 			r.fail("%v", err)
 			return
 		}
@@ -36,7 +36,7 @@ func (r *run) boot() {
 }
 
 // missingStages continues the error of a boot if the nodes of a pool have no Stage that could make them ready.
-func missingStages(r *run) string {
+func (r *run) missingStages() string {
 	pools := r.cluster.Topology().NodePools
 	for i := range pools {
 		if set := pools[i].Stages; set != nil && len(set.Nodes) == 0 {
@@ -73,7 +73,7 @@ func (r *run) begin() {
 			r.operator().Go("step "+s.ID, func(t *sim.Task) { r.perform(t, s) })
 		}
 	}
-	r.script.begin(r)
+	r.beginScript()
 	r.endIfDone()
 }
 
@@ -85,7 +85,7 @@ const (
 )
 
 // setUp performs the steps that come before time 0, and waits until the programs that they have started are at rest.
-func setUp(r *run, t *sim.Task) (failure error) {
+func (r *run) setUp(t *sim.Task) (failure error) {
 	done, open := map[*steps.Planned]*sim.Signal{}, 0
 	for _, planned := range r.plan.Steps {
 		if !planned.Setup {
@@ -97,7 +97,7 @@ func setUp(r *run, t *sim.Task) (failure error) {
 				t.Wait(sim.Forever, done[planned.Previous])
 				t.Sleep(planned.After.Pause.Duration())
 			}
-			if err := performSetup(r, t, &step{Step: &steps.Step{Planned: planned}}); err != nil && !planned.MayFail {
+			if err := r.performSetup(t, &step{Step: &steps.Step{Planned: planned}}); err != nil && !planned.MayFail {
 				failure = cmp.Or(failure, fmt.Errorf("%s: %w", planned.Name, err))
 				return
 			}
@@ -114,7 +114,7 @@ func setUp(r *run, t *sim.Task) (failure error) {
 }
 
 // performSetup polls the expression of a wait, because expressions follow commits only from time 0.
-func performSetup(r *run, t *sim.Task, s *step) error {
+func (r *run) performSetup(t *sim.Task, s *step) error {
 	c, waits := s.Operation.(steps.Condition)
 	if !waits {
 		_, err := s.Operation.Perform(stepRun{r, s}, t, s.Step)

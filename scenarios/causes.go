@@ -81,7 +81,7 @@ func (r *run) sendersOf(id string) (namespace string, selector labels.Selector) 
 // tracer returns a tracer for the present moment. unready are the findings about the present objects.
 func (r *run) tracer(unready []reports.Finding) *origins.Tracer {
 	run := past.Run{Record: r.causes.record, Cluster: r.cluster, Began: r.origin, Now: r.simulation.Now()}
-	options := origins.Options{Unready: unready, BehaveAlike: r.behaveAlike(), Redact: redactorOf(r), Traffic: r.work.Traffic}
+	options := origins.Options{Unready: unready, BehaveAlike: r.behaveAlike(), Redact: r.redactor(), Traffic: r.work.Traffic}
 	for _, s := range r.steps {
 		if s.HasBegan {
 			described := steps.DescribeStep(s.Step, options.Redact)
@@ -111,9 +111,10 @@ func (r *run) behaveAlike() func(a, b string) bool {
 
 // explanations returns what gives findings their causes now.
 func (r *run) explanations(findings []reports.Finding) explain.Run {
-	q := questions{run: r, tracer: r.tracer(findings)}
+	t := r.tracer(findings)
 	return explain.Run{
-		Trace: q.trace, Redact: q.tracer.Redact, FailedBefore: stepUnits{r}.failedBefore(), FailedClients: r.controllers.FailedClients(),
+		Trace:  func(f *reports.Finding) *origins.Result { return r.traceFinding(t, f) },
+		Redact: t.Redact, FailedBefore: r.failedBefore(), FailedClients: r.controllers.FailedClients(),
 	}
 }
 
@@ -138,7 +139,7 @@ func (r *run) reportCauses(report *reports.Report) {
 // must have their causes.
 func (r *run) reportMissing(report *reports.Report) {
 	p := r.plan
-	if !p.Scenario.Spec.AssumeAddOns || !r.started || endedEarly(r) || r.lastFault != 0 { // A fault may have taken things away.
+	if !p.Scenario.Spec.AssumeAddOns || !r.started || r.endedEarly() || r.lastFault != 0 { // A fault may have taken things away.
 		return
 	}
 	objects := resumedIfStarted(p.AppliedObjects(), r.cluster.Store())
@@ -146,7 +147,7 @@ func (r *run) reportMissing(report *reports.Report) {
 		Store: r.cluster.Store(), Objects: needs.Of(objects, p.IsExcused), Written: p.WrittenSecrets(),
 		Namespaces: p.CheckedNamespaces(), MayLaunch: p.MayLaunch(),
 	})
-	list.AddTo(report, func(f reports.Finding) reports.Finding { return refs.RewordFinding(seenNow(r, f)) })
+	list.AddTo(report, func(f reports.Finding) reports.Finding { return refs.RewordFinding(r.seenNow(f)) })
 }
 
 // resumedIfStarted replaces each CronJob that has a Job by one that is not suspended. A step may have started it by hand.
@@ -167,7 +168,7 @@ func resumedIfStarted(objects []api.Object, store *cluster.Store) []api.Object {
 }
 
 // reportPlaces gives the findings and notes of a report their places. The findings must have their causes.
-func reportPlaces(r *run, report *reports.Report) {
+func (r *run) reportPlaces(report *reports.Report) {
 	if report.Held() && !slices.ContainsFunc(report.NoteValues, func(n reports.Note) bool { return len(n.Objects) > 0 }) {
 		return
 	}

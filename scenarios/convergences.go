@@ -12,7 +12,7 @@ import (
 )
 
 // recordConvergence returns the recorder of a run's convergences.
-func recordConvergence(r *run, table *pods.Table) *episodes.Recorder {
+func (r *run) recordConvergence(table *pods.Table) *episodes.Recorder {
 	recorder := episodes.NewRecorder(r.cluster, r.desired, table.WorkloadOf)
 	recorder.HasLifetime, recorder.DueAutoscalers = r.work.HasLifetime, r.endRule.DueAutoscalers
 	recorder.KeepsParts = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return m.Selector != "" })
@@ -23,8 +23,8 @@ func boundsConvergence(m format.Measure) bool {
 	return verdict.FigureOf(&m).IsConvergence() && (m.Max.Set || m.Min.Set)
 }
 
-// endingOf says what a run that has ended has not waited for.
-func endingOf(r *run, endedEarly bool) convergence.Ending {
+// convergenceEnding says what a run that has ended has not waited for.
+func (r *run) convergenceEnding(endedEarly bool) convergence.Ending {
 	now := r.simulation.Now()
 	hasTimedOut := r.options.Duration > 0 || r.started && (now >= r.closing.latest || now == r.limit)
 	return convergence.Ending{At: now, IsEarly: endedEarly, TimedOut: hasTimedOut}
@@ -54,8 +54,8 @@ func (f stepRun) Kubectl() *client.Client {
 }
 
 // describeSteps tells a result what has become of the steps. A store alone has no desired state, so none of its steps changes one.
-func describeSteps(r *run, end *verdict.Result) {
-	end.Ending = endingOf(r, end.EndedEarly)
+func (r *run) describeSteps(end *verdict.Result) {
+	end.Ending = r.convergenceEnding(end.EndedEarly)
 	index := make(map[string]int, len(r.steps))
 	for i, s := range r.steps {
 		step := verdict.Step{ID: s.ID, Began: pods.Never, Ended: pods.Never}

@@ -132,7 +132,7 @@ func (d *deadline) begin(r *run) {
 	program := planning.ExpressionOf(r.plan, &d.finding)
 	if d.finding.Source == reports.SourceExpectation {
 		if spec, opened := r.judge.Awaited(d.finding.Subject); spec != nil && spec.View == "" {
-			d.began, d.met = opened, followExpression(r, program, spec.Stable.Duration())
+			d.began, d.met = opened, r.followExpression(program, spec.Stable.Duration())
 		}
 		return
 	}
@@ -140,7 +140,7 @@ func (d *deadline) begin(r *run) {
 	switch {
 	case s == nil || !s.HasBegan:
 	case s.Waiting != nil:
-		d.began, d.met = s.Began, followExpression(r, s.Waiting.Program(), 0)
+		d.began, d.met = s.Began, r.followExpression(s.Waiting.Program(), 0)
 	case len(s.Progress.Unmet()) > 0:
 		d.began, d.met = s.Began, d.command.end()
 	}
@@ -148,7 +148,7 @@ func (d *deadline) begin(r *run) {
 
 // followExpression returns what gives the path of the moment from which an expression is true, and is so again after the time stable.
 // It returns nil if the expression is true already, or can come true without an event that is its cause.
-func followExpression(r *run, program *expressions.Program, stable time.Duration) func() sim.Path {
+func (r *run) followExpression(program *expressions.Program, stable time.Duration) func() sim.Path {
 	if program.ReadsTime || program.ReadsMetrics || len(program.Requests) > 0 {
 		return nil
 	}
@@ -230,7 +230,7 @@ func (d *deadline) split(r *run) (reports.Split, bool) {
 		return reports.Split{}, false
 	}
 	interval := sim.Interval{Path: path, From: d.began, To: min(d.missed, endOf(path))}
-	s, redact := reports.NewSplit(metrics.Example{Interval: interval}), redactorOf(r)
+	s, redact := reports.NewSplit(metrics.Example{Interval: interval}), r.redactor()
 	s.Metric, s.Ended = reports.MissedDeadline, *r.seconds(interval.To)
 	if d.finding.Source == reports.SourceStep {
 		s.Step = d.finding.Subject

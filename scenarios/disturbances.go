@@ -87,7 +87,7 @@ func (r *run) countedRequests(c steps.SendingStep) (stats *requests.Stats, since
 }
 
 // noteJudgedShares says how much of each expectation with outsideFaults was judged, and what passed before a fault was noticed.
-func noteJudgedShares(r *run, found *judges.Found) {
+func (r *run) noteJudgedShares(found *judges.Found) {
 	found.AddNotes(r.judge.Notes())
 	for i := range r.figures.Expectations {
 		e := &r.figures.Expectations[i]

@@ -47,7 +47,7 @@ func (r *run) armLimits() {
 			return
 		}
 		now := r.simulation.Now()
-		if until := max(r.limit, overtime(r)); until > now {
+		if until := max(r.limit, r.overtime()); until > now {
 			world.After(until.Sub(now), expire)
 			return
 		}
@@ -65,19 +65,19 @@ func (r *run) armLimits() {
 
 // overtime returns until when a run goes on that has reached its timeout. Faults and arrivals that outlast the limit get no more time:
 // they can cause progress for ever.
-func overtime(r *run) sim.Time {
+func (r *run) overtime() sim.Time {
 	switch {
 	case r.simulation.Now() >= r.closing.latest || r.lifts > 0 || r.lastFault > r.limit || len(r.work.Loads) > 0 && !r.stepsDone():
 		return 0
 	case r.closing.begun && r.stepsDone() && !r.judge.Undecided():
 		return r.pending()
 	}
-	return awaitUnmet(r, 0)
+	return r.awaitUnmet(0)
 }
 
 // awaitUnmet returns until when a step or an expectation without a deadline of the user's may still succeed. It moves the run's limit so
 // that the closing phase can follow.
-func awaitUnmet(r *run, patience time.Duration) sim.Time {
+func (r *run) awaitUnmet(patience time.Duration) sim.Time {
 	a := &judges.Agenda{Now: r.simulation.Now(), Limit: r.closing.latest}
 	if r.endRule.Pending(a, ending.Goal{Unmet: true, Patience: patience}); a.Until > 0 {
 		r.limit = max(r.limit, min(a.Until.Add(r.quiet()+r.desired.Patience()), a.Limit))
@@ -87,8 +87,8 @@ func awaitUnmet(r *run, patience time.Duration) sim.Time {
 
 // extension returns how much more time an expectation with a default deadline gets. That deadline has allowed for the progress of the
 // first minute.
-func extension(r *run) time.Duration {
-	return awaitUnmet(r, desired.Patience-desired.QuietPeriod).Sub(r.simulation.Now())
+func (r *run) extension() time.Duration {
+	return r.awaitUnmet(desired.Patience - desired.QuietPeriod).Sub(r.simulation.Now())
 }
 
 // end ends the run after the current step of the kernel.
@@ -154,7 +154,7 @@ func (r *run) pending() sim.Time {
 		r.endRule.Pending(a, ending.Goal{Horizon: r.limit, StateOnly: r.options.EndWhenQuiet || r.causes.firstFailed != nil})
 	}
 	if r.work.Recording() != nil {
-		awaitOwnChanges(r, a)
+		r.awaitOwnChanges(a)
 	}
 	a.Watch(r.work.LastDeparture(r.limit).Add(time.Second), "the last object of a workload leaves")
 	r.panel.await(a)
@@ -166,7 +166,7 @@ func (r *run) pending() sim.Time {
 
 // awaitOwnChanges limits the end of a replay to what the scenario itself has done. The recorded cluster may never come to rest, so the run
 // asks again soon whether the scenario's objects have.
-func awaitOwnChanges(r *run, a *judges.Agenda) {
+func (r *run) awaitOwnChanges(a *judges.Agenda) {
 	const lookEvery = 10 * time.Second
 	a.Until = min(a.Until, a.Now.Add(lookEvery))
 	if last := max(r.work.LastOwnChange(), r.lastFault); last > 0 {

@@ -219,7 +219,7 @@ func (e *Execution) advance(ctx context.Context, find func() (sim.Time, bool)) e
 			}
 			e.simulation.StopWhen(func() bool { _, known := find(); return known })
 		}
-		e.reportState(func() string { return describeState(e.run) })
+		e.reportState(func() string { return e.describeState() })
 		e.simulation.StopAt(e.simulation.Steps() + sliceSteps)
 		if err := e.simulation.Run(at); err != nil {
 			return fmt.Errorf("%s with seed %d, after %v: %w", e.plan.Scenario.Metadata.Name, e.options.Seed, e.now(), err)
@@ -349,9 +349,9 @@ func (e *Execution) BenchmarkFiles(report *reports.Report) []benchmark.File {
 
 // Redactor returns a function that replaces the values of the run's Secrets in a text, and the free text of the objects that the run has
 // quoted. Reports are already redacted. Use it for other texts about the run that people may pass on.
-func (e *Execution) Redactor() func(string) string { return redactorOf(e.run) }
+func (e *Execution) Redactor() func(string) string { return e.redactor() }
 
-func redactorOf(r *run) func(string) string {
+func (r *run) redactor() func(string) string {
 	redact, _ := r.plan.Redactor(r.cluster)
 	return redact
 }

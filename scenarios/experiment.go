@@ -145,10 +145,10 @@ func (e *experiment) changes() variation.Variation {
 	return e.Variation
 }
 
-// sceneOf describes a failed run for its experiments.
-func sceneOf(r *run, s *Scenario, report *reports.Report) (scene suspects.Scene, err error) {
+// scene describes a failed run for its experiments.
+func (r *run) scene(s *Scenario, report *reports.Report) (scene suspects.Scene, err error) {
 	tracer := r.tracer(nil)
-	scene = suspects.Scene{Report: report, Redact: redactorOf(r)}
+	scene = suspects.Scene{Report: report, Redact: r.redactor()}
 	for _, step := range r.steps {
 		if !step.HasBegan {
 			continue
@@ -168,15 +168,15 @@ func sceneOf(r *run, s *Scenario, report *reports.Report) (scene suspects.Scene,
 }
 
 // describeFailure returns what a run has recorded about one of its findings.
-func describeFailure(q questions, f *reports.Finding) suspects.Failure {
-	failure := suspects.Failure{Finding: *f, Chain: api.Deref(q.trace(f), origins.Result{})}
+func (r *run) describeFailure(t *origins.Tracer, f *reports.Finding) suspects.Failure {
+	failure := suspects.Failure{Finding: *f, Chain: api.Deref(r.traceFinding(t, f), origins.Result{})}
 	if f.Cause.Kind == reports.CauseWait && failure.Chain.Cause.Basis == reports.ByRefusal {
 		failure.Chain.Story = nil // The refusal was over.
 	}
 	if f.Code == reports.CodeRequestsFailed || f.Code == reports.CodeRequestsUnsent {
 		failure.Traffic = []string{f.Subject}
 	}
-	if program := planning.ExpressionOf(q.run.plan, f); program != nil {
+	if program := planning.ExpressionOf(r.plan, f); program != nil {
 		failure.Reads = program.Found.Calls()
 		for _, call := range program.Requests {
 			failure.Traffic = append(failure.Traffic, call.Step)

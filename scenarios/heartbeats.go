@@ -28,7 +28,7 @@ func (r *run) skipHeartbeats() {
 	case measured, r.plan.ReadsHeartbeats, slices.ContainsFunc(r.plan.Steps, steps.IsRestore):
 		kubelet.SkipIdleWork(r.simulation) // It makes no requests, and its CPU time must not depend on what is measured.
 	default:
-		light := lightHeartbeats(r)
+		light := r.lightHeartbeats()
 		r.cluster.SkipHeartbeats(func() bool { return !r.started || unmeasured || light() })
 		r.cluster.OnSkippedRenewal(func() bool { return r.started && r.judge.IsRestless() }, func() {
 			if r.started {
@@ -45,7 +45,7 @@ const leastLightNodes = 24
 // lightHeartbeats returns a function that reports whether the heartbeats are many, and yet too few to delay other requests noticeably.
 // Otherwise a slow roll-out would cost its duration times the number of nodes. The effect of a fault can depend on how much etcd has
 // written, so they never count as light in a scenario with one.
-func lightHeartbeats(r *run) func() bool {
+func (r *run) lightHeartbeats() func() bool {
 	most := verdict.MostLightNodes(r.cluster)
 	measured := slices.ContainsFunc(r.plan.Scenario.Spec.Measure, func(m format.Measure) bool { return steps.CountsHeartbeats(m.Metric) })
 	if measured || slices.ContainsFunc(r.plan.Steps, steps.IsFault) {

@@ -19,7 +19,7 @@ import (
 type judgeRow struct {
 	judge judges.Judge
 	// skipped reports whether the judge is left out of the run's report. A judge without it always reports.
-	skipped func(*run) bool
+	skipped func() bool
 	// ownTimes is true if the judge's findings say when they happened. Other findings get the time at which the run ended.
 	ownTimes bool
 	// waitsLast is true if the judge must know what all others wait for.
@@ -29,66 +29,66 @@ type judgeRow struct {
 // judgeTable lists all judges of a run, in the order of their findings and notes. Everything that can fail a run is found by one of them,
 // or is a step, an expectation or a measure.
 //
-// judges.Later creates a judge when the run has ended. judges.AtEnd and judges.AtEndOf make a judge of a function.
-func judgeTable(r *run, p *panel) []judgeRow {
+// judges.Later creates a judge when the run has ended. judges.AtEnd makes a judge of a function.
+func (r *run) judgeTable(p *panel) []judgeRow {
 	return []judgeRow{
-		{judge: judges.AtEndOf(r, checkStore), skipped: hasKubernetes, ownTimes: true},
-		{judge: judges.Later(r, newKarpenterJudge)},
-		{judge: judges.AtEndOf(r, noteJudgedShares)},
-		{judge: judges.Later(r.work, (*steps.Work).SchedulesJudge)},
-		{judge: judges.Later(r.work, (*steps.Work).DocumentsJudge)},
-		{judge: judges.AtEndOf(r, noteInput)},
-		{judge: judges.AtEndOf(r, findBreakdowns), ownTimes: true},
+		{judge: judges.AtEnd(r.checkStore), skipped: r.hasKubernetes, ownTimes: true},
+		{judge: judges.Later(r.newKarpenterJudge)},
+		{judge: judges.AtEnd(r.noteJudgedShares)},
+		{judge: judges.Later(r.work.SchedulesJudge)},
+		{judge: judges.Later(r.work.DocumentsJudge)},
+		{judge: judges.AtEnd(r.noteInput)},
+		{judge: judges.AtEnd(r.findBreakdowns), ownTimes: true},
 		{judge: judges.AtEnd(p.controllers.CheckActivity)},
 		{judge: judges.AtEnd(p.controllers.CheckPrograms)},
 		{judge: judges.AtEnd(p.controllers.CheckProcesses)},
 		{judge: judges.AtEnd(p.permissions.NoteRefusals)},
-		{judge: judges.AtEndOf(r, findViolations), ownTimes: true},
-		{judge: judges.AtEndOf(r, findSurvivingTasks)},
-		{judge: judges.AtEndOf(r, findExceededLimit)},
+		{judge: judges.AtEnd(r.findViolations), ownTimes: true},
+		{judge: judges.AtEnd(r.findSurvivingTasks)},
+		{judge: judges.AtEnd(r.findExceededLimit)},
 		{judge: judges.AtEnd(p.admission.CheckWebhooks)},
 		{judge: judges.AtEnd(p.controllers.NoteContainers)},
 		{judge: judges.AtEnd(p.admission.NoteUnorderedMaps)},
 		{judge: p.serving, ownTimes: true},
 
-		{judge: p.writes, skipped: endedEarly, waitsLast: true},
+		{judge: p.writes, skipped: r.endedEarly, waitsLast: true},
 
-		{judge: p.admission, skipped: neverSettled},
-		{judge: p.controllers, skipped: neverSettled},
-		{judge: newLastingJudge(r), skipped: neverSettled},
-		{judge: p.definitions, skipped: neverSettled},
-		{judge: judges.Later(r, newLoadsJudge), skipped: neverSettled},
-		{judge: judges.Later(r, newKEDAJudge), skipped: neverSettled},
-		{judge: judges.AtEndOf(r, findLostRequests), skipped: neverSettled},
-		{judge: judges.Later(r, newFaultsJudge), skipped: neverSettled},
-		{judge: judges.AtEnd(r.namedSecrets.Note), skipped: neverSettled},
-		{judge: p.permissions, skipped: neverSettled},
-		{judge: &judges.RejectionsJudge{}, skipped: neverSettled},
-		{judge: newObjectsJudge(r, p.review), skipped: neverSettled},
-		{judge: judges.AtEnd(p.writes.CheckEndState), skipped: neverSettled},
-		{judge: p.hooks, skipped: neverSettled},
-		{judge: judges.AtEndOf(r, noteRequests), skipped: neverSettled},
-		{judge: judges.Later(r, newAssumptionsJudge), skipped: neverSettled},
-		{judge: &judges.ScriptsJudge{Cluster: r.cluster}, skipped: neverSettled},
-		{judge: judges.AtEndOf(r, noteSteps), skipped: neverSettled},
+		{judge: p.admission, skipped: r.neverSettled},
+		{judge: p.controllers, skipped: r.neverSettled},
+		{judge: r.newLastingJudge(), skipped: r.neverSettled},
+		{judge: p.definitions, skipped: r.neverSettled},
+		{judge: judges.Later(r.newLoadsJudge), skipped: r.neverSettled},
+		{judge: judges.Later(r.newKEDAJudge), skipped: r.neverSettled},
+		{judge: judges.AtEnd(r.findLostRequests), skipped: r.neverSettled},
+		{judge: judges.Later(r.newFaultsJudge), skipped: r.neverSettled},
+		{judge: judges.AtEnd(r.namedSecrets.Note), skipped: r.neverSettled},
+		{judge: p.permissions, skipped: r.neverSettled},
+		{judge: &judges.RejectionsJudge{}, skipped: r.neverSettled},
+		{judge: r.newObjectsJudge(p.review), skipped: r.neverSettled},
+		{judge: judges.AtEnd(p.writes.CheckEndState), skipped: r.neverSettled},
+		{judge: p.hooks, skipped: r.neverSettled},
+		{judge: judges.AtEnd(r.noteRequests), skipped: r.neverSettled},
+		{judge: judges.Later(r.newAssumptionsJudge), skipped: r.neverSettled},
+		{judge: &judges.ScriptsJudge{Cluster: r.cluster}, skipped: r.neverSettled},
+		{judge: judges.AtEnd(r.noteSteps), skipped: r.neverSettled},
 	}
 }
 
 // hasKubernetes is false for a run on the store alone.
-func hasKubernetes(r *run) bool { return r.store == nil }
+func (r *run) hasKubernetes() bool { return r.store == nil }
 
 // endedEarly reports whether a run broke down or was stopped, so that its objects say nothing. A run on the store alone has no objects.
-func endedEarly(r *run) bool {
+func (r *run) endedEarly() bool {
 	return len(r.broken) > 0 || r.halted || r.partial != "" || r.store != nil
 }
 
 // neverSettled is endedEarly, and also true if a real controller keeps writing. The run has then ended before the cluster could settle.
-func neverSettled(r *run) bool { return endedEarly(r) || r.writes.Endless() }
+func (r *run) neverSettled() bool { return r.endedEarly() || r.writes.Endless() }
 
 // This file has the rows of the table of judges that only report what the run itself has recorded.
 
 // noteInput adds the notes about the scenario, its cluster and its settings.
-func noteInput(r *run, found *judges.Found) {
+func (r *run) noteInput(found *judges.Found) {
 	found.AddNotes(r.plan.VersionNotes())
 	found.AddNotes(r.plan.Scenario.AllNotes())
 	found.AddNotes(r.script.notes())
@@ -101,9 +101,9 @@ func noteInput(r *run, found *judges.Found) {
 	}
 }
 
-func findBreakdowns(r *run, found *judges.Found) { found.Findings = r.breakdowns() }
+func (r *run) findBreakdowns(found *judges.Found) { found.Findings = r.breakdowns() }
 
-func findViolations(r *run, found *judges.Found) {
+func (r *run) findViolations(found *judges.Found) {
 	for _, v := range r.violations {
 		found.Add(r.violated(v))
 	}
@@ -125,7 +125,7 @@ func (r *run) violated(v *cluster.Violation) reports.Finding {
 	return f
 }
 
-func findSurvivingTasks(r *run, found *judges.Found) {
+func (r *run) findSurvivingTasks(found *judges.Found) {
 	for _, task := range r.simulation.Swallowed() {
 		found.Add(reports.Finding{
 			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "killed-tasks-end", Object: "task " + task,
@@ -134,17 +134,17 @@ func findSurvivingTasks(r *run, found *judges.Found) {
 	}
 }
 
-func findExceededLimit(r *run, found *judges.Found) {
+func (r *run) findExceededLimit(found *judges.Found) {
 	if r.exceeded != nil {
 		found.Add(*r.exceeded)
 	}
 }
 
-func findLostRequests(r *run, found *judges.Found) { found.Findings, found.Notes = r.sent.Report() }
+func (r *run) findLostRequests(found *judges.Found) { found.Findings, found.Notes = r.sent.Report() }
 
-func noteRequests(r *run, found *judges.Found) { r.sent.NoteRequests(found) }
+func (r *run) noteRequests(found *judges.Found) { r.sent.NoteRequests(found) }
 
-func noteSteps(r *run, found *judges.Found) {
+func (r *run) noteSteps(found *judges.Found) {
 	for _, s := range r.steps {
 		found.AddNotes(s.allNotes())
 	}

@@ -80,7 +80,7 @@ func (q *requested) values(r *run, end *verdict.Result, report *reports.Report) 
 }
 
 // reportMeasures puts the scenario's measures before those of a benchmark. The report must have its figures.
-func reportMeasures(r *run, end *verdict.Result, report *reports.Report) {
+func (r *run) reportMeasures(end *verdict.Result, report *reports.Report) {
 	end.Values, r.measured = r.requested.values(r, end, report), map[string]reports.Measure{}
 	for i := range r.plan.Scenario.Spec.Measure {
 		row := end.Measure(&r.plan.Scenario.Spec.Measure[i])
@@ -98,14 +98,14 @@ func wantsSplits(s *Scenario, o *Options) bool {
 }
 
 // keepExamples makes the latencies that a report can show keep their critical paths.
-func keepExamples(r *run) {
+func (r *run) keepExamples() {
 	if r.simulation.World().RecordsPaths() {
 		r.cluster.Metrics().KeepExamples(r.simulation.Path, r.records.MetricsRead()...)
 	}
 }
 
 // reportSplits says where the times of the report went.
-func reportSplits(r *run, end *verdict.Result, report *reports.Report) {
+func (r *run) reportSplits(end *verdict.Result, report *reports.Report) {
 	if !r.simulation.World().RecordsPaths() {
 		return
 	}

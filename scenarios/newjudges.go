@@ -19,30 +19,37 @@ import (
 
 // This file gives each judge what it needs to know of a run.
 
-func newControllersJudge(r *run) *judges.ControllersJudge {
+func (r *run) newControllersJudge() *judges.ControllersJudge {
 	from := r.plan.Imported
 	return &judges.ControllersJudge{
-		Run: viewOf(r), InTwin: from != nil && len(from.Pods) > 0, LastStep: runProgress{r}.lastStep, Tolerated: r.plan.Tolerated,
+		Run: r.judgesView(), InTwin: from != nil && len(from.Pods) > 0, LastStep: r.lastStepEnd, Tolerated: r.plan.Tolerated,
 	}
 }
 
-func newWritesJudge(r *run) *judges.WritesJudge {
+func (r *run) lastStepEnd() (ended sim.Time) {
+	for _, s := range r.steps {
+		ended = max(ended, s.Ended)
+	}
+	return ended
+}
+
+func (r *run) newWritesJudge() *judges.WritesJudge {
 	return &judges.WritesJudge{
-		Run: viewOf(r), Patience: desired.HuntPatience,
+		Run: r.judgesView(), Patience: desired.HuntPatience,
 		OnEndless: func() { r.end(r.ending) },
 		OnLoop:    func() { r.end(expectations.Ending{Why: "a controller writes in a loop", Broken: true}) },
 	}
 }
 
-func newPermissionsJudge(r *run) *judges.PermissionsJudge {
+func (r *run) newPermissionsJudge() *judges.PermissionsJudge {
 	return &judges.PermissionsJudge{
-		Run:          viewOf(r),
+		Run:          r.judgesView(),
 		Asked:        func() bool { return r.plan.AsksPermissions },
 		OnlyImported: r.plan.IsImportedAndNotApplied,
 	}
 }
 
-func newLastingJudge(r *run) judges.Judge {
+func (r *run) newLastingJudge() judges.Judge {
 	limit := func() sim.Time {
 		if r.options.EndWhenQuiet {
 			return 0
@@ -50,32 +57,32 @@ func newLastingJudge(r *run) judges.Judge {
 		return r.limit
 	}
 	operations := func() []judges.Operation { return r.work.LastingOperations() }
-	return judges.AwaitedUpTo(limit, &judges.LastingJudge{Run: viewOf(r), Operations: operations})
+	return judges.AwaitedUpTo(limit, &judges.LastingJudge{Run: r.judgesView(), Operations: operations})
 }
 
-func newLoadsJudge(r *run) judges.Reporter {
+func (r *run) newLoadsJudge() judges.Reporter {
 	return &judges.LoadsJudge{Summaries: r.cluster.Loads(), HasRequests: len(r.work.Clients) > 0}
 }
 
-func newFaultsJudge(r *run) judges.Reporter {
-	return &judges.FaultsJudge{Run: viewOf(r), Steps: r.work.IdleFaults()}
+func (r *run) newFaultsJudge() judges.Reporter {
+	return &judges.FaultsJudge{Run: r.judgesView(), Steps: r.work.IdleFaults()}
 }
 
-func newKarpenterJudge(r *run) judges.Reporter {
+func (r *run) newKarpenterJudge() judges.Reporter {
 	return &judges.KarpenterJudge{
-		Run: viewOf(r), Manifests: r.plan.AddOnObjects(addons.Karpenter), OnlyImported: r.plan.IsImportedAndNotApplied,
+		Run: r.judgesView(), Manifests: r.plan.AddOnObjects(addons.Karpenter), OnlyImported: r.plan.IsImportedAndNotApplied,
 	}
 }
 
-func newKEDAJudge(r *run) judges.Reporter {
-	j := &judges.KEDAJudge{Run: viewOf(r), Accepted: r.plan.Accepted, Tolerated: r.plan.Tolerated}
+func (r *run) newKEDAJudge() judges.Reporter {
+	j := &judges.KEDAJudge{Run: r.judgesView(), Accepted: r.plan.Accepted, Tolerated: r.plan.Tolerated}
 	if r.cluster.KEDA() != nil {
 		j.Resource = api.TableOf(r.cluster.Operator()).Counterpart(r.plan.Resources.ForKind(keda.APIVersion, keda.Kind))
 	}
 	return j
 }
 
-func newReview(r *run) *judges.Inactive {
+func (r *run) newReview() *judges.Inactive {
 	i := judges.NewInactive(r.cluster, r.clusterTime, r.plan.Accepted, r.plan.CustomKinds)
 	i.SetReadiness(r.plan.Readiness)
 	i.SetObsolete(r.plan.ObsoleteTest())
@@ -88,9 +95,9 @@ func newReview(r *run) *judges.Inactive {
 	return i
 }
 
-func newObjectsJudge(r *run, i *judges.Inactive) judges.Judge {
+func (r *run) newObjectsJudge(i *judges.Inactive) judges.Judge {
 	return &diagnosis.Judge{
-		Run: viewOf(r), Tracker: r.desired, Inactive: i, Tolerated: r.plan.Tolerated, HasLifetime: r.work.HasLifetime,
+		Run: r.judgesView(), Tracker: r.desired, Inactive: i, Tolerated: r.plan.Tolerated, HasLifetime: r.work.HasLifetime,
 		MayBeUnfinished: r.work.MayBeUnfinished, FindsOrphans: r.endRule.FindsOrphans, LateReaction: r.endRule.LateReaction,
 		StillToCome: func(tolerated *judges.Tolerated) []reports.Finding {
 			// A hunt sets the time limits of its runs itself.
@@ -102,29 +109,22 @@ func newObjectsJudge(r *run, i *judges.Inactive) judges.Judge {
 	}
 }
 
-func newAssumptionsJudge(r *run) judges.Reporter {
+func (r *run) newAssumptionsJudge() judges.Reporter {
 	return &judges.AssumptionsJudge{
-		Run: viewOf(r), LastDue: r.endRule.LastDue, Inactive: r.review, OnlyImported: r.plan.IsImportedAndNotApplied,
+		Run: r.judgesView(), LastDue: r.endRule.LastDue, Inactive: r.review, OnlyImported: r.plan.IsImportedAndNotApplied,
 		UnusedImages: r.work.WithoutBenchmarkImages(r.plan.OwnImages(steps.WithoutJobImage(r.cluster.UnusedImages()))),
 		Unexplained:  r.decisions.Unexplained(),
 	}
 }
 
-func viewOf(r *run) judges.Run {
+func (r *run) judgesView() judges.Run {
 	return judges.Run{Progress: runProgress{r}, Simulation: r.simulation, Cluster: r.cluster, Scenario: r.plan.Scenario}
 }
 
-// runProgress implements judges.Progress.
+// runProgress implements judges.Progress. As methods of run, these would become part of the API of Execution.
 type runProgress struct{ r *run }
 
 func (v runProgress) StepsDone() bool { return v.r.stepsDone() }
-
-func (v runProgress) lastStep() (ended sim.Time) {
-	for _, s := range v.r.steps {
-		ended = max(ended, s.Ended)
-	}
-	return ended
-}
 
 func (v runProgress) Failed() bool {
 	_, failed := v.r.judge.FirstFailure()

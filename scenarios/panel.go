@@ -22,24 +22,24 @@ type panel struct {
 	serving     *judges.ServingJudge
 	writes      *judges.WritesJudge
 
-	// figures is the report that is being made, and sent has judged its requests. addFigures sets both.
+	// figures is the report that is being made, and sent has judged its requests. addJudgeFigures sets both.
 	figures *reports.Report
 	sent    *judges.TrafficJudge
 }
 
-func newPanel(r *run) panel {
-	view := viewOf(r)
+func (r *run) newPanel() panel {
+	view := r.judgesView()
 	p := panel{
 		admission:   &judges.AdmissionJudge{Run: view, Webhooks: r.plan.Webhooks},
-		controllers: newControllersJudge(r),
+		controllers: r.newControllersJudge(),
 		definitions: &judges.DefinitionsJudge{Run: view, Read: func() []*api.Resource { return r.plan.CustomReads }},
 		hooks:       &judges.HooksJudge{Cluster: r.cluster, Now: r.simulation.Now},
-		permissions: newPermissionsJudge(r),
-		review:      newReview(r),
+		permissions: r.newPermissionsJudge(),
+		review:      r.newReview(),
 		serving:     &judges.ServingJudge{Run: view, OnOutage: r.noteOutage},
-		writes:      newWritesJudge(r),
+		writes:      r.newWritesJudge(),
 	}
-	p.rows = judgeTable(r, &p)
+	p.rows = r.judgeTable(&p)
 	return p
 }
 
@@ -61,21 +61,21 @@ func (p *panel) await(a *judges.Agenda) {
 	}
 }
 
-// addFigures adds what the judges have counted to the report of a run. It must come before ask, since some rows read the figures.
-func (p *panel) addFigures(r *run, report *reports.Report) {
-	p.figures = report
-	p.sent = newTrafficJudge(r)
-	p.sent.AddFigures(report)
+// addJudgeFigures adds what the judges have counted to the report of a run. It must come before askJudges, whose rows read them.
+func (r *run) addJudgeFigures(report *reports.Report) {
+	r.figures = report
+	r.sent = r.newTrafficJudge()
+	r.sent.AddFigures(report)
 	report.Schedules = r.work.SchedulesJudge().Figures()
-	report.Controllers = p.controllers.Figures()
-	report.SetPrograms(p.controllers.Programs(report.Cluster.Kubernetes))
+	report.Controllers = r.controllers.Figures()
+	report.SetPrograms(r.controllers.Programs(report.Cluster.Kubernetes))
 }
 
-// ask adds the findings and notes of all judges to the report of a run.
-func (p *panel) ask(r *run, report *reports.Report) {
-	clients := p.controllers.FailedClients()
-	for _, row := range p.rows {
-		if row.skipped != nil && row.skipped(r) {
+// askJudges adds the findings and notes of all judges to the report of a run.
+func (r *run) askJudges(report *reports.Report) {
+	clients := r.controllers.FailedClients()
+	for _, row := range r.rows {
+		if row.skipped != nil && row.skipped() {
 			continue
 		}
 		findings, notes := row.judge.Report()
@@ -84,7 +84,7 @@ func (p *panel) ask(r *run, report *reports.Report) {
 				continue
 			}
 			if !row.ownTimes {
-				f = seenNow(r, f)
+				f = r.seenNow(f)
 			}
 			report.Add(refs.RewordFinding(f))
 		}
@@ -95,7 +95,7 @@ func (p *panel) ask(r *run, report *reports.Report) {
 }
 
 // seenNow gives a finding the present time and revision.
-func seenNow(r *run, f reports.Finding) reports.Finding {
+func (r *run) seenNow(f reports.Finding) reports.Finding {
 	f.Revision = r.cluster.Store().Revision()
 	f.At = r.seconds(r.simulation.Now())
 	return f

@@ -14,24 +14,17 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-// questions turns the findings of a run into questions for its tracer.
-type questions struct {
-	run    *run
-	tracer *origins.Tracer
-}
-
-// trace asks the question that a finding raises.
-func (q questions) trace(f *reports.Finding) *origins.Result {
-	r, t := q.run, q.tracer
+// traceFinding asks a tracer the question that a finding raises.
+func (r *run) traceFinding(t *origins.Tracer, f *reports.Finding) *origins.Result {
 	switch {
 	case r.store != nil:
 		return nil
 	case f.Code == reports.CodeExpectationViolated, f.Code == reports.CodeExpectationOverdue:
 		return r.causes.ofExpectations[f.Subject]
 	case f.Code == reports.CodeStepFailed, f.Code == reports.CodeStepUnfinished && !f.Undecided:
-		return q.traceStep(f)
+		return r.traceStep(t, f)
 	case f.Code == reports.CodeMeasureOutOfBounds, f.Code == reports.CodeMeasureMissing, f.Code == reports.CodeMeasureIncomplete:
-		return q.traceMeasure(f)
+		return r.traceMeasure(t, f)
 	case f.Code == reports.CodeGuaranteeViolated:
 		return t.Revision(f.Revision)
 	case f.Code == reports.CodeComponentStopped, f.Code == reports.CodeComponentBlind:
@@ -50,16 +43,15 @@ func (q questions) trace(f *reports.Finding) *origins.Result {
 	return nil
 }
 
-func (q questions) traceStep(f *reports.Finding) *origins.Result {
-	r, t := q.run, q.tracer
+func (r *run) traceStep(t *origins.Tracer, f *reports.Finding) *origins.Result {
 	s := r.byID[f.Subject]
 	switch {
 	case s == nil:
 		return nil
 	case s.failedRow != nil:
-		return stepUnits{r}.causeOf(s)
+		return r.causeOf(s)
 	case s.Waiting != nil && s.Waiting.Err == nil:
-		return stepUnits{r}.orLateWave(s, t.Condition(r.conditionOf(s.Waiting.Program(), true)))
+		return r.orLateWave(s, t.Condition(r.conditionOf(s.Waiting.Program(), true)))
 	case decision.InputsOf(s.Err) != nil:
 		return t.Failed(s.Err)
 	}
@@ -67,8 +59,8 @@ func (q questions) traceStep(f *reports.Finding) *origins.Result {
 }
 
 // measureOf returns a measure of the scenario, or nil for one of a benchmark.
-func (q questions) measureOf(id string) *format.Measure {
-	all := q.run.plan.Scenario.Spec.Measure
+func (r *run) measureOf(id string) *format.Measure {
+	all := r.plan.Scenario.Spec.Measure
 	if i := slices.IndexFunc(all, func(m format.Measure) bool { return m.ID == id }); i >= 0 {
 		return &all[i]
 	}
@@ -77,9 +69,9 @@ func (q questions) measureOf(id string) *format.Measure {
 
 // traceMeasure follows the workload that has lacked replicas longest, or that of a pod which never got there. A time that has ended
 // has a split instead.
-func (q questions) traceMeasure(f *reports.Finding) *origins.Result {
-	r, t, row := q.run, q.tracer, q.run.measured[f.Subject]
-	switch m := q.measureOf(f.Subject); {
+func (r *run) traceMeasure(t *origins.Tracer, f *reports.Finding) *origins.Result {
+	row := r.measured[f.Subject]
+	switch m := r.measureOf(f.Subject); {
 	case m == nil:
 		return nil
 	case len(row.Slowest) > 0 && row.Slowest[0].Unfinished && !verdict.FigureOf(m).IsConvergence():

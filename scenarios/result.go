@@ -55,17 +55,17 @@ func (r *run) report() *reports.Report {
 	if report.Autoscaling = verdict.AutoscalingFigures(r.cluster); report.Autoscaling != nil {
 		report.AddNote(reports.Note{Kind: reports.Remark, Code: "autoscaling", Message: report.Autoscaling.String()})
 	}
-	report.PartialProblem, report.Planted = partialProblem(r), Planted(r.options.Bugs)
+	report.PartialProblem, report.Planted = r.partialProblem(), Planted(r.options.Bugs)
 	if r.store != nil {
 		r.store.report(report)
 	}
 	if r.work.Benchmark != nil {
 		r.work.Benchmark.AddTo(report)
 	}
-	r.panel.addFigures(r, report)
-	reportMeasures(r, end, report)
-	reportSplits(r, end, report)
-	r.panel.ask(r, report)
+	r.addJudgeFigures(report)
+	r.reportMeasures(end, report)
+	r.reportSplits(end, report)
+	r.askJudges(report)
 	if r.store == nil { // The checks of a run on the store alone never pause.
 		report.SetChecks(judges.CoverageFigures(r.cluster.Coverage(), r.simulation.Now().Duration()))
 	}
@@ -77,13 +77,13 @@ func (r *run) report() *reports.Report {
 	r.reportCauses(report)
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))
-	r.repeating.report(report, viewOf(r), &r.options)
-	reportPlaces(r, report)
+	r.repeating.report(report, r.judgesView(), &r.options)
+	r.reportPlaces(report)
 	return report
 }
 
 // partialProblem says why a run was stopped, or is nil if it was not.
-func partialProblem(r *run) *reports.Problem {
+func (r *run) partialProblem() *reports.Problem {
 	switch {
 	case r.killed:
 		return r.problemAtEnd(reports.CodeControllerKilled)
@@ -97,18 +97,18 @@ func partialProblem(r *run) *reports.Problem {
 func (r *run) result() *verdict.Result {
 	_, hasFailed := r.judge.FirstFailure()
 	end := &verdict.Result{
-		Records: r.records, Stored: r.stored(), At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, CutOff: isCutOff(r),
-		EndedEarly: r.ending.Broken || r.options.Duration > 0 || hasFailed || r.work.Recording() != nil, Replay: replayOf(r),
+		Records: r.records, Stored: r.stored(), At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, CutOff: r.isCutOff(),
+		EndedEarly: r.ending.Broken || r.options.Duration > 0 || hasFailed || r.work.Recording() != nil, Replay: r.replay(),
 	}
-	describeSteps(r, end)
+	r.describeSteps(end)
 	if r.work.Jobs != nil && len(r.plan.Scenario.Spec.Measure) > 0 {
 		end.Jobs = r.work.Jobs.Outcome(r.simulation.Now())
 	}
 	return end
 }
 
-// replayOf compares a run with the history that it plays. It returns nil if there is none.
-func replayOf(r *run) *reports.Replay {
+// replay compares a run with the history that it plays. It returns nil if there is none.
+func (r *run) replay() *reports.Replay {
 	played := closeness.Run{Recording: r.work.Recording(), NotReplayed: r.work.NotReplayed()}
 	if played.Recording == nil {
 		return nil
@@ -126,7 +126,7 @@ func replayOf(r *run) *reports.Replay {
 }
 
 // isCutOff reports whether the user's limit of time has ended the run while steps, faults or the cluster were still at work.
-func isCutOff(r *run) bool {
+func (r *run) isCutOff() bool {
 	if r.options.Duration == 0 {
 		return false
 	}

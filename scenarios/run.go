@@ -150,7 +150,7 @@ func newRun(p *planning.Plan, o Options) (*run, error) {
 		r.end(expectations.Ending{}) // Nothing after a violation is meaningful.
 	})
 	if p.Scenario.Spec.Store != nil {
-		r.store = newStoreLoad(r)
+		r.store = r.newStoreLoad()
 	}
 	r.skipHeartbeats()
 	r.startTraffic()
@@ -240,10 +240,10 @@ func (r *run) observe() error {
 	if from := r.plan.Imported; from != nil {
 		r.desired.Baseline = from.Baseline
 	}
-	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Recorder: recordConvergence(r, table)}
+	r.records = &verdict.Records{Cluster: r.cluster, Ledger: r.ledger, Pods: table, Recorder: r.recordConvergence(table)}
 	r.records.Follow(r.plan.Scenario.Spec.Measure)
-	keepExamples(r)
-	r.panel = newPanel(r)
+	r.keepExamples()
+	r.panel = r.newPanel()
 	r.judge = expectations.New(r.simulation, verdict.Source{Objects: r.cluster.Store(), Ledger: r.ledger, Cluster: r.cluster,
 		Sent: r.work.RequestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
@@ -251,7 +251,7 @@ func (r *run) observe() error {
 	// A replay ends with its history.
 	r.endRule.MeasuresConvergence = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, boundsConvergence) && r.work.Recording() == nil
 	r.endRule.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }
-	r.judge.Extension = func(time.Duration) time.Duration { return extension(r) }
+	r.judge.Extension = func(time.Duration) time.Duration { return r.extension() }
 	r.judge.OnChange(r.endIfDone)
 	r.exhibits = explain.Exhibits{Store: r.cluster.Store(), Now: r.clusterTime, GetFlags: r.options.getFlags(r.plan.Scenario)}
 	r.judge.OnFailure(func(id string, reads []expressions.Lookup) {

@@ -9,7 +9,7 @@ import (
 )
 
 // describeState tells a batch.Observer how far the run has come. What says most about the rest comes first, because a terminal cuts it.
-func describeState(r *run) string {
+func (r *run) describeState() string {
 	name := fmt.Sprintf("seed %d", r.options.Seed)
 	if r.options.writesNothing {
 		name += " again, for the causes"
@@ -19,9 +19,9 @@ func describeState(r *run) string {
 	}
 	parts := []string{name}
 	if r.current != nil {
-		parts = append(parts, describeRunningStep(r))
+		parts = append(parts, r.describeRunningStep())
 	}
-	parts = append(parts, describeTime(r))
+	parts = append(parts, r.describeTime())
 	var pods []string
 	for _, phase := range r.phases.Counts() {
 		pods = append(pods, units.Grouped(int64(phase.Count))+" "+phase.Phase)
@@ -32,7 +32,7 @@ func describeState(r *run) string {
 	return strings.Join(parts, ", ")
 }
 
-func describeRunningStep(r *run) string {
+func (r *run) describeRunningStep() string {
 	if jobs := r.current.EndedJobs(); jobs != "" {
 		return jobs
 	}
@@ -48,7 +48,7 @@ func describeRunningStep(r *run) string {
 // longestNamedLimit leaves out the limits that only guard against an endless run.
 const longestNamedLimit = 24 * time.Hour
 
-func describeTime(r *run) string {
+func (r *run) describeTime() string {
 	now := r.now().Round(time.Second)
 	limit := r.options.Duration
 	if limit == 0 {

@@ -23,28 +23,28 @@ type script struct {
 	driven bool
 }
 
-func (c *script) begin(r *run) {
-	c.exists = slices.ContainsFunc(r.steps, isScripted)
-	c.open = c.exists
-	if c.exists {
-		r.operator().Go("steps of a Go test", func(t *sim.Task) { c.perform(r, t) })
+func (r *run) beginScript() {
+	r.script.exists = slices.ContainsFunc(r.steps, isScripted)
+	r.script.open = r.script.exists
+	if r.script.exists {
+		r.operator().Go("steps of a Go test", r.performScript)
 	}
 }
 
 func isScripted(s *step) bool { return s.GoTest != "" }
 
-func (c *script) perform(r *run, t *sim.Task) {
+func (r *run) performScript(t *sim.Task) {
 	for i := 0; slices.ContainsFunc(r.steps[i:], isScripted); i++ {
 		s := r.steps[i]
 		if !isScripted(s) {
 			t.Wait(sim.Forever, &s.done)
 			continue
 		}
-		restartTimeout(r, s)
+		r.restartTimeout(s)
 		r.perform(t, s)
 		t.Sleep(0)
 	}
-	c.open = false
+	r.script.open = false
 	r.endIfDone()
 }
 
@@ -57,7 +57,7 @@ func (c *script) notes() []reports.Note {
 }
 
 // restartTimeout lets the scenario's timeout count from the end of a step's pause and faults.
-func restartTimeout(r *run, s *step) {
+func (r *run) restartTimeout(s *step) {
 	needed := s.After.Pause.Duration() + cmp.Or(r.plan.Scenario.Spec.Timeout.Duration(), steps.DefaultTimeout)
 	faults, _ := s.Operation.(steps.Injections)
 	for _, f := range faults {
@@ -68,7 +68,7 @@ func restartTimeout(r *run, s *step) {
 }
 
 // awaitRecovery waits until the faults have ended, and the cluster is in its desired state. It fails if the cluster stops making progress.
-func awaitRecovery(r *run, t *sim.Task) error {
+func (r *run) awaitRecovery(t *sim.Task) error {
 	for r.lifts > 0 {
 		t.Sleep(time.Second)
 	}

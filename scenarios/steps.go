@@ -61,7 +61,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 	r.stepBegins(s)
 	output, err := s.Operation.Perform(stepRun{r, s}, t, s.Step)
 	if err == nil && s.GoTest == format.GoTestSettle {
-		err = awaitRecovery(r, t)
+		err = r.awaitRecovery(t)
 	}
 	stepRun{r, s}.Changes().End()
 	s.output = refs.Reword(output)
@@ -73,7 +73,7 @@ func (r *run) perform(t *sim.Task, s *step) {
 		s.Ended, s.HasEnded = r.simulation.Now(), true
 		r.exhibits.AddStep(s.ID, r.endOf(s), s.Touched)
 		if s.Unit != "" {
-			stepUnits{r}.fail(s)
+			r.failUnitStep(s)
 			return
 		}
 		r.fail("step %s failed", s.Title())

@@ -47,7 +47,7 @@ const (
 	storeLook     = 500 * time.Millisecond
 )
 
-func newStoreLoad(r *run) *storeLoad {
+func (r *run) newStoreLoad() *storeLoad {
 	x := &storeLoad{run: r, spec: r.plan.Scenario.Spec.Store}
 	x.checker = check.New(r.simulation, r.cluster.Canonical(), check.Options{MaxDriftPPM: maxDriftPPM})
 	x.checker.OnViolation(func(error) { r.end(expectations.Ending{}) }) // What comes after it says nothing.
@@ -181,7 +181,7 @@ func inOrder(m map[int]string) (values []string) {
 }
 
 // checkStore adds what went wrong in a run on the store alone.
-func checkStore(r *run, found *judges.Found) {
+func (r *run) checkStore(found *judges.Found) {
 	x := r.store
 	lost := x.lost()
 	for _, i := range slices.Sorted(maps.Keys(lost)) {
@@ -196,7 +196,7 @@ func checkStore(r *run, found *judges.Found) {
 		found.Add(f)
 	}
 	if gone, lost := x.checker.Loss(r.cluster.EtcdMembers()); lost && x.forgot() {
-		found.Add(seenNow(r, reports.Finding{
+		found.Add(r.seenNow(reports.Finding{
 			Source: reports.SourcePromise, Code: reports.CodeGuaranteeViolated, Guarantee: "etcd-data-loss", Object: "store",
 			Message: "data loss: " + gone,
 		}))

@@ -88,7 +88,7 @@ func (e *Execution) TraceCauses(ctx context.Context, report *reports.Report) {
 		return
 	}
 	if splitDeadlines(ctx, s, o, report) {
-		reportPlaces(e.run, report)
+		e.reportPlaces(report)
 	}
 	if !allowsExperiments(s, &o, report) {
 		return
@@ -98,7 +98,7 @@ func (e *Execution) TraceCauses(ctx context.Context, report *reports.Report) {
 		report.AddNote(reports.Note{Kind: reports.Skipped, Code: reports.CodeNotTraced, Message: message})
 	}
 	noteStopped(ctx, report)
-	reportPlaces(e.run, report)
+	e.reportPlaces(report)
 }
 
 func isRepeatable(s *Scenario, o *Options, report *reports.Report) bool {
@@ -110,14 +110,14 @@ func allowsExperiments(s *Scenario, o *Options, report *reports.Report) bool {
 }
 
 func investigate(ctx context.Context, e *Execution, report *reports.Report) error {
-	scene, err := sceneOf(e.run, e.given.scenario, report)
+	scene, err := e.scene(e.given.scenario, report)
 	if err != nil {
 		return err
 	}
-	asked := questions{run: e.run, tracer: e.tracer(report.Findings())}
+	tracer := e.tracer(report.Findings())
 	return experiments.Investigate(ctx, &experiments.Case{
 		Scene:    scene,
-		Describe: func(f *reports.Finding) suspects.Failure { return describeFailure(asked, f) },
+		Describe: func(f *reports.Finding) suspects.Failure { return e.describeFailure(tracer, f) },
 		Run:      runnerOf(e.given.scenario, e.given.options, report),
 		Known:    e.given.options.known,
 	})

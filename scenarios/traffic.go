@@ -33,8 +33,8 @@ func (r *run) leaks() []requests.Leak {
 }
 
 // newTrafficJudge describes the clients and disturbances of a run that has ended.
-func newTrafficJudge(r *run) *judges.TrafficJudge {
-	j := &judges.TrafficJudge{Run: viewOf(r), Traffic: r.work.Traffic, Hooks: r.panel.hooks, Accepted: r.plan.Accepted}
+func (r *run) newTrafficJudge() *judges.TrafficJudge {
+	j := &judges.TrafficJudge{Run: r.judgesView(), Traffic: r.work.Traffic, Hooks: r.hooks, Accepted: r.plan.Accepted}
 	for _, c := range r.work.Clients {
 		client := judges.TrafficClient{
 			Client: c.Client, Step: c.Step, Judged: r.plan.Judged[c.Step], ExpectsUnsent: r.plan.ExpectsUnsent(c.Step),
@@ -50,7 +50,7 @@ func newTrafficJudge(r *run) *judges.TrafficJudge {
 		return j
 	}
 	end := &verdict.Result{Records: r.records}
-	describeSteps(r, end)
+	r.describeSteps(end)
 	for _, a := range r.disturbances(0) {
 		s := a.step
 		described := judges.TrafficAct{

@@ -21,14 +21,12 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
-// stepUnits lets a run go on after the failure of a step that has a unit, and attributes what follows from that failure to it.
-type stepUnits struct{ r *run }
+// This file lets a run go on after the failure of a step that has a unit, and attributes what follows from that failure to it.
 
-// fail records why a step has failed, and gives up what waits for it.
-func (u stepUnits) fail(s *step) {
-	r := u.r
+// failUnitStep records why a step has failed, and gives up what waits for it.
+func (r *run) failUnitStep(s *step) {
 	row := r.row(s)
-	q := questions{run: r, tracer: r.tracer(r.exhibits.AddUnready(s.ID, r.desired))}
+	t := r.tracer(r.exhibits.AddUnready(s.ID, r.desired))
 	if r.causes.firstFailed == nil {
 		r.causes.firstFailed = s
 		r.causes.ofSteps = map[*step]*origins.Result{}
@@ -36,26 +34,26 @@ func (u stepUnits) fail(s *step) {
 			r.closing.latest = min(r.closing.latest, r.limit)
 		}
 	}
-	r.causes.ofSteps[s] = q.traceStep(&reports.Finding{Subject: s.ID, Reason: row.Problem.Reason, Objects: row.Problem.Objects})
+	r.causes.ofSteps[s] = r.traceStep(t, &reports.Finding{Subject: s.ID, Reason: row.Problem.Reason, Objects: row.Problem.Objects})
 	s.failedRow = &row
 	r.endDisturbance(s)
-	u.holdBack(s)
+	r.holdBack(s)
 	r.endIfDone()
 }
 
 // holdBack marks the steps that can no longer begin, and gives up their expectations. A step waits only for earlier ones.
-func (u stepUnits) holdBack(failed *step) {
+func (r *run) holdBack(failed *step) {
 	stopped := map[*step]bool{failed: true}
-	isStopped := func(id string) bool { return stopped[u.r.byID[id]] }
+	isStopped := func(id string) bool { return stopped[r.byID[id]] }
 	ids := []string{failed.ID, failed.EndsGroup}
-	for _, s := range u.r.steps {
+	for _, s := range r.steps {
 		if s.heldBy == nil && (s.Previous != nil && isStopped(s.Previous.ID) || slices.ContainsFunc(s.Needs, isStopped)) {
 			s.heldBy = failed
 			stopped[s] = true
 			ids = append(ids, s.ID, s.EndsGroup)
 		}
 	}
-	u.r.judge.GiveUp(ids, fmt.Sprintf("step %s failed", failed.Title()))
+	r.judge.GiveUp(ids, fmt.Sprintf("step %s failed", failed.Title()))
 }
 
 // blocker returns the failed step of a unit that is the step itself or holds it back, or nil.
@@ -75,15 +73,15 @@ type lacking struct {
 	namespaces map[string]*step
 }
 
-func (u stepUnits) lacking() lacking {
+func (r *run) lacking() lacking {
 	l := lacking{creators: map[reports.Ref]*step{}, definitions: map[schema.GroupKind]reports.Ref{}, namespaces: map[string]*step{}}
-	used := &u.r.plan.AddOns
+	used := &r.plan.AddOns
 	add := func(ref reports.Ref, planned *steps.Planned) bool {
-		s := u.r.byID[planned.ID]
+		s := r.byID[planned.ID]
 		if s == nil || s.blocker() == nil || l.creators[ref] != nil {
 			return false
 		}
-		if _, _, exists := refs.Get(u.r.cluster.Store(), ref); exists {
+		if _, _, exists := refs.Get(r.cluster.Store(), ref); exists {
 			return false
 		}
 		l.creators[ref] = s
@@ -99,7 +97,7 @@ func (u stepUnits) lacking() lacking {
 			l.definitions[schema.GroupKind{Group: d.Spec.Group, Kind: d.Spec.Names.Kind}] = ref
 		}
 	}
-	for _, secret := range u.r.plan.AddOnSecrets {
+	for _, secret := range r.plan.AddOnSecrets {
 		add(reports.Ref{Kind: "Secret", Namespace: secret.Source.GetNamespace(), Name: secret.Name}, used.Steps[secret.Origin])
 	}
 	return l
@@ -107,13 +105,13 @@ func (u stepUnits) lacking() lacking {
 
 // failedBefore returns a function that gives the ID of the failed step from which a finding follows, or "". It returns nil if no step of a
 // unit has failed.
-func (u stepUnits) failedBefore() func(*reports.Finding, *reports.RootCause) string {
-	if u.r.causes.firstFailed == nil {
+func (r *run) failedBefore() func(*reports.Finding, *reports.RootCause) string {
+	if r.causes.firstFailed == nil {
 		return nil
 	}
-	l := u.lacking()
+	l := r.lacking()
 	return func(f *reports.Finding, cause *reports.RootCause) string {
-		s := u.stoppedStep(f, cause, l)
+		s := r.stoppedStep(f, cause, l)
 		if s == nil || s.blocker() == nil {
 			return ""
 		}
@@ -122,12 +120,12 @@ func (u stepUnits) failedBefore() func(*reports.Finding, *reports.RootCause) str
 }
 
 // stoppedStep returns the step without which there would be no finding, or nil.
-func (u stepUnits) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacking) *step {
+func (r *run) stoppedStep(f *reports.Finding, cause *reports.RootCause, l lacking) *step {
 	switch {
 	case f.Code == reports.CodeStepNotStarted:
-		return u.r.byID[f.Subject]
+		return r.byID[f.Subject]
 	case f.Code == reports.CodeExpectationUndecided:
-		return u.stepOfExpectation(f.Subject)
+		return r.stepOfExpectation(f.Subject)
 	case cause.Kind == reports.CauseMissing && l.creators[cause.Object] != nil:
 		return l.creators[cause.Object]
 	case len(f.Objects) == 0:
@@ -140,14 +138,14 @@ func (u stepUnits) stoppedStep(f *reports.Finding, cause *reports.RootCause, l l
 }
 
 // stepOfExpectation returns the step with whose end an expectation begins, or nil.
-func (u stepUnits) stepOfExpectation(id string) *step {
-	all := u.r.plan.Scenario.Spec.Expect
+func (r *run) stepOfExpectation(id string) *step {
+	all := r.plan.Scenario.Spec.Expect
 	i := slices.IndexFunc(all, func(e format.Expectation) bool { return e.ID == id })
 	if i < 0 {
 		return nil
 	}
 	for _, bound := range []format.After{all[i].After, all[i].From, all[i].Until} {
-		if s := u.r.byID[bound.Step]; s != nil && s.blocker() != nil {
+		if s := r.byID[bound.Step]; s != nil && s.blocker() != nil {
 			return s
 		}
 	}
@@ -155,8 +153,8 @@ func (u stepUnits) stepOfExpectation(id string) *step {
 }
 
 // causeOf returns the cause of a failed step. If the step has lacked an object that only a step behind it creates, it says so.
-func (u stepUnits) causeOf(s *step) *origins.Result {
-	traced, l := u.r.causes.ofSteps[s], u.lacking()
+func (r *run) causeOf(s *step) *origins.Result {
+	traced, l := r.causes.ofSteps[s], r.lacking()
 	var missing reports.Ref
 	if traced != nil && traced.Cause.Kind == reports.CauseMissing {
 		missing = traced.Cause.Object
@@ -173,33 +171,33 @@ func (u stepUnits) causeOf(s *step) *origins.Result {
 	}
 	creator := l.creators[missing]
 	if creator == nil || creator.heldBy != s {
-		return cmp.Or(traced, u.invalidObject(s))
+		return cmp.Or(traced, r.invalidObject(s))
 	}
 	return createdTooLate(missing, creator, s)
 }
 
 // orLateWave returns the cause of a wait outside of all units. It says so if only a step that has not begun creates a missing object.
 // traced may be nil.
-func (u stepUnits) orLateWave(s *step, traced *origins.Result) *origins.Result {
+func (r *run) orLateWave(s *step, traced *origins.Result) *origins.Result {
 	if traced == nil || traced.Cause.Kind != reports.CauseMissing || s.Unit != "" {
 		return traced
 	}
-	used := &u.r.plan.AddOns
+	used := &r.plan.AddOns
 	var planned *steps.Planned
 	for _, m := range used.Manifests {
 		if refs.Of(m.Object()) == traced.Cause.Object {
 			planned = used.Steps[m.Object()]
 		}
 	}
-	for _, secret := range u.r.plan.AddOnSecrets {
+	for _, secret := range r.plan.AddOnSecrets {
 		if refs.To(api.Secrets, secret.Key()) == traced.Cause.Object {
 			planned = used.Steps[secret.Origin]
 		}
 	}
-	if planned == nil || u.r.byID[planned.ID] == nil || u.r.byID[planned.ID].HasBegan {
+	if planned == nil || r.byID[planned.ID] == nil || r.byID[planned.ID].HasBegan {
 		return traced
 	}
-	return createdTooLate(traced.Cause.Object, u.r.byID[planned.ID], s)
+	return createdTooLate(traced.Cause.Object, r.byID[planned.ID], s)
 }
 
 func createdTooLate(missing reports.Ref, creator, s *step) *origins.Result {
@@ -233,7 +231,7 @@ func (s *step) lackedNamespaces() (names []string) {
 
 // invalidObject returns the first object of a step that the API server has found invalid, or nil. Units that have the same mistake, as
 // from a shared base, have the same cause.
-func (u stepUnits) invalidObject(s *step) *origins.Result {
+func (r *run) invalidObject(s *step) *origins.Result {
 	for _, leaf := range steps.Leaves(s.Err) {
 		var answer apierrors.APIStatus
 		if !apierrors.IsInvalid(leaf) || !errors.As(leaf, &answer) || answer.Status().Details == nil {
@@ -245,7 +243,7 @@ func (u stepUnits) invalidObject(s *step) *origins.Result {
 			mistakes = append(mistakes, c.Field+": "+c.Message)
 		}
 		if m, found := s.manifestOf(details); found && len(mistakes) > 0 {
-			what := redactorOf(u.r)(strings.Join(mistakes, "; "))
+			what := r.redactor()(strings.Join(mistakes, "; "))
 			text := fmt.Sprintf("%s in %s is invalid: %s", refs.Title(refs.Of(m.Object())), m.Source(), what)
 			return &origins.Result{Cause: reports.RootCause{
 				Kind: reports.CauseField, Reason: "Invalid", Subject: details.Kind + " " + what, Witness: refs.Of(m.Object()),

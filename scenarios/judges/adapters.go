@@ -27,15 +27,10 @@ type atEnd struct {
 
 func (j atEnd) Report() ([]reports.Finding, []reports.Note) { return collect(j.checks...) }
 
-// AtEndOf is AtEnd for a check that takes a run.
-func AtEndOf[R any](run R, check func(R, *Found)) Judge {
-	return AtEnd(func(found *Found) { check(run, found) })
-}
-
 // Later returns a judge that creates a Reporter each time that it has to report. It refuses a whole Judge, which would see no commits.
-func Later[R any, J Reporter](run R, create func(R) J) Judge {
+func Later[J Reporter](create func() J) Judge {
 	return AtEnd(func(found *Found) {
-		reporter := Reporter(create(run))
+		reporter := Reporter(create())
 		if _, follows := reporter.(Judge); follows {
 			panic(fmt.Sprintf("judges: %T follows the run, so its row must create it at the start", reporter))
 		}
