@@ -25,7 +25,7 @@ const (
 )
 
 // stateAssumptions says what the planned trials take for granted.
-func stateAssumptions(d *drill, c *cluster.Cluster) {
+func (d *drill) stateAssumptions(c *cluster.Cluster) {
 	assume := func(applies bool, subject, text string) {
 		if applies {
 			d.cluster.Assumptions = append(d.cluster.Assumptions, text)
@@ -36,9 +36,9 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 	for _, t := range d.plan {
 		loses, replaces, keeps = loses || t.Kind.loses(), replaces || t.Kind.evicts() && !t.isInPlace(), keeps || t.Kind.evicts() && t.isInPlace()
 	}
-	assume(loses, "loss", aboutRepairs(d))
+	assume(loses, "loss", d.aboutRepairs())
 	if loses && !d.options.NoRepair {
-		warnOfHealthChecks(d, c)
+		d.warnOfHealthChecks(c)
 	}
 	assume(loses && c.Fleet() != nil && c.Topology().Autoscaler.Name != cluster.NoAutoscaler, "autoscaler", "the autoscaler can add nodes, but not in a zone or pool that is lost")
 	assume(replaces, "upgrade", fmt.Sprintf("drains and upgrades replace %s at a time. A new machine takes %s to start, and has none of the old one's local volumes",
@@ -64,7 +64,7 @@ func stateAssumptions(d *drill, c *cluster.Cluster) {
 }
 
 // markUncounted marks the workloads whose lost requests cannot be computed, and adds a warning for each reason.
-func markUncounted(d *drill) {
+func (d *drill) markUncounted() {
 	for _, reason := range []struct {
 		why    clients.Unknown
 		advice string
@@ -89,7 +89,7 @@ func markUncounted(d *drill) {
 }
 
 // knownStarts returns what the scenario and the dump say about when pods listen. The new pods of a twin lack the gates of the real ones.
-func knownStarts(d *drill) clients.KnownStarts {
+func (d *drill) knownStarts() clients.KnownStarts {
 	known := clients.KnownStarts{Gated: map[reports.Ref]bool{}, Applications: d.scenario.Spec.Cluster.Applications}
 	for _, w := range d.inventory.workloads {
 		known.Gated[w.ref] = slices.ContainsFunc(w.pods, func(pod *corev1.Pod) bool { return len(pod.Spec.ReadinessGates) > 0 })
@@ -102,7 +102,7 @@ func knownStarts(d *drill) clients.KnownStarts {
 	return known
 }
 
-func warnOfHealthChecks(d *drill, c *cluster.Cluster) {
+func (d *drill) warnOfHealthChecks(c *cluster.Cluster) {
 	var names []string
 	for _, n := range d.cluster.Nodes {
 		if repair.NeedsHealthCheck(c, n.Name) {
@@ -116,7 +116,7 @@ func warnOfHealthChecks(d *drill, c *cluster.Cluster) {
 	}
 }
 
-func aboutRepairs(d *drill) string {
+func (d *drill) aboutRepairs() string {
 	if d.options.NoRepair {
 		return "lost nodes stay down, and their Node objects stay"
 	}

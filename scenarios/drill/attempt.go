@@ -43,7 +43,7 @@ type attempt struct {
 
 // runFrom carries out the trial, cold if from is nil. Roll-outs need a further run after each one that cannot be undone.
 func (t trial) runFrom(ctx context.Context, from *cluster.Checkpoint) (result trialResult, err error) {
-	s := scenarioOfTrials(t.drill, from)
+	s := t.drill.scenarioOfTrials(from)
 	defer func() { result.Of, result.Changed = &t.Trial, t.drill.options.Before != nil }()
 	for again := true; again && err == nil; {
 		again, err = guardedFrom(t.drill, s, from, endless, func(run *scenarios.Execution) (bool, error) {

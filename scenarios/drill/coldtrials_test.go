@@ -13,7 +13,7 @@ func TestAColdTrialBeginsWithThePodsOfItsPlan(t *testing.T) {
 	t.Parallel()
 	old := with(shop, "readinessProbe: {httpGet: {path: /, port: http}, initialDelaySeconds: 20}", "") + settings + nightly + readerRole
 	d := firstRunOfChange(t, plain(old), plain(with(old, "web:1", "web:2"))).options.change.drillBefore()
-	_, err := guarded(d, scenarioOfTrials(d, nil), endless, func(run *scenarios.Execution) (bool, error) {
+	_, err := guarded(d, d.scenarioOfTrials(nil), endless, func(run *scenarios.Execution) (bool, error) {
 		if err := run.RunUntil(t.Context(), scenarios.At(d.begins)); err != nil {
 			return false, err
 		}

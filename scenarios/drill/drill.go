@@ -118,7 +118,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		return run(ctx, next, o)
 	}
 	if d.result.NotReady != nil {
-		traceFirstRun(ctx, d)
+		d.traceFirstRun(ctx)
 		return d.finish(), nil
 	}
 	d.narrowOld(d.options.change.drillBefore())
@@ -130,7 +130,7 @@ func run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		err = d.tryDeployments(batch.InStage(ctx, "deploying again"))
 	}
 	if err == nil && o.TryFixes && d.isComplete() && !o.Batch.Split.OfOtherBuild() {
-		err = tryFixes(ctx, d)
+		err = d.tryFixes(ctx)
 	}
 	d.conclude()
 	d.requireNodeLoss()

@@ -12,7 +12,7 @@ import (
 
 // traceFirstRun gives a first run that has failed the causes and fixes that the command run finds. That needs the same cluster, so a
 // drill that has adapted it, or that deploys a change, keeps the recorded obstacles.
-func traceFirstRun(ctx context.Context, d *drill) {
+func (d *drill) traceFirstRun(ctx context.Context) {
 	o, report := &d.options, d.result.NotReady
 	isAdapted := d.isImported() || d.enlarged > 0 || d.secondNodes
 	if !o.TryFixes || o.Batch.Split.Sharding() || o.change != nil || isAdapted {

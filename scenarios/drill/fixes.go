@@ -53,7 +53,7 @@ func (r *Result) WritePatches(folder string) error {
 const mostRounds = 5
 
 // tryFixes sets the fixes of a drill's causes. Each round includes the changes that have helped before, so that all work together.
-func tryFixes(ctx context.Context, d *drill) error {
+func (d *drill) tryFixes(ctx context.Context) error {
 	d.result.triedFixes = true
 	var open []*remedy
 	for _, c := range d.result.Causes {
@@ -129,7 +129,7 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.after.survey(ctx); err != nil || r.after.result.NotReady != nil || len(r.newFindings()) > 0 {
 		return err
 	}
-	keepAffected(r.after, r.remedies)
+	r.after.keepAffected(r.remedies)
 	err = r.after.try(ctx, nil)
 	r.before.result.FixTrials += r.after.result.Trials
 	return err

@@ -36,11 +36,11 @@ func areOf(outcomes []hit, workloads []*Workload) bool {
 func (d *drill) takeParts(before *drill) error {
 	o := &d.options.Batch
 	results, err := batch.Listed[trialResult](o.Split, o.Name)
-	take := takeNamed
+	take := (*drill).takeNamed
 	if err == nil && !slices.ContainsFunc(results, func(r trialResult) bool { return r.Of != nil }) {
-		forgetRepairs(d)
+		d.forgetRepairs()
 		if d.isImported() {
-			take = takeOwn
+			take = (*drill).takeOwn
 		} else if !migrateOutcomes(d.inventory, results) {
 			err = d.misfit()
 		}
@@ -59,7 +59,7 @@ func (d *drill) takeParts(before *drill) error {
 }
 
 // forgetRepairs replaces the assumptions of this build by those of release f030d107.
-func forgetRepairs(d *drill) {
+func (d *drill) forgetRepairs() {
 	const text = "in the trials of these parts, lost nodes stayed down, operators replaced no pods, and no requests were sent"
 	r := d.result
 	r.Notes = slices.DeleteFunc(r.Notes, func(n reports.Note) bool { return n.Code == CodeDrillAssumes || n.Code == codeOperatorsAssumed })
@@ -89,7 +89,7 @@ func migrateOutcomes(inv *inventory, results []trialResult) bool {
 }
 
 // takeNamed counts the first results, as far as they are of this drill, and returns the others. Each result names its trial.
-func takeNamed(d *drill, results []trialResult) []trialResult {
+func (d *drill) takeNamed(results []trialResult) []trialResult {
 	tried := map[TrialKind]bool{}
 	for ; len(results) > 0; results = results[1:] {
 		r := &results[0]
@@ -109,7 +109,7 @@ func takeNamed(d *drill, results []trialResult) []trialResult {
 
 // takeOwn is takeNamed for the results of release f030d107, which do not name their trials. The losses of nodes come first. Only
 // they depend on where pods are, because one node stands for all that have the same pods.
-func takeOwn(d *drill, results []trialResult) []trialResult {
+func (d *drill) takeOwn(results []trialResult) []trialResult {
 	isNodeLoss := func(t trial) bool { return t.Kind == NodeLoss }
 	others := slices.DeleteFunc(slices.Clone(d.plan), isNodeLoss)
 	planned, lost := d.plan[:len(d.plan)-len(others)], []trial{}

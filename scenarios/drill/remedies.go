@@ -131,7 +131,7 @@ func (r *remedy) concerns(kind TrialKind) bool {
 }
 
 // keepAffected removes the trials from a drill's plan that touch no pod of the remedies' workloads.
-func keepAffected(d *drill, remedies []*remedy) {
+func (d *drill) keepAffected(remedies []*remedy) {
 	var plan []trial
 	for _, t := range d.plan {
 		affected := func(i int) bool {

@@ -213,7 +213,7 @@ func hasLike(all []*reports.Tallied, f *reports.Tallied) bool {
 func (d *drill) takeStock(c *cluster.Cluster, before []api.Object) {
 	r, known := d.result, d.options.Baseline
 	d.inventory = takeInventory(c, d.options.Operators.table(), d.twin.PodWebhooks)
-	d.inventory.clients = d.inventory.clients.WithLateListeners(knownStarts(d))
+	d.inventory.clients = d.inventory.clients.WithLateListeners(d.knownStarts())
 	d.programPorts = d.inventory.clients.ProgramPorts(c)
 	for _, w := range d.inventory.workloads {
 		w.budgetsUnknown = d.isImported() && !d.twin.AllBudgets
@@ -244,6 +244,6 @@ func (d *drill) takeStock(c *cluster.Cluster, before []api.Object) {
 	}
 	planner{d, c}.planTrials()
 	planner{d, c}.skipNeedlessTrials()
-	stateAssumptions(d, c)
-	markUncounted(d)
+	d.stateAssumptions(c)
+	d.markUncounted()
 }

@@ -75,7 +75,7 @@ func (t trial) run(ctx context.Context) (trialResult, error) {
 
 // scenarioOfTrials returns the scenario of a trial that begins with a checkpoint, or of a cold one if that is nil.
 // A cold trial has the expectations of the first run. Without their timers, its pods may come to other nodes than the plan assumes.
-func scenarioOfTrials(d *drill, from *cluster.Checkpoint) *scenarios.Scenario {
+func (d *drill) scenarioOfTrials(from *cluster.Checkpoint) *scenarios.Scenario {
 	s := *d.scenario
 	s.Spec.Steps = d.stepsOfTrials()
 	isLeftOut := func(name string) bool {
