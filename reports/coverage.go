@@ -65,6 +65,7 @@ func (r *Report) noteIdleChecks(reason Reason, why string) {
 	}
 }
 
+// PausedChecks returns the checks that were paused at some time.
 func PausedChecks(all []CheckCoverage) []CheckCoverage {
 	return slices.DeleteFunc(slices.Clone(all), func(c CheckCoverage) bool { return len(c.Pauses) == 0 })
 }

@@ -41,6 +41,7 @@ func (j ReplayedJobs) causes() []string {
 // String returns the main figures, in several lines.
 func (j ReplayedJobs) String() string { return strings.Join(j.Sentences(), "\n") }
 
+// Sentences returns the lines of String.
 func (j ReplayedJobs) Sentences() []string {
 	m := j.Metrics
 	seconds := func(name string) string { return units.Seconds(m[name]) }

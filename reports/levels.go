@@ -12,7 +12,7 @@ type Level string
 // Values of Level.
 const (
 	// Warning means that the user's objects have a defect, or that the verdict may be wrong for this input. It is always shown, though
-	// perhaps only in short; see AddNotesOfVerdict.
+	// perhaps only in short; see wording.AddNotesOfVerdict.
 	Warning Level = "warning"
 	// Advice says how to get past a finding. It is shown with what to do next.
 	Advice Level = "advice"

@@ -162,6 +162,7 @@ func (r *Report) AllNotes() []Note {
 // namesInNote is how many names the message of a note lists. Its subject has all of them.
 const namesInNote = 12
 
+// FirstNames lists the first names, and how many more there are.
 func FirstNames(names []string) string {
 	if len(names) <= namesInNote+1 {
 		return strings.Join(names, ", ")
@@ -175,4 +176,5 @@ type NoteKey struct {
 	subject string
 }
 
+// Key returns the value by which the notes of several runs are matched.
 func (n *Note) Key() NoteKey { return NoteKey{n.Code, n.Subject} }

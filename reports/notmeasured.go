@@ -22,6 +22,7 @@ func IsThreshold(bound string) bool {
 	return bound != LowerIsBetter && bound != HigherIsBetter && bound != NoThreshold
 }
 
+// IsNotMeasured reports whether a note is about a measurement that was not made.
 func IsNotMeasured(n Note) bool { return n.Code == CodeNotMeasured }
 
 // NotMeasured returns the notes about measurements that were not made.

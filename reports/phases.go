@@ -22,9 +22,10 @@ type Phase struct {
 	Mean  float64 `json:"meanSeconds"`
 }
 
-// PhaseStatistics are those of kube-burner, in the order of Phase.values.
+// PhaseStatistics are those of kube-burner, in the order of Phase.Values.
 var PhaseStatistics = []string{"p50", "p95", "p99", "max", "avg"}
 
+// Values returns the seconds for each of PhaseStatistics.
 func (p *Phase) Values() []float64 { return []float64{p.P50, p.P95, p.P99, p.Max, p.Mean} }
 
 // Column returns the index of the value that a measure repeats, or -1. A measure whose name was taken has a number after the statistic.

@@ -168,6 +168,7 @@ func moment(s float64) string {
 	return units.Elapsed(s)
 }
 
+// IsSaturation reports whether a note says that the control plane ran out of a resource.
 func IsSaturation(n Note) bool { return n.Code == CodeSaturated }
 
 // SplitSaturation returns the messages of the notes with CodeSaturated, and all other notes.

@@ -21,17 +21,32 @@ func TestAnAssumptionIsShownInFullIfTheVerdictDependsOnIt(t *testing.T) {
 		{name: "a success", note: ofWeb, want: sheet.Assumed},
 		{name: "a success with a skipped source", note: ofAll, want: sheet.Unchecked},
 		{name: "a success without some trials", note: reports.Note{Kind: reports.Skipped, Code: "not-tried"}, want: sheet.Plain},
-		{name: "the same as before a change", note: reports.Note{Kind: reports.Skipped, Code: "not-tried", Known: true}, want: sheet.Unchecked},
-		{name: "a success that rests on a hash", note: reports.Note{Kind: reports.Assumed, Code: reports.CodeHashedUnchanged}, want: sheet.Plain},
-		{name: "a finding of the object", note: ofWeb, finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{web}}}, want: sheet.Plain},
-		{name: "a finding of another", note: ofWeb, finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{db}}}, want: sheet.Assumed},
+		{
+			name: "the same as before a change", note: reports.Note{Kind: reports.Skipped, Code: "not-tried", Known: true},
+			want: sheet.Unchecked,
+		},
+		{
+			name: "a success that rests on a hash", note: reports.Note{Kind: reports.Assumed, Code: reports.CodeHashedUnchanged},
+			want: sheet.Plain,
+		},
+		{
+			name: "a finding of the object", note: ofWeb,
+			finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{web}}}, want: sheet.Plain,
+		},
+		{
+			name: "a finding of another", note: ofWeb, finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{db}}},
+			want: sheet.Assumed,
+		},
 		{
 			name: "the object is the cause", note: ofWeb, want: sheet.Plain,
 			finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{db}, Cause: &reports.RootCause{Object: web}}},
 		},
 		{name: "a finding without objects", note: ofWeb, finding: &reports.Tallied{}, want: sheet.Plain},
 		{name: "an excused finding", note: ofWeb, finding: &reports.Tallied{Excuse: reports.AcceptedByUser}, want: sheet.Assumed},
-		{name: "a note without objects", note: ofAll, finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{db}}}, want: sheet.Plain},
+		{
+			name: "a note without objects", note: ofAll,
+			finding: &reports.Tallied{Finding: reports.Finding{Objects: []reports.Ref{db}}}, want: sheet.Plain,
+		},
 	} {
 		var findings []*reports.Tallied
 		if c.finding != nil {

@@ -11,7 +11,8 @@ import (
 // if the finding says the cause itself.
 func SheetCause(r *reports.Report, f *reports.Finding) sheet.Finding {
 	out := causeInWords(r, f)
-	if s := r.SplitOfFinding(f); s != nil && s.Metric == reports.MissedDeadline && s.IsNamed() && f.Cause != nil && f.Cause.Kind != reports.CauseWait {
+	hasOtherCause := f.Cause != nil && f.Cause.Kind != reports.CauseWait
+	if s := r.SplitOfFinding(f); s != nil && s.Metric == reports.MissedDeadline && s.IsNamed() && hasOtherCause {
 		out.Facts = append(out.Facts, sheet.Fact{Label: "time", Text: r.NameSteps(s.String()), Whole: true})
 	}
 	for i := range r.Measures {

@@ -71,7 +71,10 @@ func (g *group) controllers() (sums []reports.Controller) {
 func (t *tables) controllers(r *reports.Report) {
 	var rows [][]string
 	for _, c := range r.Controllers {
-		rows = append(rows, []string{c.Image, fmt.Sprint(c.Starts), fmt.Sprint(c.Requests), fmt.Sprint(c.Writes), fmt.Sprint(c.Refused), strings.Join(c.Handles, ", ")})
+		rows = append(rows, []string{
+			c.Image, fmt.Sprint(c.Starts), fmt.Sprint(c.Requests), fmt.Sprint(c.Writes), fmt.Sprint(c.Refused),
+			strings.Join(c.Handles, ", "),
+		})
 	}
 	t.folded("Real "+nounFor(r.Controllers)+"s", []string{"image", "starts", "requests", "writes", "refused", "handles"}, rows)
 	t.assertions(r)

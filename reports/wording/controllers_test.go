@@ -9,9 +9,15 @@ import (
 )
 
 func TestEveryOutputNamesRealControllers(t *testing.T) {
-	r := &reports.Report{Version: reports.Version, Timeline: []reports.Step{{ID: "boot", Verdict: reports.Held}}, Controllers: []reports.Controller{{Image: "example.com/op", Starts: 2, Requests: 40, Refused: 3}}}
+	r := &reports.Report{
+		Version: reports.Version, Timeline: []reports.Step{{ID: "boot", Verdict: reports.Held}},
+		Controllers: []reports.Controller{{Image: "example.com/op", Starts: 2, Requests: 40, Refused: 3}},
+	}
 	r.Add(reports.Finding{Code: reports.CodeNotReady, Object: "pod default/op", Message: "crashes"})
-	r.Add(reports.Finding{Source: reports.SourceController, Code: reports.CodeControllerPanic, Object: "controller example.com/op", Message: "panicked", Details: []string{"main.reconcile"}})
+	r.Add(reports.Finding{
+		Source: reports.SourceController, Code: reports.CodeControllerPanic, Object: "controller example.com/op", Message: "panicked",
+		Details: []string{"main.reconcile"},
+	})
 	r, err := reports.Parse(r.JSON())
 	if err != nil {
 		t.Fatal(err)
@@ -20,8 +26,11 @@ func TestEveryOutputNamesRealControllers(t *testing.T) {
 		t.Errorf("the report begins with %v, want the panic", lead)
 	}
 	var one, several, markdown strings.Builder
-	for _, err := range []error{RunSheet(r).WriteTerminal(&one, sheet.Screen{Width: 80}),
-		SuiteSheet([]*reports.Report{r, r}).WriteTerminal(&several, sheet.Screen{Width: 80}), SuiteSheet([]*reports.Report{r}).WriteMarkdown(&markdown)} {
+	for _, err := range []error{
+		RunSheet(r).WriteTerminal(&one, sheet.Screen{Width: 80}),
+		SuiteSheet([]*reports.Report{r, r}).WriteTerminal(&several, sheet.Screen{Width: 80}),
+		SuiteSheet([]*reports.Report{r}).WriteMarkdown(&markdown),
+	} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,8 +48,13 @@ func TestEveryOutputNamesRealControllers(t *testing.T) {
 
 func TestAnUnexplainedFailurePointsToTheControllersLog(t *testing.T) {
 	for _, controllers := range [][]reports.Controller{nil, {{Image: "example.com/op", Starts: 1}}} {
-		r := &reports.Report{Version: reports.Version, Timeline: []reports.Step{{ID: "boot", Verdict: reports.Held}}, Controllers: controllers}
-		r.Add(reports.Finding{Code: reports.CodeNotReady, Object: "db default/a", Message: "is not ready", Cause: &reports.RootCause{Kind: reports.CauseState}})
+		r := &reports.Report{
+			Version: reports.Version, Timeline: []reports.Step{{ID: "boot", Verdict: reports.Held}}, Controllers: controllers,
+		}
+		r.Add(reports.Finding{
+			Code: reports.CodeNotReady, Object: "db default/a", Message: "is not ready",
+			Cause: &reports.RootCause{Kind: reports.CauseState},
+		})
 		var text strings.Builder
 		if err := RunSheet(r).WriteTerminal(&text, sheet.Screen{Width: 80}); err != nil {
 			t.Fatal(err)

@@ -10,8 +10,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
-// WriteCSV writes everything that was measured in some runs, a value in each row. The columns scenario, seed, table, name and labels say what
-// it is; at is when it was, in simulated seconds since the steps began, or empty.
+// WriteCSV writes everything that was measured in some runs, a value in each row. The columns scenario, seed, table, name and labels say
+// what it is; at is when it was, in simulated seconds since the steps began, or empty.
 func WriteCSV(w io.Writer, runs []*reports.Report) error {
 	out := csv.NewWriter(w)
 	write := func(cells ...string) { _ = out.Write(cells) } // Error returns it at the end.
@@ -23,7 +23,8 @@ func WriteCSV(w io.Writer, runs []*reports.Report) error {
 			if f.At != nil {
 				at = strconv.FormatFloat(*f.At, 'f', -1, 64)
 			}
-			write(scenario, seed, f.Table, layout.TextCell(f.Name), layout.TextCell(f.Labels), at, strconv.FormatFloat(f.Value, 'f', -1, 64), f.Unit)
+			value := strconv.FormatFloat(f.Value, 'f', -1, 64)
+			write(scenario, seed, f.Table, layout.TextCell(f.Name), layout.TextCell(f.Labels), at, value, f.Unit)
 		}
 	}
 	out.Flush()

@@ -12,11 +12,16 @@ import (
 func TestCSVHasARowForEachValue(t *testing.T) {
 	began, ended := 1.0, 3.5
 	r := &reports.Report{
-		Scenario: reports.Scenario{Name: `a "shop", once`}, Seed: 7, Timeline: []reports.Step{{ID: "up", Verdict: reports.Held, Started: &began, Ended: &ended}},
-		Latencies:  []reports.Latency{{Name: "pod_startup", Count: 3, P99: 12}},
-		StoreLoad:  &reports.StoreLoad{Windows: []reports.StoreWindow{{At: 10, WriteP99: 8}}},
-		StepTotals: &reports.StepTotals{Steps: []string{"up"}, Totals: []reports.Total{{Name: "cpu", Count: reports.Numbers{1}, Nanos: reports.Numbers{2e9}}}},
-		History:    &reports.History{Width: 2, Lines: []reports.Line{{Name: reports.LinePending, Low: reports.Numbers{0, 1}, High: reports.Numbers{0, 4}}}},
+		Scenario: reports.Scenario{Name: `a "shop", once`}, Seed: 7,
+		Timeline:  []reports.Step{{ID: "up", Verdict: reports.Held, Started: &began, Ended: &ended}},
+		Latencies: []reports.Latency{{Name: "pod_startup", Count: 3, P99: 12}},
+		StoreLoad: &reports.StoreLoad{Windows: []reports.StoreWindow{{At: 10, WriteP99: 8}}},
+		StepTotals: &reports.StepTotals{
+			Steps: []string{"up"}, Totals: []reports.Total{{Name: "cpu", Count: reports.Numbers{1}, Nanos: reports.Numbers{2e9}}},
+		},
+		History: &reports.History{
+			Width: 2, Lines: []reports.Line{{Name: reports.LinePending, Low: reports.Numbers{0, 1}, High: reports.Numbers{0, 4}}},
+		},
 	}
 	var b strings.Builder
 	if err := WriteCSV(&b, []*reports.Report{r}); err != nil {
@@ -45,10 +50,14 @@ func TestCSVHasARowForEachValue(t *testing.T) {
 func TestCSVCellsAreNotFormulas(t *testing.T) {
 	at := -1.5
 	for name, want := range map[string]string{
-		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(1)": "'@SUM(1)", "\t=1": "' =1", "\r=1": `\u000d=1`, "a;=1\n@b": "a;'=1\n'@b", "a=b-c": "a=b-c",
+		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(1)": "'@SUM(1)", "\t=1": "' =1", "\r=1": `\u000d=1`, "a;=1\n@b": "a;'=1\n'@b",
+		"a=b-c": "a=b-c",
 	} {
 		var b strings.Builder
-		r := &reports.Report{Scenario: reports.Scenario{Name: name}, Expectations: []reports.Expectation{{ID: name, Kind: name, At: &at, Verdict: reports.NotSeen}}}
+		r := &reports.Report{
+			Scenario:     reports.Scenario{Name: name},
+			Expectations: []reports.Expectation{{ID: name, Kind: name, At: &at, Verdict: reports.NotSeen}},
+		}
 		if err := WriteCSV(&b, []*reports.Report{r}); err != nil {
 			t.Fatal(err)
 		}

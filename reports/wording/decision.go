@@ -68,7 +68,8 @@ func (t *tables) scores(d *reports.Decision) {
 		}
 		rows = append(rows, row)
 	}
-	t.add(fmt.Sprintf("Scores (raw) of the best %d of %d nodes that were compared", len(rows), len(compared)), sheet.Requested, header, rows)
+	title := fmt.Sprintf("Scores (raw) of the best %d of %d nodes that were compared", len(rows), len(compared))
+	t.add(title, sheet.Requested, header, rows)
 }
 
 // refusals shows each reason once, with the number of nodes.

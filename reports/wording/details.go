@@ -69,8 +69,11 @@ func (t *tables) store(r *reports.Report) {
 	t.folded("Store", []string{"revision", "keys", "leader changes", "fsyncs"},
 		[][]string{{fmt.Sprint(s.Revision), units.Grouped(s.Keys), units.Grouped(s.LeaderChanges), units.Grouped(s.Fsyncs)}})
 	if b := r.Boot; b != nil {
-		t.folded("Boot, not counted above", []string{"duration", "requests", "p99", "CPU", "fsyncs"},
-			[][]string{{units.Seconds(b.Seconds), fmt.Sprint(b.Requests), milliseconds(b.APICallP99), units.Seconds(b.CPUSeconds), fmt.Sprint(b.Fsyncs)}})
+		row := []string{
+			units.Seconds(b.Seconds), fmt.Sprint(b.Requests), milliseconds(b.APICallP99), units.Seconds(b.CPUSeconds),
+			fmt.Sprint(b.Fsyncs),
+		}
+		t.folded("Boot, not counted above", []string{"duration", "requests", "p99", "CPU", "fsyncs"}, [][]string{row})
 	}
 }
 
@@ -90,7 +93,8 @@ func (t *tables) simulation(r *reports.Report) {
 	if text := controllerTime(r); text != "" {
 		texts = append(texts, text)
 	}
-	t.sentences("Simulation", sheet.Folded, append(texts, units.Grouped(int64(r.Host.EventsPerSecond))+" events a second", "outcome: "+r.Outcome)...)
+	texts = append(texts, units.Grouped(int64(r.Host.EventsPerSecond))+" events a second", "outcome: "+r.Outcome)
+	t.sentences("Simulation", sheet.Folded, texts...)
 }
 
 func (t *tables) timeline(r *reports.Report) {
@@ -203,7 +207,8 @@ func (t *tables) storeLoad(r *reports.Report) {
 			strings.Join(w.Leaders, ", "), strings.Join(w.Faults, ", "),
 		})
 	}
-	t.folded("The store under load", []string{"from", "answers/s", "failed", "write p50", "p99", "read p50", "p99", "new leader", "faults"}, rows)
+	header := []string{"from", "answers/s", "failed", "write p50", "p99", "read p50", "p99", "new leader", "faults"}
+	t.folded("The store under load", header, rows)
 	rows = nil
 	for _, e := range r.StoreLoad.Exits {
 		times := ""

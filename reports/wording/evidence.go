@@ -59,7 +59,7 @@ func UntriedAdvice(c *reports.RootCause) string {
 		return c.Origin.Advice
 	case !c.IsEstablished(), c.Basis == reports.ByExperiment, c.Basis == reports.ByRace:
 		return ""
-	case c.Origin != nil && c.Origin.Kind != reports.OriginField && !slices.Contains([]reports.CauseKind{reports.CauseWebhook, reports.CauseMissing}, c.Kind):
+	case c.Origin != nil && c.Origin.Kind != reports.OriginField && c.Kind != reports.CauseWebhook && c.Kind != reports.CauseMissing:
 		return ""
 	}
 	return adviceForKind(c)

@@ -48,11 +48,13 @@ func rankedCauses(r *reports.Report, findings []reports.Finding) (all []runCause
 	endedEarly, failedEarly := slices.ContainsFunc(findings, reports.Finding.ShowsEarlyEnd), slices.ContainsFunc(findings, hasEnded)
 	var unmeasured []reports.Finding
 	for _, g := range reports.GroupByCause(findings) {
-		if f := &g.Findings[0]; f.Code == reports.CodeMeasureMissing && (endedEarly || failedEarly && f.Undecided) {
+		f := &g.Findings[0]
+		if f.Code == reports.CodeMeasureMissing && (endedEarly || failedEarly && f.Undecided) {
 			unmeasured = append(unmeasured, g.Findings...)
 			continue
 		}
-		if f := &g.Findings[0]; f.Code == reports.CodeStepNotStarted || f.Code == reports.CodeExpectationUndecided || f.Code == reports.CodeStepUnfinished && r.Partial != "" {
+		wasCutOff := f.Code == reports.CodeStepUnfinished && r.Partial != ""
+		if wasCutOff || f.Code == reports.CodeStepNotStarted || f.Code == reports.CodeExpectationUndecided {
 			if i := slices.IndexFunc(all, runCause.isAboutTheEnd); i >= 0 {
 				all[i].findings = append(all[i].findings, g.Findings...)
 				continue
@@ -70,9 +72,12 @@ func rankedCauses(r *reports.Report, findings []reports.Finding) (all []runCause
 	return all
 }
 
-// harmRank is lowest for the worst findings. Unlike in rank, all that the scenario asks for comes before objects.
+// harmRank is lowest for the worst findings. Unlike in Report.Findings, all that the scenario asks for comes before objects.
 func harmRank(f *reports.Finding) int {
-	n := slices.Index([]reports.Source{reports.SourcePromise, reports.SourceController, reports.SourceStep, reports.SourceExpectation, reports.SourceMeasure, reports.SourceObject, reports.SourceRun}, f.Source)
+	n := slices.Index([]reports.Source{
+		reports.SourcePromise, reports.SourceController, reports.SourceStep, reports.SourceExpectation, reports.SourceMeasure,
+		reports.SourceObject, reports.SourceRun,
+	}, f.Source)
 	if f.Undecided && f.Source != reports.SourceRun {
 		return n + 10
 	}
@@ -227,7 +232,8 @@ func (c runCause) affected() (names []string) {
 		if f.Source == reports.SourceExpectation {
 			name = "“" + name + "”"
 		}
-		if m := slices.IndexFunc(c.run.Measures, func(m reports.Measure) bool { return m.ID == f.Subject }); m >= 0 && f.Source == reports.SourceMeasure {
+		m := slices.IndexFunc(c.run.Measures, func(m reports.Measure) bool { return m.ID == f.Subject })
+		if m >= 0 && f.Source == reports.SourceMeasure {
 			name = c.run.NameSteps(c.run.Measures[m].Title())
 		}
 		if f.Undecided {

@@ -19,7 +19,9 @@ import (
 
 // texts are what names and messages are made of: among them everything that an output could take for its own markup.
 var texts = rapid.Custom(func(t *rapid.T) string {
-	parts := []string{"web", "seed 1: ", "\n", " ", "```", "]]>", "|", "<b>", "&amp;", "\x1b[31m", "\r", "\xff", "\u202e", "é", "# ", "held", ": "}
+	parts := []string{
+		"web", "seed 1: ", "\n", " ", "```", "]]>", "|", "<b>", "&amp;", "\x1b[31m", "\r", "\xff", "\u202e", "é", "# ", "held", ": ",
+	}
 	return strings.Join(rapid.SliceOfN(rapid.SampledFrom(parts), 0, 6).Draw(t, "text"), "")
 })
 
@@ -34,12 +36,17 @@ func anyReport(t *rapid.T, seed uint64) (r *reports.Report, wrong int) {
 		return v
 	}
 	name := rapid.SampledFrom([]string{"shop", "pay | <b>"}).Draw(t, "scenario")
-	r = &reports.Report{Version: reports.Version, Scenario: reports.Scenario{Name: name}, Seed: seed, Repeat: "fauxkube run " + name, Timeline: []reports.Step{}, Expectations: []reports.Expectation{}}
+	r = &reports.Report{
+		Version: reports.Version, Scenario: reports.Scenario{Name: name}, Seed: seed, Repeat: "fauxkube run " + name,
+		Timeline: []reports.Step{}, Expectations: []reports.Expectation{},
+	}
 	for i := range rapid.IntRange(0, 3).Draw(t, "steps") {
 		r.Timeline = append(r.Timeline, reports.Step{ID: fmt.Sprint("step-", i), Verdict: draw(), Error: texts.Draw(t, "error")})
 	}
 	for i := range rapid.IntRange(0, 2).Draw(t, "expectations") {
-		e := reports.Expectation{ID: fmt.Sprint("expectation-", i), Kind: "always", Text: "true", Verdict: draw(), Message: texts.Draw(t, "message")}
+		e := reports.Expectation{
+			ID: fmt.Sprint("expectation-", i), Kind: "always", Text: "true", Verdict: draw(), Message: texts.Draw(t, "message"),
+		}
 		e.Sides = rapid.SliceOfN(texts, 0, 2).Draw(t, "sides")
 		r.Expectations = append(r.Expectations, e)
 	}
@@ -215,7 +222,8 @@ func checkMarkdown(t *rapid.T, runs []*reports.Report) {
 			}
 		}
 	}
-	if held := !slices.ContainsFunc(runs, func(r *reports.Report) bool { return !r.Held() }); strings.HasPrefix(out.String(), "## held") != held || held && blocks != "" {
+	held := !slices.ContainsFunc(runs, func(r *reports.Report) bool { return !r.Held() })
+	if strings.HasPrefix(out.String(), "## held") != held || held && blocks != "" {
 		t.Errorf("held is %t, and Markdown says\n%s", held, &out)
 	}
 }

@@ -178,7 +178,10 @@ func summarizeSuite(s *sheet.Sheet, all []*group, runs []*reports.Report) {
 	for _, g := range all {
 		scenarios[countRuns(g.runs).verdict()]++
 	}
-	s.Reason = runCounts{all: len(all), held: scenarios[reports.Held], failed: scenarios[reports.Failed], undecided: scenarios[reports.NotSeen]}.share("scenario")
+	counts := runCounts{
+		all: len(all), held: scenarios[reports.Held], failed: scenarios[reports.Failed], undecided: scenarios[reports.NotSeen],
+	}
+	s.Reason = counts.share("scenario")
 	if len(all) == 1 {
 		s.Reason, s.HarmFirst = total.share("run"), true
 	}

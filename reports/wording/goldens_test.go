@@ -23,15 +23,23 @@ func sample(seed uint64, v reports.Verdict) *reports.Report {
 		Version: reports.Version, Scenario: reports.Scenario{Name: "shop", File: "shop.yaml", Hash: "00ff"}, Seed: seed, Mode: "benchmark",
 		Repeat: "fauxkube run shop.yaml --seed 3", Digest: "0123456789abcdef", Outcome: "fedcba9876543210",
 		SimulatedSeconds: 300, Steps: 1_200_000,
-		Cluster:  reports.Cluster{Kubernetes: "v1.36", APIServers: 2, EtcdMembers: 3, Nodes: 3, DefaultImages: []string{"nginx:1.25"}},
-		Timeline: []reports.Step{{ID: "up", What: "kubectl apply -f shop.yaml", Verdict: reports.Held, Started: f(0), Ended: f(.1), Convergence: f(4.2)}},
+		Cluster: reports.Cluster{Kubernetes: "v1.36", APIServers: 2, EtcdMembers: 3, Nodes: 3, DefaultImages: []string{"nginx:1.25"}},
+		Timeline: []reports.Step{
+			{ID: "up", What: "kubectl apply -f shop.yaml", Verdict: reports.Held, Started: f(0), Ended: f(.1), Convergence: f(4.2)},
+		},
 		Expectations: []reports.Expectation{
-			{ID: "web | is up", Kind: "eventually", Text: "get('Deployment', 'shop/web').status.availableReplicas == 2", Verdict: v, At: f(4.2)},
+			{
+				ID: "web | is up", Kind: "eventually", Text: "get('Deployment', 'shop/web').status.availableReplicas == 2", Verdict: v,
+				At: f(4.2),
+			},
 		},
 		Latencies: []reports.Latency{{Name: "pod_startup", Count: 2, P50: 1500, P90: 2500, P99: 2500, Max: 2500}},
-		Requests:  []reports.Requests{{Client: "kubectl", Verb: "create", Resource: "deployments", Code: 201, Count: 1}, {Client: "kubectl", Verb: "get", Resource: "deployments", Code: 404, Count: 1}},
-		Store:     reports.Store{Revision: 120, Keys: 60, LeaderChanges: 1, Fsyncs: 300},
-		Costs:     []reports.Cost{{Operation: "apiserver.decode", Count: 100, CPUSeconds: .25, Share: .5}},
+		Requests: []reports.Requests{
+			{Client: "kubectl", Verb: "create", Resource: "deployments", Code: 201, Count: 1},
+			{Client: "kubectl", Verb: "get", Resource: "deployments", Code: 404, Count: 1},
+		},
+		Store: reports.Store{Revision: 120, Keys: 60, LeaderChanges: 1, Fsyncs: 300},
+		Costs: []reports.Cost{{Operation: "apiserver.decode", Count: 100, CPUSeconds: .25, Share: .5}},
 	}
 	if v == reports.Failed {
 		r.Expectations[0].Message = "still false 3m0s after up, at 3m0.1s \x01"
@@ -63,7 +71,10 @@ func TestTerminal(t *testing.T) {
 	long := sample(3, reports.Failed)
 	long.Scenario.Name = strings.Repeat("a-name-without-end-", 10)
 	for i := range 300 {
-		long.Add(reports.Finding{Object: fmt.Sprintf("pod %s/web-%d", strings.Repeat("namespace", 25), i), Message: "cannot be scheduled: " + strings.Repeat("0/5 nodes are available. ", 20)})
+		long.Add(reports.Finding{
+			Object:  fmt.Sprintf("pod %s/web-%d", strings.Repeat("namespace", 25), i),
+			Message: "cannot be scheduled: " + strings.Repeat("0/5 nodes are available. ", 20),
+		})
 	}
 	for _, x := range []struct {
 		name   string
@@ -87,11 +98,12 @@ func TestTerminal(t *testing.T) {
 // Seeds that fail for the same cause share a finding.
 func TestTerminalOfSeveralSeeds(t *testing.T) {
 	var out bytes.Buffer
-	if err := SuiteSheet([]*reports.Report{sample(1, reports.Held), sample(2, reports.Held)}).WriteTerminal(&out, sheet.Screen{Width: 80}); err != nil {
+	held := []*reports.Report{sample(1, reports.Held), sample(2, reports.Held)}
+	if err := SuiteSheet(held).WriteTerminal(&out, sheet.Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	if err := SuiteSheet([]*reports.Report{sample(1, reports.Held), sample(2, reports.Failed), sample(3, reports.Failed)}).WriteTerminal(&out,
-		sheet.Screen{Width: 80}); err != nil {
+	mixed := []*reports.Report{sample(1, reports.Held), sample(2, reports.Failed), sample(3, reports.Failed)}
+	if err := SuiteSheet(mixed).WriteTerminal(&out, sheet.Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
 	golden(t, "terminal-seeds.txt", out.Bytes())
@@ -114,7 +126,8 @@ type junitSuites struct {
 
 func TestJUnitIsWellFormedAndRedWhereSomethingFailed(t *testing.T) {
 	var out bytes.Buffer
-	if err := WriteJUnit(&out, []*reports.Report{sample(1, reports.Held), sample(2, reports.Failed), sample(3, reports.Failed)}); err != nil {
+	runs := []*reports.Report{sample(1, reports.Held), sample(2, reports.Failed), sample(3, reports.Failed)}
+	if err := WriteJUnit(&out, runs); err != nil {
 		t.Fatal(err)
 	}
 	var suites junitSuites
@@ -125,7 +138,8 @@ func TestJUnitIsWellFormedAndRedWhereSomethingFailed(t *testing.T) {
 	if suite.Failures != 1 || len(suite.Case) != 5 || suite.Case[1].Failure != nil {
 		t.Errorf("the suite is %+v", suite)
 	}
-	if want := "failing seeds: 2 3; repeat with: fauxkube run shop.yaml --seed 3"; suite.Case[0].Failure == nil || suite.Case[0].Failure.Message != want {
+	const want = "failing seeds: 2 3; repeat with: fauxkube run shop.yaml --seed 3"
+	if suite.Case[0].Failure == nil || suite.Case[0].Failure.Message != want {
 		t.Errorf("the failure is %+v, want %s", suite.Case[0].Failure, want)
 	}
 }
@@ -159,7 +173,10 @@ func TestReportsComeBackFromJSON(t *testing.T) {
 
 func TestSeedsThatDidNotRunAreNotCalledFailed(t *testing.T) {
 	held := sample(1, reports.Held)
-	rest := &reports.Report{Scenario: held.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &reports.Problem{Code: reports.CodeNotRun}, MoreNotRun: 98}
+	rest := &reports.Report{
+		Scenario: held.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &reports.Problem{Code: reports.CodeNotRun},
+		MoreNotRun: 98,
+	}
 	s := SuiteSheet([]*reports.Report{held, rest})
 	const want = "not all runs reached their end; 1 of 100 runs held; 99 seeds did not run"
 	if s.Status != Status(reports.NotSeen) || s.Heading() != want {

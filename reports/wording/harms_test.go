@@ -21,7 +21,8 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"1,000 of 4,000 requests of step “a” were lost (and 200 of other steps); the run met its expectation": func(r *reports.Report) {
 			r.Traffic = []reports.Traffic{{Step: "a", Succeeded: 3000, Failed: 1000}, {Step: "b", Succeeded: 600, Unsent: 200}}
 		},
-		"deployment/shop/web had no serving replica for 37s; the run met its expectation; 1 of 10 requests was lost": func(r *reports.Report) {
+		"deployment/shop/web had no serving replica for 37s; the run met its expectation; " +
+			"1 of 10 requests was lost": func(r *reports.Report) {
 			r.Outages, r.Traffic = []reports.Outage{{Workload: web, Seconds: 37}}, []reports.Traffic{{Succeeded: 9, Failed: 1}}
 		},
 		"3 of 20 jobs did not finish; the run met its expectation": func(r *reports.Report) {
@@ -35,7 +36,8 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		},
 		"the API servers failed most requests for about 20s; the run met its expectation": func(r *reports.Report) {
 			r.History = &reports.History{From: -20, Width: 10, Lines: []reports.Line{
-				{Name: reports.LineRequests, High: reports.Numbers{9, 9, 9, 9, 9, 0, 9, 9}}, {Name: reports.LineErrors, High: reports.Numbers{9, 9, 9, 1, 8, 0, 5, 4}},
+				{Name: reports.LineRequests, High: reports.Numbers{9, 9, 9, 9, 9, 0, 9, 9}},
+				{Name: reports.LineErrors, High: reports.Numbers{9, 9, 9, 1, 8, 0, 5, 4}},
 			}}
 		},
 		"no API server answered for the last 40s; the run met its expectation": func(r *reports.Report) {
@@ -44,7 +46,8 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 		"the median latency of requests ranged from 23 ms to 4 s during the run; the run met its expectation": func(r *reports.Report) {
 			r.Traffic = []reports.Traffic{{Succeeded: 101}}
 			r.AnswerHistory = &reports.History{Lines: []reports.Line{
-				{Name: reports.LineP50, High: reports.Numbers{0, 23e3, 4e6, 9e6}}, {Name: reports.LineSucceeded, High: reports.Numbers{0, 50, 50, 1}},
+				{Name: reports.LineP50, High: reports.Numbers{0, 23e3, 4e6, 9e6}},
+				{Name: reports.LineSucceeded, High: reports.Numbers{0, 50, 50, 1}},
 			}}
 		},
 		"deployment/shop/web was not ready at the end, which was accepted; the run met its expectation": func(r *reports.Report) {
@@ -68,15 +71,21 @@ func TestARunNamesItsWorstHarm(t *testing.T) {
 			r.Expectations[0].Reading = &reports.Reading{Subject: "customers", Operand: `requests("customers").p99`}
 		},
 		"a job waited for 59m23s, and the average job for 2m24s; the run met its expectation": func(r *reports.Report) {
-			r.Jobs = []reports.ReplayedJobs{{Metrics: map[string]float64{"jobs": 26, "waiting_seconds_max": 3563, "waiting_seconds_mean": 144}}}
+			r.Jobs = []reports.ReplayedJobs{
+				{Metrics: map[string]float64{"jobs": 26, "waiting_seconds_max": 3563, "waiting_seconds_mean": 144}},
+			}
 		},
 		"90 % succeeded; all were wanted": func(r *reports.Report) {
 			r.Expectations[0].Verdict, r.Traffic = reports.Failed, []reports.Traffic{{Step: "a", Succeeded: 9, Failed: 1}}
-			r.Expectations[0].Reading = &reports.Reading{Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: reports.TopicLost}
+			r.Expectations[0].Reading = &reports.Reading{
+				Seen: "90 % succeeded", Wanted: "all were wanted", Subject: "a", Topic: reports.TopicLost,
+			}
 		},
 		"p99 was 2s; 1s was wanted; 5 of 10 requests were lost": func(r *reports.Report) {
 			r.Expectations[0].Verdict, r.Traffic = reports.Failed, []reports.Traffic{{Succeeded: 5, Failed: 5}}
-			r.Expectations[0].Reading = &reports.Reading{Seen: "p99 was 2s", Wanted: "1s was wanted", Subject: "a", Topic: reports.TopicSlow}
+			r.Expectations[0].Reading = &reports.Reading{
+				Seen: "p99 was 2s", Wanted: "1s was wanted", Subject: "a", Topic: reports.TopicSlow,
+			}
 		},
 	} {
 		r := sample(1, reports.Held)

@@ -157,7 +157,9 @@ func suiteOf(t *reports.Tally, command string) junitSuite {
 		if f.Repeat != "" {
 			lines = append(lines, "repeat with: "+f.Repeat)
 		}
-		result := &junit.Result{Type: string(f.Code), Message: layout.OneLine(f.String()), Data: layout.Printable(strings.Join(lines, "\n"))}
+		result := &junit.Result{
+			Type: string(f.Code), Message: layout.OneLine(f.String()), Data: layout.Printable(strings.Join(lines, "\n")),
+		}
 		if f.Excuse == "" {
 			test.Failure = result
 		} else {

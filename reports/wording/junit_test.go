@@ -17,7 +17,8 @@ func TestJUnitNamesAreUnique(t *testing.T) {
 	summary := &reports.Summary{Command: "baseline", Notes: []reports.Note{{Message: "a note"}}}
 	for _, s := range []reports.Scenario{{Name: "smoke", File: "a/smoke.yaml"}, {Name: "smoke", File: "b/smoke.yaml"}, {Name: "baseline"}} {
 		r := &reports.Report{Scenario: s, Expectations: []reports.Expectation{
-			{ID: "expect-00000001", Text: "a  == 1", Verdict: reports.Failed}, {ID: "expect-00000002", Text: "a == 1", Verdict: reports.Failed}, {ID: "a == 1 (2)", Verdict: reports.Failed},
+			{ID: "expect-00000001", Text: "a  == 1", Verdict: reports.Failed},
+			{ID: "expect-00000002", Text: "a == 1", Verdict: reports.Failed}, {ID: "a == 1 (2)", Verdict: reports.Failed},
 		}}
 		tally := &reports.Tally{Name: s.Name, File: s.File}
 		tally.AddRun(r)
@@ -47,7 +48,8 @@ func TestJUnitNamesAreUnique(t *testing.T) {
 				seen[key] = true
 			}
 		}
-		if want := []string{"smoke (a/smoke.yaml)", "smoke (b/smoke.yaml)", "baseline", "baseline (2)"}; !slices.Equal(suites, want) || file.Failures != 9 {
+		want := []string{"smoke (a/smoke.yaml)", "smoke (b/smoke.yaml)", "baseline", "baseline (2)"}
+		if !slices.Equal(suites, want) || file.Failures != 9 {
 			t.Errorf("%s: %d failures in the suites %q, want 9 in %q", writer, file.Failures, suites, want)
 		}
 	}

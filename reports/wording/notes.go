@@ -34,7 +34,8 @@ func addNotes(s *sheet.Sheet, b basis, notes []reports.Note) {
 		next = &s.Findings[0].Facts
 	}
 	for _, n := range notes {
-		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == reports.CodeAcceptAll} // That flag is only useful as a whole.
+		// The flag that accepts all is only useful as a whole.
+		advice := sheet.Fact{Label: "hint", Text: n.Message, Command: n.Code == reports.CodeAcceptAll}
 		if n.Code.Level() != reports.Advice {
 			s.Notes = append(s.Notes, sheetNote(&n, b))
 		} else if !slices.Contains(*next, advice) {

@@ -15,12 +15,16 @@ func noted(seed uint64, v reports.Verdict) (*reports.Report, []string) {
 	r.Notes = []string{"plain text"}
 	r.Cluster.DefaultImages, r.Cluster.AssumedExits, r.Cluster.AssumedUsage = []string{"unknown:1"}, []string{"exits:1"}, []string{"uses:1"}
 	r.Cluster.SkippedKinds = []string{"Widget"}
-	r.Expectations = append(r.Expectations, reports.Expectation{ID: "quiet", Kind: "always", Verdict: reports.Held, Message: fmt.Sprintf("empty until %ds", seed)})
+	r.Expectations = append(r.Expectations, reports.Expectation{
+		ID: "quiet", Kind: "always", Verdict: reports.Held, Message: fmt.Sprintf("empty until %ds", seed),
+	})
 	r.AddNote(reports.Note{Kind: reports.Remark, Code: "twice", Subject: "step", Message: "first line"})
 	r.AddNote(reports.Note{Kind: reports.Remark, Code: "twice", Subject: "step", Message: "second line"})
 	r.AddNote(reports.Note{Kind: reports.Skipped, Code: "idle", Message: "no requests", Traffic: true})
 	r.AddNote(reports.Note{Kind: reports.Accepted, Code: "allowed", Message: "may fail"})
-	return r, []string{"plain text", "unknown:1", "exits:1", "uses:1", "Widget", "empty until", "first line", "second line", "no requests", "may fail"}
+	return r, []string{
+		"plain text", "unknown:1", "exits:1", "uses:1", "Widget", "empty until", "first line", "second line", "no requests", "may fail",
+	}
 }
 
 func TestATallyKeepsEachNoteOnce(t *testing.T) {

@@ -69,7 +69,8 @@ func (g *group) sheetNotes() []reports.Note {
 	if len(names) < 2 {
 		return notes
 	}
-	return slices.Insert(notes, slices.IndexFunc(notes, reports.IsNotMeasured), reports.Note{Code: reports.CodeNotMeasured, Message: "not measured: " + strings.Join(names, ", ")})
+	together := reports.Note{Code: reports.CodeNotMeasured, Message: "not measured: " + strings.Join(names, ", ")}
+	return slices.Insert(notes, slices.IndexFunc(notes, reports.IsNotMeasured), together)
 }
 
 // addNotesOfRuns is AddNotes with the advice before the other facts of a finding, where a short form does not leave it out. If there is no

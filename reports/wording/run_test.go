@@ -11,11 +11,17 @@ import (
 func TestStoppedSuiteHasOneFinding(t *testing.T) {
 	stopped := sample(1, reports.Held)
 	stopped.Partial, stopped.PartialProblem = "stopped", &reports.Problem{Code: reports.CodeStopped}
-	stopped.Measures = []reports.Measure{{ID: "m", Verdict: reports.NotSeen, Message: "did not converge", Problem: &reports.Problem{Code: reports.CodeMeasureMissing}}}
-	runs := []*reports.Report{stopped, {Scenario: stopped.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &reports.Problem{Code: reports.CodeNotRun}}}
+	stopped.Measures = []reports.Measure{
+		{ID: "m", Verdict: reports.NotSeen, Message: "did not converge", Problem: &reports.Problem{Code: reports.CodeMeasureMissing}},
+	}
+	runs := []*reports.Report{
+		stopped,
+		{Scenario: stopped.Scenario, Seed: 2, Partial: "did not run", PartialProblem: &reports.Problem{Code: reports.CodeNotRun}},
+	}
 	runs = append(runs, new(*runs[1])) // Most seeds did not run.
 	runs[2].Seed = 3
-	if all := SuiteSheet(runs).Findings; len(all) != 1 || all[0].Text != "shop, seed 1: stopped" || all[0].Facts[0].Text != "2 seeds of shop" {
+	all := SuiteSheet(runs).Findings
+	if len(all) != 1 || all[0].Text != "shop, seed 1: stopped" || all[0].Facts[0].Text != "2 seeds of shop" {
 		t.Errorf("the findings are %+v", all)
 	}
 	cases := groups(runs)[0].cases()
@@ -57,7 +63,8 @@ func TestOnlyChecksAreSaidToHold(t *testing.T) {
 
 func TestTheErrorsOfAStepAreSeparatedAndShownOnce(t *testing.T) {
 	r := sample(1, reports.Held)
-	r.Timeline[0].Verdict, r.Timeline[0].Error = reports.Failed, "kubectl apply: no namespace\nno namespace\ninvalid:\n  port 80\n  port 8\n"
+	r.Timeline[0].Verdict = reports.Failed
+	r.Timeline[0].Error = "kubectl apply: no namespace\nno namespace\ninvalid:\n  port 80\n  port 8\n"
 	if got, want := RunSheet(r).Findings[0].Text, "kubectl apply: no namespace; invalid: port 80; port 8"; !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

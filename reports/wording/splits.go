@@ -16,13 +16,17 @@ import (
 func BasisTitle(b reports.Basis) string {
 	return cmp.Or(map[reports.Basis]string{
 		reports.BasisTimer: "timers and limits", reports.BasisScenario: "faults and times of the scenario",
-		reports.BasisMeasured: "measured costs", reports.BasisAssumed: "assumed costs", reports.BasisMetered: "metered work", reports.BasisUnnamed: reports.UnnamedWaits,
+		reports.BasisMeasured: "measured costs", reports.BasisAssumed: "assumed costs", reports.BasisMetered: "metered work",
+		reports.BasisUnnamed: reports.UnnamedWaits,
 	}[b], string(b))
 }
 
 // Bases says how much of the time has each basis, as in "90 % timers and limits, 10 % assumed costs".
 func Bases(s *reports.Split) string {
-	all := []reports.Basis{reports.BasisTimer, reports.BasisScenario, reports.BasisMeasured, reports.BasisAssumed, reports.BasisMetered, reports.BasisUnnamed}
+	all := []reports.Basis{
+		reports.BasisTimer, reports.BasisScenario, reports.BasisMeasured, reports.BasisAssumed, reports.BasisMetered,
+		reports.BasisUnnamed,
+	}
 	slices.SortStableFunc(all, func(a, b reports.Basis) int { return cmp.Compare(s.Share(b), s.Share(a)) })
 	var texts []string
 	for _, b := range all {

@@ -173,7 +173,8 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 				if notRun == nil {
 					notRun = []sheet.Finding{{Text: "seeds " + c.run.Partial}}
 				}
-				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", units.Count(countRuns(g.runs).notRun, "seed"), g.name))
+				seeds := units.Count(countRuns(g.runs).notRun, "seed")
+				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", seeds, g.name))
 				continue
 			}
 			f := overSeeds(g.name, same)

@@ -76,10 +76,12 @@ func TestEachLineBelowTheHeadingNamesItsScenario(t *testing.T) {
 		"in “a” and “b”, the control plane was saturated": {short("a", "etcd"), short("b", "etcd"), short("c", "kubelet")},
 		"in “a”, “b” and 2 more scenarios, the control":   {short("a", ""), short("b", ""), short("c", ""), short("d", "")},
 		"in “b”, kubelets reached their rate limit":       {short("a", "etcd"), short("b", "kubelet")},
-		"in “a”, the exit code of client was not judged":  {noted("a", reports.Note{Code: reports.CodeProgramUnfinished, Subject: "client"})},
-		"in “a”, 1 seed did not run":                      {named("a", notRun)},
-		"in “a”, pod/web had no serving replica":          {named("a", down)},
-		"in “defective”, ":                                {noted("defective", reports.Note{Code: "harm", Class: reports.ClassDefect})},
+		"in “a”, the exit code of client was not judged": {
+			noted("a", reports.Note{Code: reports.CodeProgramUnfinished, Subject: "client"}),
+		},
+		"in “a”, 1 seed did not run":             {named("a", notRun)},
+		"in “a”, pod/web had no serving replica": {named("a", down)},
+		"in “defective”, ":                       {noted("defective", reports.Note{Code: "harm", Class: reports.ClassDefect})},
 	} {
 		s := SuiteSheet(append(runs, named("other", &reports.Report{})))
 		if !slices.ContainsFunc(s.Summary()[1:], func(line string) bool { return strings.HasPrefix(line, want) }) {
@@ -90,7 +92,9 @@ func TestEachLineBelowTheHeadingNamesItsScenario(t *testing.T) {
 
 func TestPeopleSeeNoHashes(t *testing.T) {
 	const step = "step-0000abcd"
-	cause := &reports.RootCause{Kind: reports.CauseUntraced, Text: "step " + step + " did it", Evidence: &reports.Evidence{Cleared: []string{step}}}
+	cause := &reports.RootCause{
+		Kind: reports.CauseUntraced, Text: "step " + step + " did it", Evidence: &reports.Evidence{Cleared: []string{step}},
+	}
 	failed := reports.Measure{
 		ID: "measure-00000001", Metric: "job: elapsed_seconds", Bound: "at most 1m", Verdict: reports.Failed,
 		Message: "no value after step " + step, Problem: &reports.Problem{Code: reports.CodeMeasureMissing, Cause: cause},
@@ -98,14 +102,18 @@ func TestPeopleSeeNoHashes(t *testing.T) {
 	held := reports.Measure{ID: "measure-00000002", Metric: failed.Metric, Bound: "at most 1h", Verdict: reports.Held}
 	again := held
 	again.ID += "-2"
-	r := &reports.Report{Timeline: []reports.Step{{ID: step, Unnamed: true, What: "drain a", Verdict: reports.Held}}, Measures: []reports.Measure{failed, held, again}}
+	r := &reports.Report{
+		Timeline: []reports.Step{{ID: step, Unnamed: true, What: "drain a", Verdict: reports.Held}},
+		Measures: []reports.Measure{failed, held, again},
+	}
 	r.AddNote(reports.Note{Code: reports.CodeNotMeasured, Subject: "x", Message: "nothing after step " + step})
 	tally := &reports.Tally{}
 	tally.AddRun(r)
 	data, err := json.Marshal(&reports.Summary{Tallies: []*reports.Tally{tally}})
 	var stored reports.Summary // Merged shards have only what JSON has.
 	var b bytes.Buffer
-	if err := errors.Join(err, json.Unmarshal(data, &stored), WriteJUnit(&b, []*reports.Report{r}), WriteSummaryJUnit(&b, &stored)); err != nil {
+	err = errors.Join(err, json.Unmarshal(data, &stored), WriteJUnit(&b, []*reports.Report{r}), WriteSummaryJUnit(&b, &stored))
+	if err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()

@@ -63,7 +63,10 @@ func (g *group) traffic(prefix string) (lines []sheet.Line) {
 
 func (o *trafficOverSeeds) add(t *reports.Traffic, seed uint64) {
 	s := &o.sum
-	o.sum = reports.Traffic{Step: s.Step, Sent: s.Sent + t.Sent, Failed: s.Failed + t.Failed, Unsent: s.Unsent + t.Unsent, Aggregated: s.Aggregated + t.Aggregated}
+	o.sum = reports.Traffic{
+		Step: s.Step, Sent: s.Sent + t.Sent, Failed: s.Failed + t.Failed, Unsent: s.Unsent + t.Unsent,
+		Aggregated: s.Aggregated + t.Aggregated,
+	}
 	o.runs, o.fewest = o.runs+1, min(o.fewest, t.Failed)
 	if t.Failed > o.most {
 		o.most, o.worst = t.Failed, seed
@@ -81,7 +84,8 @@ func (t *tables) traffic(r *reports.Report) {
 			units.Seconds(sent.P50), units.Seconds(sent.P90), units.Seconds(sent.P99), units.Seconds(sent.P999),
 		})
 		for _, l := range sent.Losses {
-			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s", sent.Step, units.Grouped(l.Count), l.When, l.Cause, units.Seconds(l.First), units.Seconds(l.Last))
+			text := fmt.Sprintf("%s: %s %s (%s), sent from %s to %s",
+				sent.Step, units.Grouped(l.Count), l.When, l.Cause, units.Seconds(l.First), units.Seconds(l.Last))
 			if l.After != "" {
 				text += ", after step " + l.After
 			}
@@ -91,10 +95,12 @@ func (t *tables) traffic(r *reports.Report) {
 	}
 	for _, a := range r.Applications {
 		applications = append(applications, []string{
-			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries), units.Seconds(a.CPU), units.Seconds(a.Throttled),
+			a.Name, number(a.Received), number(a.Rejected), number(a.Failed), number(a.Abandoned), number(a.Retries),
+			units.Seconds(a.CPU), units.Seconds(a.Throttled),
 		})
 	}
 	t.folded("Traffic", []string{"step", "sent", "lost", "success", "retries", "p50", "p90", "p99", "p99.9"}, steps)
 	t.sentences("Lost requests", sheet.Folded, losses...)
-	t.folded("Applications", []string{"application", "received", "rejected", "failed", "abandoned", "retries", "CPU", "throttled"}, applications)
+	header := []string{"application", "received", "rejected", "failed", "abandoned", "retries", "CPU", "throttled"}
+	t.folded("Applications", header, applications)
 }

@@ -71,7 +71,8 @@ func TestLossesAreSummedOverSeeds(t *testing.T) {
 	if err := SuiteSheet(runs).WriteTerminal(&b, sheet.Screen{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	says(t, b.String(), "in 3 runs, step c lost 8 of 3,000 requests; a run lost 1 to 5, most with seed 2", "warning: always; seed 2: once; seed 3: idle")
+	says(t, b.String(), "in 3 runs, step c lost 8 of 3,000 requests; a run lost 1 to 5, most with seed 2",
+		"warning: always; seed 2: once; seed 3: idle")
 }
 
 func TestTheSuccessRateIncludesUnsentRequests(t *testing.T) {

@@ -119,7 +119,9 @@ func shardSheet(split *batch.Split, path string) *sheet.Sheet {
 		s.Next = append(s.Next, sheet.Fact{Label: "journal", Text: n.Message})
 	}
 	if withError > 0 {
-		wording.AddNotes(s, reports.Note{Code: batch.CodeShard, Message: units.Count(withError, "run") + " ended with an error, which the merge repeats and reports"})
+		wording.AddNotes(s, reports.Note{
+			Code: batch.CodeShard, Message: units.Count(withError, "run") + " ended with an error, which the merge repeats and reports",
+		})
 	}
 	return s
 }

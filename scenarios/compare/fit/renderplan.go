@@ -20,7 +20,9 @@ func (p *Plan) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Done, Reason: p.headline(), Next: p.next(), Extent: p.effort()}
 	s.Sections = []sheet.Section{{Table: p.table()}, p.limits(), p.candidates()}
 	if p.PendingPods > 0 {
-		wording.AddNotes(s, reports.Note{Code: codeOthersPending, Message: "no room is provided for " + units.Count(p.PendingPods, "pending pod")})
+		wording.AddNotes(s, reports.Note{
+			Code: codeOthersPending, Message: "no room is provided for " + units.Count(p.PendingPods, "pending pod"),
+		})
 	}
 	wording.AddNotes(s, p.Notes...)
 	s.Notes = append(s.Notes, sheet.Note{Text: p.requirement()})

@@ -36,7 +36,9 @@ func (r *Result) whereTimeWent() sheet.Section {
 	section := sheet.Section{Title: "Where the simulated time went"}
 	for i := range r.splits {
 		s := &r.splits[i]
-		section.Lines = append(section.Lines, sheet.Line{Text: s.Measure + ": " + s.String(), Details: []string{"basis: " + wording.Bases(s)}})
+		section.Lines = append(section.Lines, sheet.Line{
+			Text: s.Measure + ": " + s.String(), Details: []string{"basis: " + wording.Bases(s)},
+		})
 	}
 	return section
 }

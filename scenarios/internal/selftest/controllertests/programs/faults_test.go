@@ -57,7 +57,8 @@ func TestFaultsHitAProgram(t *testing.T) {
 		var during string
 		for seed := range uint64(4) {
 			requireTexts(t, playPod(t, programFault(darkAtSync+"after-sync}"), scenarios.Options{Seed: seed}), []string{"held true"}, nil)
-			during += fmt.Sprint(wording.RunSheet(runDiskScenario(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed})))
+			report := runDiskScenario(t, programFault(darkAtSync+"during-sync}"), scenarios.Options{Seed: seed})
+			during += fmt.Sprint(wording.RunSheet(report))
 		}
 		requireTexts(t, during, []string{"an announced write is lost", "worker-0 lost power at", "/data/log lost unsynced"}, nil)
 	})
