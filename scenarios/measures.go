@@ -34,7 +34,8 @@ func (q *requested) follow(r *run) error {
 	if measuresAnyOf(r.plan.Scenario, catalogue.Jobs) {
 		r.work.JobLedger(r.cluster)
 	}
-	if !measuresAnyOf(r.plan.Scenario, catalogue.Placement) || r.store != nil {
+	placed := measuresAnyOf(r.plan.Scenario, catalogue.Placement)
+	if !placed && !slices.ContainsFunc(r.plan.Scenario.Spec.Steps, replaysJobs) || r.store != nil {
 		return nil
 	}
 	twin, err := planning.TwinOf(r.plan.Scenario)
@@ -45,8 +46,16 @@ func (q *requested) follow(r *run) error {
 	if prices == nil && r.options.Restore != nil { // It begins with objects too.
 		prices = placement.Prices{}
 	}
-	q.usage = placement.Follow(r.cluster, prices)
+	r.work.Prices = prices
+	if placed {
+		q.usage = placement.Follow(r.cluster, prices)
+	}
 	return nil
+}
+
+func replaysJobs(s format.Step) bool {
+	_, is := s.Do.(steps.Jobs)
+	return is
 }
 
 // begin is step time 0.

@@ -3,10 +3,6 @@ package compare
 import (
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
-	"github.com/fauxkube/fauxkube/cluster"
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -30,11 +26,8 @@ func (s *Clusters) followJobs(e *scenarios.Execution, c Cell) func() *jobs.Outco
 	outcome, twin := e.FollowJobs(), s.twins[c.Scenario]
 	return func() *jobs.Outcome {
 		o := outcome()
-		for i := 0; twin != nil && len(o.Records) > 0 && i < len(o.Nodes); i++ {
-			change := cluster.Change{Resource: api.Nodes, Key: o.Nodes[i].Name, New: o.Nodes[i]}
-			for _, priced := range twin.prices.Label(e.Cluster(), cluster.Commit{Changes: []cluster.Change{change}}).Changes {
-				o.Nodes[i] = priced.New.(*corev1.Node)
-			}
+		if twin != nil && len(o.Records) > 0 {
+			twin.prices.LabelNodes(e.Cluster(), o.Nodes)
 		}
 		return o
 	}

@@ -182,7 +182,8 @@ type replayedJobs struct {
 	// rounded counts the jobs that replay.WholeGPUs has changed.
 	rounded int
 	// player is nil until the step begins.
-	player *replay.Player
+	player  *replay.Player
+	cluster *cluster.Cluster
 }
 
 func (*replayedJobs) Disturbs() bool { return true }
@@ -214,6 +215,7 @@ func (j *replayedJobs) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	if from := r.Work().plan.Dump; from != nil {
 		imported = replay.Imported{Nodes: from.Nodes, Pods: from.Pods}
 	}
+	j.cluster = r.Cluster()
 	j.player = replay.NewPlayer(r.Cluster(), r.Work().JobLedger(r.Cluster()), replay.Config{
 		Jobs: rows, Imported: imported, PodGroups: j.needs.Gangs, Kueue: j.Kueue, Scheduler: api.Deref(j.Scheduler, replay.Scheduler{}),
 		Failures: j.NodeFailures.rate(), Seed: r.Work().Seed,
@@ -228,7 +230,7 @@ func (j *replayedJobs) Perform(r Run, t *sim.Task, s *Step) (string, error) {
 	})
 	err := j.player.Run(t)
 	r.Prolong(r.Simulation().Now().Sub(s.Began))
-	return j.figures(s).String(), err
+	return j.figures(s, r.Work()).String(), err
 }
 
 // awaitsJobs reports whether a step is a replay that has begun and not ended, or comes after one.
@@ -271,9 +273,10 @@ func (j *replayedJobs) notes() (all []reports.Note) {
 	return all
 }
 
-func (j *replayedJobs) figures(s *Step) reports.ReplayedJobs {
+func (j *replayedJobs) figures(s *Step, w *Work) reports.ReplayedJobs {
 	f := reports.ReplayedJobs{Step: s.ID, Trace: j.Table.Name, Metrics: map[string]float64{}}
 	outcome := j.player.Outcome()
+	w.Prices.LabelNodes(j.cluster, outcome.Nodes)
 	for _, m := range jobs.Measure(outcome) {
 		f.Metrics[m.Metric] = m.Value
 	}
@@ -287,7 +290,7 @@ func (j *replayedJobs) figures(s *Step) reports.ReplayedJobs {
 func (w *Work) JobFigures() (all []reports.ReplayedJobs) {
 	for _, s := range w.steps {
 		if j, ok := s.Operation.(*replayedJobs); ok && j.player != nil {
-			all = append(all, j.figures(s))
+			all = append(all, j.figures(s, w))
 		}
 	}
 	return all

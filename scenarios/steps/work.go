@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/judges/desired"
 	"github.com/fauxkube/fauxkube/scenarios/judges/expectations"
+	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
 	"github.com/fauxkube/fauxkube/scenarios/observe/episodes"
 	"github.com/fauxkube/fauxkube/scenarios/steps/playback"
 	"github.com/fauxkube/fauxkube/scenarios/steps/replay"
@@ -56,6 +57,8 @@ type Work struct {
 	WritesNothing bool
 	// Traffic is nil without requests and applications.
 	Traffic *requests.Traffic
+	// Prices are those of an imported cluster, for the cost of replayed jobs.
+	Prices placement.Prices
 
 	steps []*Step
 	byID  map[string]*Step

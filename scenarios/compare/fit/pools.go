@@ -16,7 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
-	"github.com/fauxkube/fauxkube/workloads/prices"
+	"github.com/fauxkube/fauxkube/workloads/meter"
 )
 
 // model is what the search knows about a cluster without simulating it.
@@ -322,7 +322,7 @@ func (p *pool) score(c choice) (score float64) {
 		cost := n.price
 		if !p.PriceKnown {
 			size := twin.Capacity(n.Node)
-			cost = float64(prices.Node{CPUMilli: size.Cpu().MilliValue(), MemoryBytes: size.Memory().Value()}.Rate().MicroDollarsPerHour) / 1e6
+			cost = float64(meter.Amounts{CPU: size.Cpu().MilliValue(), Memory: size.Memory().Value()}.Rate("").MicroDollarsPerHour) / 1e6
 		}
 		score += cost + perNode
 	}

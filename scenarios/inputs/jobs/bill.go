@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
-	"github.com/fauxkube/fauxkube/workloads/prices"
+	"github.com/fauxkube/fauxkube/workloads/meter"
 )
 
 // gpuCapacity returns the GPU hours that the nodes offered, and the most thousandths of GPUs that each had.
@@ -28,53 +28,87 @@ func gpuCapacity(o *Outcome, span period) (hours float64, most []int64) {
 	return hours, most
 }
 
-// bill returns what the nodes cost and consume while they have a pod. Power rises from the idle to the busy figure with the requested
-// share of a node's GPUs, or of its CPUs if it has none.
+// bill returns what the nodes cost and consume while they are in use, from the beginning of span until the last pod of a job has left its
+// node. That is a little later than the job's end, because the kubelet takes time to report it.
 func bill(o *Outcome, span period) (dollars, kilowattHours float64) {
 	_, gpus := gpuCapacity(o, span)
-	periods, requested := make([][]period, len(o.Nodes)), make([]float64, len(o.Nodes))
-	for s := range o.stays {
-		p, holds := period{span.clip(s.From), span.clip(s.To)}, s.Holds.CPU
-		if gpus[s.Node] > 0 {
-			holds = s.Holds.GPU
+	for i := range o.Stays {
+		if s := &o.Stays[i]; s.Record != NoJob {
+			span.to = max(span.to, s.To)
 		}
-		periods[s.Node] = append(periods[s.Node], p)
-		requested[s.Node] += resourceHours(holds, p.to-p.from)
 	}
+	nodes := make([]billedNode, len(o.Nodes))
 	for i, node := range o.Nodes {
-		size := pricedSize(node, gpus[i])
-		rate, inUse := size.Rate().WithLabels(node.Labels), covered(periods[i]).Hours()
-		busy := min(inUse, requested[i]*gpu.Whole/float64(cmp.Or(size.GPUMilli, size.CPUMilli, 1)))
-		dollars += float64(rate.MicroDollarsPerHour) * inUse / 1e6
-		kilowattHours += float64(rate.IdleMilliwatts)*inUse/1e6 + float64(rate.MaxMilliwatts-rate.IdleMilliwatts)*busy/1e6
+		size := meter.AmountsOf(node.Status.Allocatable)
+		size.GPU = gpus[i]
+		nodes[i].SetCapacity(size, node.Labels)
+	}
+	for s := range o.stays {
+		if s.Record != NoJob || !slices.ContainsFunc(o.Nodes[s.Node].Spec.Taints, reservesForControlPlane) {
+			n, p := &nodes[s.Node], period{span.clip(s.From), span.clip(s.To)}
+			n.inUse = append(n.inUse, p)
+			n.request(s.Holds, p.to-p.from)
+		}
+	}
+	for i := range nodes {
+		nodes[i].inUse = union(nodes[i].inUse)
+	}
+	for i := range o.Background {
+		s := &o.Background[i]
+		nodes[s.Node].request(s.Holds, nodes[s.Node].inUseDuring(period{s.From, s.To}))
+	}
+	for i := range nodes {
+		n := &nodes[i]
+		if hours := n.inUseDuring(span).Hours(); hours > 0 {
+			dollars += float64(n.DollarsPerHour() * hours)
+			millionths := 1e6 * n.milliHours / hours / float64(max(n.Capacity.Scarce(n.Capacity), 1))
+			kilowattHours += n.Milliwatts(millionths) * hours / 1e6
+		}
 	}
 	return dollars, kilowattHours
 }
 
-func pricedSize(node *corev1.Node, milliGPUs int64) prices.Node {
-	has := node.Status.Allocatable
-	return prices.Node{
-		CPUMilli: has.Cpu().MilliValue(), MemoryBytes: has.Memory().Value(), GPUMilli: milliGPUs, GPUModel: gpu.ModelOf(node.Labels),
+// billedNode is a node with the periods in which it had a pod.
+type billedNode struct {
+	meter.Node
+	inUse []period
+	// milliHours is the integral of what pods requested of its scarce resource.
+	milliHours float64
+}
+
+func (n *billedNode) request(a Amounts, d time.Duration) {
+	n.milliHours += float64(float64(meter.Amounts{CPU: a.CPU, GPU: a.GPU}.Scarce(n.Capacity)) * d.Hours())
+}
+
+// inUseDuring requires that the node's periods do not overlap.
+func (n *billedNode) inUseDuring(span period) (length time.Duration) {
+	for _, p := range n.inUse {
+		length += span.clip(p.to) - span.clip(p.from)
 	}
+	return length
+}
+
+// union merges overlapping periods in place.
+func union(periods []period) []period {
+	slices.SortFunc(periods, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	merged := periods[:0]
+	for _, p := range periods {
+		if last := len(merged) - 1; last >= 0 && p.from <= merged[last].to {
+			merged[last].to = max(merged[last].to, p.to)
+		} else if p.from < p.to {
+			merged = append(merged, p)
+		}
+	}
+	return merged
 }
 
 // DollarsPerHour returns the price of all nodes, whether or not they are in use.
 func DollarsPerHour(nodes []*corev1.Node) float64 {
-	var micro int64
+	var all meter.Meter
 	for _, node := range nodes {
-		_, gpus := gpu.CountOf(node.Status.Allocatable)
-		micro += pricedSize(node, int64(gpus)*gpu.Whole).Rate().WithLabels(node.Labels).MicroDollarsPerHour
+		n := meter.Node{Pods: 1}
+		n.SetCapacity(meter.AmountsOf(node.Status.Allocatable), node.Labels)
+		all.Count(&n, 1)
 	}
-	return float64(micro) / 1e6
-}
-
-// covered returns the length of the union of periods, which it sorts.
-func covered(periods []period) (length time.Duration) {
-	slices.SortFunc(periods, func(a, b period) int { return cmp.Compare(a.from, b.from) })
-	var end time.Duration
-	for _, p := range periods {
-		length += max(0, p.to-max(p.from, end))
-		end = max(end, p.to)
-	}
-	return length
+	return all.DollarsPerHour()
 }

@@ -104,7 +104,7 @@ type Outcome struct {
 	Capacities []Capacity
 	// Offers are in the order of time. Without them, each node takes jobs all the time.
 	Offers []Offer
-	// Background has the pods that belong to the nodes themselves, such as those of DaemonSets. They only take room.
+	// Background has the pods that belong to the nodes themselves, such as those of DaemonSets. They keep no node in use.
 	Background []Stay
 }
 

@@ -16,30 +16,39 @@ const controlPlaneRole = "node-role.kubernetes.io/control-plane"
 // Prices has what the nodes of an imported cluster cost in dollars an hour, by their names.
 type Prices map[string]float64
 
-// Label returns a commit in which nodes have the labels by which package usage prices and counts them. It counts a node of the control
-// plane only if that takes ordinary pods, as with k3s.
+// Label returns a commit in which the nodes have the labels by which they are priced and counted.
 func (p Prices) Label(in *cluster.Cluster, commit cluster.Commit) cluster.Commit {
 	if !slices.ContainsFunc(commit.Changes, func(change cluster.Change) bool { return change.Resource == api.Nodes }) {
 		return commit
 	}
 	commit.Changes = slices.Clone(commit.Changes)
 	for i := range commit.Changes {
-		node, ok := commit.Changes[i].New.(*corev1.Node)
-		if !ok {
-			continue
+		if node, ok := commit.Changes[i].New.(*corev1.Node); ok {
+			commit.Changes[i].New = p.node(in, node)
 		}
-		node = api.Shallow(node)
-		if price := p.of(in, node.Name); price > 0 {
-			node.Labels = api.With(node.Labels, prices.CostLabel, strconv.FormatFloat(price, 'f', -1, 64))
-		}
-		if !slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
-			return t.Key == controlPlaneRole && t.Effect != corev1.TaintEffectPreferNoSchedule
-		}) {
-			node.Labels = api.Without(node.Labels, controlPlaneRole)
-		}
-		commit.Changes[i].New = node
 	}
 	return commit
+}
+
+// LabelNodes replaces the nodes by copies with the same labels as Label gives them. It does nothing if p is nil.
+func (p Prices) LabelNodes(in *cluster.Cluster, nodes []*corev1.Node) {
+	for i := 0; p != nil && i < len(nodes); i++ {
+		nodes[i] = p.node(in, nodes[i])
+	}
+}
+
+// node returns a labelled copy. A node of the control plane counts only if it takes ordinary pods, as with k3s.
+func (p Prices) node(in *cluster.Cluster, node *corev1.Node) *corev1.Node {
+	node = api.Shallow(node)
+	if price := p.of(in, node.Name); price > 0 {
+		node.Labels = api.With(node.Labels, prices.CostLabel, strconv.FormatFloat(price, 'f', -1, 64))
+	}
+	if !slices.ContainsFunc(node.Spec.Taints, func(t corev1.Taint) bool {
+		return t.Key == controlPlaneRole && t.Effect != corev1.TaintEffectPreferNoSchedule
+	}) {
+		node.Labels = api.Without(node.Labels, controlPlaneRole)
+	}
+	return node
 }
 
 // of returns what a node costs, or 0 if only its size can tell.

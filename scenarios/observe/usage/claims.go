@@ -30,7 +30,7 @@ func (u *Usage) setClaim(key string) {
 	for _, id := range u.claimed[key] {
 		d := u.devices[id]
 		if d.claims--; d.claims == 0 {
-			u.change(d.node, func() { d.node.used.gpu -= d.milli })
+			u.change(d.node, func() { d.node.Used.GPU -= d.milli })
 			delete(u.devices, id)
 		}
 	}
@@ -40,7 +40,7 @@ func (u *Usage) setClaim(key string) {
 		if d == nil {
 			d = &deviceUse{node: u.node(u.gpus.devices[id].node), milli: u.gpus.devices[id].milli}
 			u.devices[id] = d
-			u.change(d.node, func() { d.node.used.gpu += d.milli })
+			u.change(d.node, func() { d.node.Used.GPU += d.milli })
 		}
 		d.claims++
 		u.claimed[key] = append(u.claimed[key], id)

@@ -1,5 +1,5 @@
 // Package usage measures how well a scheduler uses the nodes of a cluster during a run: allocation, packing, balance,
 // fragmentation, pending pods, cost and power. A [Usage] follows the store's commits and averages over time.
 //
-// It only observes.
+// Package meter calculates cost, power and density. A Usage only observes.
 package usage

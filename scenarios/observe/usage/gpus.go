@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/workloads/meter"
 )
 
 // Names of NVIDIA's device plugin for MIG instances and for time slices.
@@ -148,4 +149,15 @@ func (g *GPUs) allocated(claim *resourcev1.ResourceClaim) (all []deviceID) {
 		}
 	}
 	return all
+}
+
+func (g *GPUs) capacityOf(node *corev1.Node) meter.Amounts {
+	list := node.Status.Allocatable
+	return meter.Amounts{CPU: list.Cpu().MilliValue(), Memory: list.Memory().Value(), GPU: g.OfNode(node)}
+}
+
+// requestOf is what a pod asks for, without its claims.
+func (g *GPUs) requestOf(pod *corev1.Pod) meter.Amounts {
+	list := resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{})
+	return meter.Amounts{CPU: list.Cpu().MilliValue(), Memory: list.Memory().Value(), GPU: g.requested(pod, list)}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
-	"github.com/fauxkube/fauxkube/workloads/prices"
+	"github.com/fauxkube/fauxkube/workloads/meter"
 )
 
 // SampleInterval is how far the samples of a Usage are apart.
@@ -28,7 +28,7 @@ type Usage struct {
 	pods  map[string]*podUse
 	sum   sums
 	// types counts what pods have asked for, the typical pods of the fragmentation measure.
-	types map[amounts]int64
+	types map[meter.Amounts]int64
 
 	gpus    *GPUs
 	claimed map[string][]deviceID // by the key of the claim
@@ -42,17 +42,14 @@ type Usage struct {
 }
 
 type nodeUse struct {
-	known    bool // the Node object is there, and it is no control-plane node
-	object   *corev1.Node
-	capacity amounts
-	used     amounts
-	pods     int64
-	rate     prices.Rate
+	meter.Node
+	known  bool // the Node object is there, and it is no control-plane node
+	object *corev1.Node
 }
 
 type podUse struct {
 	node       *nodeUse
-	request    amounts
+	request    meter.Amounts
 	pending    bool // has been without a node, and is
 	counted    bool // on its node
 	background bool // static or a DaemonSet's
@@ -61,12 +58,10 @@ type podUse struct {
 
 // sums are over all nodes. All of them are whole numbers, so that nothing is lost however often a node changes.
 type sums struct {
-	nodes, inUse             int64
-	microDollars, milliwatts int64
-	capacity, used           amounts
-	capacityInUse, usedThere amounts
-	share, squares           int64 // of thousandths of nodes' scarce resource, and their squares
-	pending                  int64
+	meter.Meter
+	nodes          int64
+	share, squares int64 // of thousandths of nodes' scarce resource, and their squares
+	pending        int64
 }
 
 // UsageSample is the state at one instant after step time 0.
@@ -99,7 +94,7 @@ type totals struct {
 // NewUsage counts from nothing: it must see every commit.
 func NewUsage() *Usage {
 	return &Usage{
-		nodes: map[string]*nodeUse{}, pods: map[string]*podUse{}, types: map[amounts]int64{},
+		nodes: map[string]*nodeUse{}, pods: map[string]*podUse{}, types: map[meter.Amounts]int64{},
 		gpus: NewGPUs(), claimed: map[string][]deviceID{}, devices: map[deviceID]*deviceUse{},
 	}
 }
@@ -133,8 +128,7 @@ func (u *Usage) setNode(name string, node *corev1.Node) {
 	u.change(n, func() {
 		n.object, n.known = node, node != nil && !isControlPlane(node) && name != SchedulerNode
 		if n.known {
-			n.capacity = u.gpus.capacityOf(node)
-			n.rate = rateOf(node, n.capacity)
+			n.SetCapacity(u.gpus.capacityOf(node), node.Labels)
 		}
 	})
 	if node == nil {
@@ -145,7 +139,7 @@ func (u *Usage) setNode(name string, node *corev1.Node) {
 // Price returns what a node costs in an hour. counts is false if figures leave the node out.
 func (u *Usage) Price(node string) (microDollars int64, counts bool) {
 	if n := u.nodes[node]; n != nil && n.known {
-		return n.rate.MicroDollarsPerHour, true
+		return n.Rate.MicroDollarsPerHour, true
 	}
 	return 0, false
 }
@@ -178,25 +172,11 @@ func (s *sums) count(n *nodeUse, sign int64) {
 	if !n.known {
 		return
 	}
-	share := n.share()
+	share := n.Millionths(n.Used) / 1000
+	s.Count(&n.Node, sign)
 	s.nodes += sign
-	s.capacity.add(n.capacity, sign)
-	s.used.add(n.used, sign)
-	s.share += sign * (share / 1000)
-	s.squares += sign * (share / 1000) * (share / 1000)
-	if n.pods > 0 {
-		s.inUse += sign
-		s.microDollars += sign * n.rate.MicroDollarsPerHour
-		s.milliwatts += sign * milliwatts(n.rate, share)
-		s.capacityInUse.add(n.capacity, sign)
-		s.usedThere.add(n.used, sign)
-	}
-}
-
-// share is how much of the node's GPUs, or CPUs where it has none, is asked for, in millionths.
-func (n *nodeUse) share() int64 {
-	gpus := n.capacity.gpu > 0
-	return n.used.scarce(gpus) * million / max(n.capacity.scarce(gpus), 1)
+	s.share += sign * share
+	s.squares += sign * share * share
 }
 
 // setPod takes over what is new about a pod; nil is one that is gone.
@@ -234,12 +214,12 @@ func (u *Usage) setPod(key string, pod *corev1.Pod) {
 
 // recountGPUs is called when a pod gets its node. Only then is the size of its time slices and claims known.
 func (u *Usage) recountGPUs(p *podUse, pod *corev1.Pod) {
-	if p.request.gpu == 0 && len(pod.Spec.ResourceClaims) == 0 {
+	if p.request.GPU == 0 && len(pod.Spec.ResourceClaims) == 0 {
 		return
 	}
 	if !p.background {
 		u.types[p.request]--
-		u.types[amounts{p.request.cpu, p.request.memory, u.gpus.OfPod(pod)}]++
+		u.types[meter.Amounts{CPU: p.request.CPU, Memory: p.request.Memory, GPU: u.gpus.OfPod(pod)}]++
 	}
 	p.request = u.gpus.requestOf(pod)
 }
@@ -261,9 +241,9 @@ func (u *Usage) count(p *podUse, on bool) {
 		sign = -1
 	}
 	u.change(p.node, func() {
-		p.node.used.add(p.request, sign)
+		p.node.Used.Add(p.request, sign)
 		if !p.background {
-			p.node.pods += sign
+			p.node.Pods += sign
 		}
 	})
 }
@@ -303,14 +283,14 @@ func (u *Usage) advance(now sim.Time) {
 	u.now = now
 	t := &u.totals
 	t.seconds += seconds
-	t.allocation += float64(u.sum.allocation() * seconds)
+	t.allocation += float64(u.sum.Allocation() * seconds)
 	t.balance += float64(u.sum.balance() * seconds)
-	t.nodes += float64(float64(u.sum.inUse) * seconds)
-	t.dollars += float64(float64(u.sum.microDollars) / 1e6 * seconds)
-	t.watts += float64(float64(u.sum.milliwatts) / 1e3 * seconds)
-	if u.sum.inUse > 0 {
+	t.nodes += float64(float64(u.sum.NodesInUse) * seconds)
+	t.dollars += float64(u.sum.DollarsPerHour() * seconds)
+	t.watts += float64(u.sum.Watts() * seconds)
+	if u.sum.NodesInUse > 0 {
 		t.inUseSeconds += seconds
-		t.density += float64(u.sum.density() * seconds)
+		t.density += float64(u.sum.PackingDensity() * seconds)
 	}
 }
 
@@ -318,26 +298,7 @@ func (u *Usage) advance(now sim.Time) {
 func (u *Usage) sample(after time.Duration) {
 	u.totals.samples++
 	u.totals.fragmentation += u.fragmentation()
-	u.result.Samples = append(u.result.Samples, UsageSample{after, u.sum.allocation(), u.sum.inUse, u.sum.pending})
-}
-
-func percent(part, whole int64) float64 {
-	if whole == 0 {
-		return 0
-	}
-	return 100 * float64(part) / float64(whole)
-}
-
-// allocation is how much of the scarce resource is asked for, in percent.
-func (s *sums) allocation() float64 {
-	gpus := s.capacity.gpu > 0
-	return percent(s.used.scarce(gpus), s.capacity.scarce(gpus))
-}
-
-// density is the same of the nodes in use alone.
-func (s *sums) density() float64 {
-	gpus := s.capacity.gpu > 0
-	return percent(s.usedThere.scarce(gpus), s.capacityInUse.scarce(gpus))
+	u.result.Samples = append(u.result.Samples, UsageSample{after, u.sum.Allocation(), u.sum.NodesInUse, u.sum.pending})
 }
 
 // balance is the deviation of the nodes' shares, in points.
@@ -352,25 +313,28 @@ func (s *sums) balance() float64 {
 // fragmentation is how much of the scarce resource is free, but of no use to a pod drawn from those that have been
 // created: the expectation that the FGD paper defines for GPUs (USENIX ATC 2023, section 4), in percent of the capacity.
 func (u *Usage) fragmentation() float64 {
-	gpus := u.sum.capacity.gpu > 0
+	all := u.sum.Capacity
 	var pods, useless int64
 	for request, count := range u.types { //sim:unordered sums of whole numbers
-		if request.scarce(gpus) == 0 {
+		if request.Scarce(all) == 0 {
 			continue
 		}
 		pods += count
 		for _, n := range u.nodes { //sim:unordered sums of whole numbers
-			if free := n.free(); n.known && !free.holds(request) {
-				useless += count * max(0, free.scarce(gpus))
+			if free := n.free(); n.known && !free.Holds(request) {
+				useless += count * max(0, free.Scarce(all))
 			}
 		}
 	}
-	return percent(useless, max(pods, 1)*u.sum.capacity.scarce(gpus))
+	if all.Scarce(all) == 0 {
+		return 0
+	}
+	return 100 * float64(useless) / float64(max(pods, 1)*all.Scarce(all))
 }
 
-func (n *nodeUse) free() amounts {
-	free := n.capacity
-	free.add(n.used, -1)
+func (n *nodeUse) free() meter.Amounts {
+	free := n.Capacity
+	free.Add(n.Used, -1)
 	return free
 }
 
@@ -391,6 +355,6 @@ func (u *Usage) Finish(now sim.Time) UsageSummary {
 			r.Unscheduled++
 		}
 	}
-	r.UsedCPUMilli, r.UsedBytes, r.UsedGPUMilli = u.sum.used.cpu, u.sum.used.memory, u.sum.used.gpu
+	r.UsedCPUMilli, r.UsedBytes, r.UsedGPUMilli = u.sum.Used.CPU, u.sum.Used.Memory, u.sum.Used.GPU
 	return r
 }

@@ -174,12 +174,12 @@ func TestUsageFollowsEveryChange(t *testing.T) {
 func (f *follower) check(t *rapid.T, nodes map[string]*corev1.Node, pods map[string]*corev1.Pod) {
 	var want sums
 	for name, node := range nodes {
-		n := nodeUse{known: true, capacity: NewGPUs().capacityOf(node)}
-		n.rate = rateOf(node, n.capacity)
+		n := nodeUse{known: true}
+		n.SetCapacity(NewGPUs().capacityOf(node), node.Labels)
 		for key, p := range pods {
 			if p.Spec.NodeName == name && !api.IsPodTerminal(p) && f.pods["default/"+key].node == f.nodes[name] {
-				n.used.add(NewGPUs().requestOf(p), 1)
-				n.pods++
+				n.Used.Add(NewGPUs().requestOf(p), 1)
+				n.Pods++
 			}
 		}
 		want.count(&n, 1)

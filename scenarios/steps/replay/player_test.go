@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
@@ -89,6 +90,29 @@ func TestAReplayAgreesWithAComputationOnPaper(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A DaemonSet's pods raise the power of the nodes in use, and keep no node in use.
+func TestTheJobsAndTheScenarioReportTheSameCostAndEnergy(t *testing.T) {
+	const pool = `nodePools: [{name: node, count: 3, labels: {fauxkube.dev/cost-per-hour: "7"}, capacity: {cpu: "4"}}]`
+	const agent = `{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent}, spec: {selector: {matchLabels: {app: agent}},
+  template: {metadata: {labels: {app: agent}}, spec: {containers: [{name: agent, image: agent, resources: {requests: {cpu: 500m}}}]}}}}`
+	s := load(t, pool, "", fmt.Sprintf("{at: 5s, kubectl: apply -f -, manifest: %q}", agent), "")
+	s = compose.WithFile(s, "t.csv", []byte("submit,duration,members,cpus\n0,60,1,1\n10,100,2,2\n200,30,1,3\n"))
+	s.Spec.Measure = []format.Measure{{Metric: "cost_dollars"}, {Metric: "energy_kilowatt_hours"}}
+	e, err := scenarios.Start(s, scenarios.Options{Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := e.Finish(t.Context())
+	if err != nil || !r.Held() || len(r.Measures) != 2 {
+		t.Fatal(err, r)
+	}
+	for _, m := range r.Measures { // A scenario counts whole milliwatts.
+		if ofJobs := r.Jobs[0].Metrics[m.Metric]; ofJobs == 0 || math.Abs(*m.Value/ofJobs-1) > 1e-4 {
+			t.Errorf("%s is %v for the scenario, and %v for its jobs", m.Metric, *m.Value, ofJobs)
+		}
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/cloud/fleet"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
+	"github.com/fauxkube/fauxkube/workloads/meter"
 	"github.com/fauxkube/fauxkube/workloads/prices"
 )
 
@@ -118,10 +119,7 @@ func (b *Builder) offer(a *format.Autoscaling, pool *cluster.NodePool) error {
 }
 
 func estimatedRate(labels map[string]string, capacity corev1.ResourceList) prices.Rate {
-	_, gpus := gpu.CountOf(capacity)
-	return prices.Node{
-		CPUMilli: capacity.Cpu().MilliValue(), MemoryBytes: capacity.Memory().Value(), GPUMilli: int64(gpus) * gpu.Whole, GPUModel: gpu.ModelOf(labels),
-	}.Rate()
+	return meter.AmountsOf(capacity).Rate(gpu.ModelOf(labels))
 }
 
 // priceOfNode returns the price of a Node that a provider has created. Karpenter's provider for KWOK has a label of its own for it.

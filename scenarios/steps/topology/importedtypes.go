@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/cluster/autoscaler/karpenter"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin"
@@ -76,11 +75,7 @@ func (b *Builder) listPrice(n *corev1.Node, spot bool) (Price, error) {
 	case !spot && row.Price > 0:
 		return Price{row.Price, source}, nil
 	}
-	capacity := twin.Capacity(n)
-	_, gpus := gpu.CountOf(capacity)
-	estimate := cmp.Or(row.Price, float64(prices.Node{
-		CPUMilli: capacity.Cpu().MilliValue(), MemoryBytes: capacity.Memory().Value(), GPUMilli: int64(gpus) * gpu.Whole, GPUModel: gpu.ModelOf(n.Labels),
-	}.Rate().MicroDollarsPerHour)/1e6)
+	estimate := cmp.Or(row.Price, float64(estimatedRate(n.Labels, twin.Capacity(n)).MicroDollarsPerHour)/1e6)
 	if spot {
 		estimate = float64(estimate*spotPercent) / 100
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/workloads/gpu/gauges"
 )
 
@@ -33,9 +34,7 @@ type Result struct {
 	Pending Pending
 	// Mean is the average over time after the warm-up, and End the state at the end.
 	Mean, End State
-	// KilowattHours and Dollars are the nodes' energy consumption and cost after the warm-up.
-	KilowattHours, Dollars float64
-	Curves                 [samples + 1]State
+	Curves    [samples + 1]State
 }
 
 // Meter collects the measurements of a run. Call Pass before every change of the gauges or of the waiting pods.
@@ -55,15 +54,15 @@ type Meter struct {
 
 // NewMeter returns a meter whose averages cover the time from warmUp to until.
 func NewMeter(g *gauges.Gauges, warmUp, until time.Duration) *Meter {
-	return &Meter{gauges: g, measuredFrom: warmUp, end: until, capacityGPUMilli: float64(max(g.GPUCapacity(), 1))}
+	return &Meter{gauges: g, measuredFrom: warmUp, end: until, capacityGPUMilli: float64(max(g.Meter.Capacity.GPU, 1))}
 }
 
 // state returns the current values of the gauges.
 func (m *Meter) state() State {
 	return State{
-		Allocated: 100 * float64(m.gauges.UsedGPUMilli()) / m.capacityGPUMilli, Fragmented: 100 * m.gauges.Fragmented() / m.capacityGPUMilli,
-		UsedNodes: float64(m.gauges.UsedNodes()), Density: m.gauges.PackingDensity(), Imbalance: m.gauges.Imbalance(),
-		Kilowatts: m.gauges.Kilowatts(), DollarsPerHour: m.gauges.DollarsPerHour(), Waiting: float64(m.waiting),
+		Allocated: m.gauges.Meter.Allocation(), Fragmented: 100 * m.gauges.Fragmented() / m.capacityGPUMilli,
+		UsedNodes: float64(m.gauges.Meter.NodesInUse), Density: m.gauges.Meter.PackingDensity(), Imbalance: m.gauges.Imbalance(),
+		Kilowatts: m.gauges.Kilowatts(), DollarsPerHour: m.gauges.Meter.DollarsPerHour(), Waiting: float64(m.waiting),
 	}
 }
 
@@ -129,7 +128,6 @@ func (m *Meter) Waited(arrived time.Duration) {
 func (m *Meter) Result() *Result {
 	r := &Result{Arrived: m.arrived, Placed: m.decided, Unschedulable: m.waiting, Curves: m.curves, End: m.state(), Mean: m.sum}
 	hours := (m.end - m.measuredFrom).Hours()
-	r.KilowattHours, r.Dollars = m.sum.Kilowatts/3600, m.sum.DollarsPerHour/3600
 	for _, part := range r.Mean.parts() {
 		*part /= hours * 3600
 	}
@@ -147,6 +145,7 @@ func pending(waits []time.Duration) (p Pending) {
 	for _, w := range waits {
 		milliseconds += w.Milliseconds()
 	}
-	rank := func(percent int) float64 { return waits[(len(waits)*percent+99)/100-1].Seconds() }
-	return Pending{Mean: math.Round(float64(milliseconds)/float64(len(waits))) / 1000, P50: rank(50), P90: rank(90), P99: rank(99), Max: rank(100)}
+	rank := func(q float64) float64 { return waits[metrics.NearestRank(int64(len(waits)), q)-1].Seconds() }
+	mean := math.Round(float64(milliseconds)/float64(len(waits))) / 1000
+	return Pending{Mean: mean, P50: rank(.5), P90: rank(.9), P99: rank(.99), Max: rank(1)}
 }

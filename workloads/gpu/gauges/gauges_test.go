@@ -118,7 +118,8 @@ func TestGaugesFollowPods(t *testing.T) {
 				g.Placed(node)
 				pods = append(pods, p)
 			}
-			got := fmt.Sprintf("%d %d %.3f %.2f %.2f %.3f", g.UsedNodes(), g.UsedGPUMilli(), g.Kilowatts(), g.DollarsPerHour(), g.PackingDensity(), g.Imbalance())
+			got := fmt.Sprintf("%d %d %.3f %.2f %.2f %.3f",
+				g.Meter.NodesInUse, g.Meter.Used.GPU, g.Kilowatts(), g.Meter.DollarsPerHour(), g.Meter.PackingDensity(), g.Imbalance())
 			if want := dumb(nodes, pods); got != want {
 				t.Fatalf("nodes, GPU, kW, $/h, density, imbalance: %s, want %s", got, want)
 			}

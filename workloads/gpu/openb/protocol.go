@@ -115,8 +115,8 @@ func (r *run) count(p *policies.Pod, node int) {
 func (r *run) result() *Result {
 	result := r.tally.curves()
 	result.EndState = EndState{
-		Pods: r.pods, Failed: r.failed, UsedGPUMilli: r.gauges.UsedGPUMilli(), UsedCPUMilli: r.gauges.UsedCPUMilli(),
-		UsedMemoryBytes: r.gauges.UsedMemoryBytes(), UsedNodes: r.gauges.UsedNodes(),
+		Pods: r.pods, Failed: r.failed, UsedGPUMilli: r.gauges.Meter.Used.GPU, UsedCPUMilli: r.gauges.Meter.Used.CPU,
+		UsedMemoryBytes: r.gauges.Meter.Used.Memory, UsedNodes: int(r.gauges.Meter.NodesInUse),
 	}
 	return result
 }
