@@ -1,6 +1,7 @@
 // Package statistics provides functions for small samples of paired measurements with one value per seed.
 //
 //	Median, Mean, Deviation   describe a sample
+//	Percentile                by the nearest rank
 //	MedianInterval            the confidence interval of the median, from ranks
 //	Interval                  the same, interpolated between ranks
 //	RankSum                   the Mann-Whitney test, for samples that are not paired
@@ -10,6 +11,6 @@
 //	StepDown                  which of many paired samples differ, by Friedman's test
 //	Holm                      corrects p-values for multiple comparisons
 //
-// Moments, quantiles and distributions come from gonum. It has no rank tests, and no median that averages the two middle values.
+// Moments and distributions come from gonum. It has no rank tests, and no median that averages the two middle values.
 // The results depend neither on global random numbers nor on the order of the sample.
 package statistics

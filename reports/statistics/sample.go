@@ -1,10 +1,13 @@
 package statistics
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
 	"gonum.org/v1/gonum/stat"
+
+	"github.com/fauxkube/fauxkube/cluster/metrics"
 )
 
 // Median returns the median of a non-empty sample.
@@ -16,6 +19,14 @@ func medianOfSorted(sorted []float64) float64 {
 		return sorted[n/2]
 	}
 	return (sorted[n/2-1] + sorted[n/2]) / 2
+}
+
+// Percentile returns a percentile of sorted values by the nearest rank, or zero if there are none.
+func Percentile[T cmp.Ordered](sorted []T, percent float64) (value T) {
+	if len(sorted) == 0 {
+		return value
+	}
+	return sorted[metrics.NearestRank(int64(len(sorted)), percent/100)-1]
 }
 
 // Mean returns the mean of a non-empty sample.

@@ -190,3 +190,19 @@ func TestChanceBeyond(t *testing.T) {
 		}
 	}
 }
+
+func TestAPercentileIsTheValueAtTheNearestRank(t *testing.T) {
+	values := make([]int, 1000)
+	for i := range values {
+		values[i] = i + 1
+	}
+	for _, c := range []struct {
+		count   int
+		percent float64
+		want    int
+	}{{0, 50, 0}, {4, 0, 1}, {4, 50, 2}, {4, 51, 3}, {4, 100, 4}, {100, 7, 7}, {1000, 99.9, 999}} {
+		if got := Percentile(values[:c.count], c.percent); got != c.want {
+			t.Errorf("p%v of %d values is %d, want %d", c.percent, c.count, got, c.want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/workloads/gpu/arrivals"
@@ -122,7 +123,7 @@ func finishedWaits(result *alone.Result, warmUp time.Duration) *arrivals.Result 
 		sum += wait.Seconds()
 	}
 	if slices.Sort(waits); len(waits) > 0 {
-		rank := func(percent int) float64 { return waits[(len(waits)*percent+99)/100-1].Seconds() }
+		rank := func(percent float64) float64 { return statistics.Percentile(waits, percent).Seconds() }
 		r.Pending = arrivals.Pending{Mean: sum / float64(len(waits)), P50: rank(50), P90: rank(90), P99: rank(99)}
 	}
 	return &r

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 const (
@@ -113,11 +115,6 @@ func releaseEffort(t *testing.T, a application) (e effort) {
 	return e
 }
 
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
-}
-
 func TestTimeToTheFirstFinding(t *testing.T) {
 	if *release == "" {
 		t.Skip("needs -release")
@@ -134,8 +131,8 @@ func TestTimeToTheFirstFinding(t *testing.T) {
 		t.Logf("the medians need all %d applications", all)
 		return
 	}
-	ratio := median(now) / median(before)
-	t.Logf("medians: %.2f s with f030d107, %.2f s now, ratio %.2f; median of the ratios: %.2f", median(before), median(now), ratio, median(ratios))
+	ratio := statistics.Median(now) / statistics.Median(before)
+	t.Logf("medians: %.2f s with f030d107, %.2f s now, ratio %.2f; median of the ratios: %.2f", statistics.Median(before), statistics.Median(now), ratio, statistics.Median(ratios))
 	if ratio > maxRatio {
 		t.Errorf("the ratio of the medians is %.2f, want at most %.2f", ratio, maxRatio)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -57,7 +58,7 @@ func (d *driver) addPhases(c *call, noun string, transitions []transition, all [
 		for _, took := range times {
 			sum += took.Seconds()
 		}
-		at := func(percent int) float64 { return nearestRank(times, percent).Seconds() }
+		at := func(percent float64) float64 { return statistics.Percentile(times, percent).Seconds() }
 		d.run.AddPhase(reports.Phase{
 			Group: c.identifier, Name: tr.name, Metric: c.identifier + " " + tr.name + "_seconds", Count: len(times), Noun: noun,
 			P50: at(50), P95: at(95), P99: at(99), Max: at(100), Mean: sum / float64(len(times)),
@@ -305,13 +306,13 @@ func (m *schedulingThroughput) execute(t *sim.Task, d *driver, c *call) error {
 	m.stop()
 	m.stopped()
 	slices.Sort(m.rates)
-	most := nearestRank(m.rates, 100)
+	most := statistics.Percentile(m.rates, 100)
 	d.summary("SchedulingThroughput", struct {
 		Perc50 float64 `json:"perc50"`
 		Perc90 float64 `json:"perc90"`
 		Perc99 float64 `json:"perc99"`
 		Max    float64 `json:"max"`
-	}{nearestRank(m.rates, 50), nearestRank(m.rates, 90), nearestRank(m.rates, 99), most})
+	}{statistics.Percentile(m.rates, 50), statistics.Percentile(m.rates, 90), statistics.Percentile(m.rates, 99), most})
 	return d.judgeRate(c, most, api.Deref(c.EnableViolations, true))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/benchmark"
 )
 
@@ -90,17 +91,9 @@ func (l latency) item(labels map[string]string) dataItem {
 	return dataItem{map[string]float64{"Perc50": ms(l.Perc50), "Perc90": ms(l.Perc90), "Perc99": ms(l.Perc99)}, "ms", labels}
 }
 
-// nearestRank returns a percentile of sorted values, or zero if there are none.
-func nearestRank[T any](sorted []T, percent int) (value T) {
-	if len(sorted) == 0 {
-		return value
-	}
-	return sorted[(len(sorted)*percent+99)/100-1]
-}
-
 func latencyOf(all []time.Duration) latency {
 	slices.Sort(all)
-	return latency{nearestRank(all, 50), nearestRank(all, 90), nearestRank(all, 99)}
+	return latency{statistics.Percentile(all, 50), statistics.Percentile(all, 90), statistics.Percentile(all, 99)}
 }
 
 // junitSuite is the format of Ginkgo's first JUnit reporter, which ClusterLoader2 uses. Its times are simulated.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // grouping is a way to divide jobs.
@@ -137,7 +138,7 @@ func (g *group) figures(o *Outcome, splits []Split) comparison.JobGroup {
 	}
 	slices.Sort(waits)
 	return comparison.JobGroup{
-		Name: g.name, Jobs: len(waits), WaitingMean: mean(waits), WaitingP95: nearestRank(waits, 95), WaitingMax: waits[len(waits)-1],
+		Name: g.name, Jobs: len(waits), WaitingMean: mean(waits), WaitingP95: statistics.Percentile(waits, 95), WaitingMax: waits[len(waits)-1],
 		Waiting: meanSplit(splits, g.records), CompletionMean: completion / float64(len(waits)),
 	}
 }

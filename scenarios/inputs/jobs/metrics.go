@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // MetricUnfinished counts the jobs that were submitted and did not finish. It guards the other metrics, which such jobs can improve.
@@ -126,7 +127,7 @@ func (m *measures) addTimes(o *Outcome, queues []int32, count int) {
 func (m *measures) addDistribution(name string, values []float64) {
 	slices.Sort(values)
 	m.add(name+"_mean", mean(values))
-	m.add(name+"_p90", nearestRank(values, 90))
+	m.add(name+"_p90", statistics.Percentile(values, 90))
 }
 
 // stays yields Stays and the last attempts that they leave out. Consecutive members on one node are one stay.

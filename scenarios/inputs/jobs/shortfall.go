@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -48,7 +49,7 @@ func ShortfallOf(o *Outcome, metric string, value float64) Shortfall {
 	}
 	switch slices.Sort(times); metric {
 	case "waiting_seconds_p90", "completion_seconds_p90":
-		s.Most = max(value, nearestRank(times, 90))
+		s.Most = max(value, statistics.Percentile(times, 90))
 	case MetricUnfinished:
 		s.Most = value + float64(s.Jobs)
 	}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // Statistic is a metric that a user can name although Metrics lacks it: the mean, the maximum or any percentile of the waiting or
@@ -126,7 +127,7 @@ func (s *Statistic) Measure(run *comparison.Jobs) (_ comparison.Measure, ok bool
 	if s.percentile == 0 {
 		return comparison.Measure{Metric: s.Name, Value: mean(values)}, true
 	}
-	return comparison.Measure{Metric: s.Name, Value: nearestRank(values, s.percentile)}, true
+	return comparison.Measure{Metric: s.Name, Value: statistics.Percentile(values, s.percentile)}, true
 }
 
 func mean(values []float64) float64 {
@@ -135,11 +136,4 @@ func mean(values []float64) float64 {
 		sum += v
 	}
 	return sum / float64(len(values))
-}
-
-// nearestRank returns a percentile of sorted values. It counts in millionths, so that 99.9 % of 1000 values are exactly 999.
-func nearestRank(sorted []float64, percentile float64) float64 {
-	const whole = 100_000_000
-	share := int64(math.Round(percentile * whole / 100))
-	return sorted[cmp.Or((int64(len(sorted))*share+whole-1)/whole, 1)-1]
 }

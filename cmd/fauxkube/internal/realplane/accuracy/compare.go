@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 const (
@@ -37,7 +39,7 @@ func (c Case) real(figure func(Result) float64) float64 {
 	for _, r := range c.Real {
 		values = append(values, figure(r))
 	}
-	return median(values)
+	return statistics.Median(values)
 }
 
 func (c Case) name() string { return c.Simulated.Cluster + ": " + c.Simulated.Load }
@@ -133,9 +135,9 @@ func Judge(cases []Case) (e Errors, details string) {
 		pairs, swapped := rank(cases, f.of)
 		all, e.Swapped = append(all, errors...), e.Swapped+float64(swapped)
 		details += fmt.Sprintf("%s: median error %.0f %%, %.3g to %.3g times the real figure, %d of %d pairs in the wrong order\n",
-			f.name, 100*median(errors), slices.Min(ratios), slices.Max(ratios), swapped, pairs)
+			f.name, 100*statistics.Median(errors), slices.Min(ratios), slices.Max(ratios), swapped, pairs)
 	}
-	e.MedianPercent = math.Round(1000*median(all)) / 10
+	e.MedianPercent = math.Round(1000*statistics.Median(all)) / 10
 	return e, details
 }
 
@@ -155,7 +157,7 @@ func MedianRealRun(cases []Case) (Errors, error) {
 		e, _ := Judge(others)
 		percent, far, swapped = append(percent, e.MedianPercent), append(far, e.Far), append(swapped, e.Swapped)
 	}
-	return Errors{MedianPercent: median(percent), Far: median(far), Swapped: median(swapped)}, nil
+	return Errors{MedianPercent: statistics.Median(percent), Far: statistics.Median(far), Swapped: statistics.Median(swapped)}, nil
 }
 
 // rank returns the number of pairs of cases whose real figures are not a tie, and how many of them the simulation orders differently.

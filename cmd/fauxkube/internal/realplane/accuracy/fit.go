@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
 
@@ -25,7 +26,7 @@ func (f Factors) Refit(cases []Case) Factors {
 				ratios = append(ratios, c.real(cpu)/c.real(slowdown)/cpu(c.Simulated))
 			}
 		}
-		next[group] = math.Round(100*f[group]*median(ratios)) / 100
+		next[group] = math.Round(100*f[group]*statistics.Median(ratios)) / 100
 	}
 	return next
 }

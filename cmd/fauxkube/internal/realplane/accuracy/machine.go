@@ -2,11 +2,11 @@ package accuracy
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -72,15 +72,10 @@ func (f Factors) Costs(fitting []Recording) map[string]host.Cost {
 	for _, r := range fitting {
 		p50, p99 = append(p50, r.FsyncP50), append(p99, r.FsyncP99)
 	}
-	costs["etcd.fsync"] = host.Cost{Dist: sim.LogNormal(times(time.Millisecond, median(p50)), times(time.Millisecond, median(p99)))}
+	costs["etcd.fsync"] = host.Cost{Dist: sim.LogNormal(times(time.Millisecond, statistics.Median(p50)), times(time.Millisecond, statistics.Median(p99)))}
 	return costs
 }
 
 func times(d time.Duration, factor float64) time.Duration {
 	return time.Duration(math.Round(float64(d) * factor))
-}
-
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	return (sorted[(len(sorted)-1)/2] + sorted[len(sorted)/2]) / 2
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
@@ -78,7 +79,7 @@ func TestTheCostOfAnEntryInALargeBatchFollowsFromItsMeasurements(t *testing.T) {
 	for _, r := range read(t, "etcd") {
 		millis = append(millis, r.Writes[len(r.Writes)-1].FollowerMillis)
 	}
-	want := times(time.Millisecond, median(millis)/MeasuredMachine["etcd"])
+	want := times(time.Millisecond, statistics.Median(millis)/MeasuredMachine["etcd"])
 	if got := cluster.DefaultCosts()["etcd.apply.batched"].PerUnit; (got - want).Abs() > want/10 {
 		t.Errorf("etcd.apply.batched takes %v for each entry, want %v", got, want)
 	}
@@ -89,7 +90,7 @@ func TestTheCostOfUnpackingIsNearThatOfALargeFile(t *testing.T) {
 	for _, r := range read(t, "unpack") {
 		millis = append(millis, r.Unpacks[0].Millis/float64(r.Unpacks[0].CompressedBytes)*(1<<20))
 	}
-	want := times(time.Millisecond, median(millis))
+	want := times(time.Millisecond, statistics.Median(millis))
 	if got := cluster.DefaultCosts()["runtime.unpack"].PerUnit; (got - want).Abs() > want/5 {
 		t.Errorf("runtime.unpack takes %v for each MiB, want %v", got, want)
 	}
