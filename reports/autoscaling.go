@@ -29,7 +29,7 @@ type Autoscaling struct {
 
 // String summarizes cost and churn.
 func (a *Autoscaling) String() string {
-	text := fmt.Sprintf("nodes cost $%.2f", a.CostDollars)
+	text := "nodes cost " + units.Dollars(a.CostDollars)
 	if a.AssumedPrices {
 		text += " at assumed prices"
 	}

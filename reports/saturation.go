@@ -111,9 +111,9 @@ func (s *Saturation) String() string {
 	queue := "with up to " + units.Count(s.LongestQueue, "request") + " waiting"
 	switch s.Resource {
 	case CPU:
-		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), units.Elapsed(s.LongestWait))
+		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), units.Moment(s.LongestWait))
 	case Disk:
-		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, units.Elapsed(s.LongestWait))
+		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, units.Moment(s.LongestWait))
 	case Seats:
 		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), units.Count(int(s.Limit), "seat"), when, queue)
 	}
@@ -163,9 +163,9 @@ func (s *Saturation) use() string {
 // moment formats seconds since the steps began, without fractions.
 func moment(s float64) string {
 	if s = math.Round(s); s < 0 {
-		return units.Elapsed(-s) + " before the first step"
+		return units.Moment(-s) + " before the first step"
 	}
-	return units.Elapsed(s)
+	return units.Moment(s)
 }
 
 // IsSaturation reports whether a note says that the control plane ran out of a resource.

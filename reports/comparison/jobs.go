@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"gonum.org/v1/gonum/stat"
+	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // JobRow is what became of one job in a run. Times are in seconds since the first job was submitted.
@@ -150,7 +150,7 @@ func percentiles(values []float64) (all []float64) {
 	}
 	slices.Sort(values)
 	for _, p := range jobPercentiles {
-		all = append(all, stat.Quantile(p/100, stat.Empirical, values, nil))
+		all = append(all, statistics.Percentile(values, p))
 	}
 	return all
 }

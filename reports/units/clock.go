@@ -19,7 +19,8 @@ func Clock(d time.Duration) string {
 	return fmt.Sprintf("%s%dm%06.3fs", sign, d/time.Minute, (d % time.Minute).Seconds())
 }
 
-// ShortClock writes a round time for an axis: 30s, 5m, 1m30s.
+// ShortClock writes a duration without the parts that are 0: 30s, 5m, 1m30s. It does not round, so time.ParseDuration reads the same
+// value from it. Scenario files are written with it.
 func ShortClock(d time.Duration) string {
 	text := d.String()
 	if short, ok := strings.CutSuffix(text, "m0s"); ok {
@@ -42,16 +43,4 @@ func TickStep(end time.Duration) time.Duration {
 		}
 	}
 	return (end / 6).Round(time.Hour)
-}
-
-// Elapsed writes a number of seconds without a space: 412ms, 7.78s, 5m6s.
-func Elapsed(s float64) string {
-	d := time.Duration(s * float64(time.Second))
-	switch {
-	case d < time.Second:
-		return d.Round(time.Millisecond).String()
-	case d < time.Minute:
-		return d.Round(10 * time.Millisecond).String()
-	}
-	return d.Round(time.Second).String()
 }

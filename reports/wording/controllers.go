@@ -33,9 +33,9 @@ func controllerTime(r *reports.Report) string {
 	if r.Host.ControllerCPUSeconds == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("host CPU: %s for %ss", units.Elapsed(r.Host.ControllerCPUSeconds), nounFor(r.Controllers))
+	text := fmt.Sprintf("host CPU: %s for %ss", units.Moment(r.Host.ControllerCPUSeconds), nounFor(r.Controllers))
 	if r.Host.CPUSeconds > 0 {
-		text += fmt.Sprintf(", %s for Fauxkube", units.Elapsed(r.Host.CPUSeconds))
+		text += fmt.Sprintf(", %s for Fauxkube", units.Moment(r.Host.CPUSeconds))
 	}
 	return text
 }

@@ -202,7 +202,7 @@ func (t *tables) storeLoad(r *reports.Report) {
 	var rows [][]string
 	for _, w := range r.StoreLoad.Windows {
 		rows = append(rows, []string{
-			units.Elapsed(w.At), units.Number(w.PerSecond), fmt.Sprint(w.Failed),
+			units.Moment(w.At), units.Number(w.PerSecond), fmt.Sprint(w.Failed),
 			milliseconds(w.WriteP50), milliseconds(w.WriteP99), milliseconds(w.ReadP50), milliseconds(w.ReadP99),
 			strings.Join(w.Leaders, ", "), strings.Join(w.Faults, ", "),
 		})
@@ -213,9 +213,9 @@ func (t *tables) storeLoad(r *reports.Report) {
 	for _, e := range r.StoreLoad.Exits {
 		times := ""
 		if e.Times > 1 {
-			times = fmt.Sprintf("%d times, until %s", e.Times, units.Elapsed(e.Last))
+			times = fmt.Sprintf("%d times, until %s", e.Times, units.Moment(e.Last))
 		}
-		rows = append(rows, []string{units.Elapsed(e.At), e.Host, e.Why, times})
+		rows = append(rows, []string{units.Moment(e.At), e.Host, e.Why, times})
 	}
 	t.folded("Members that ended themselves", []string{"at", "host", "why", "repeated"}, rows)
 }
@@ -241,7 +241,7 @@ func (t *tables) checks(r *reports.Report) {
 	for _, c := range reports.PausedChecks(r.Checks) {
 		var pauses []string
 		for _, pause := range c.Pauses {
-			pauses = append(pauses, fmt.Sprintf("%s %s", pause.Reason, units.Elapsed(pause.Seconds)))
+			pauses = append(pauses, fmt.Sprintf("%s %s", pause.Reason, units.Moment(pause.Seconds)))
 		}
 		rows = append(rows, []string{string(c.Guarantee), reports.JudgedPercent(c.JudgedShare), strings.Join(pauses, ", ")})
 	}

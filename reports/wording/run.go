@@ -42,7 +42,7 @@ func extent(r *reports.Report) string {
 	}
 	text := units.Seconds(r.SimulatedSeconds) + " simulated"
 	if r.Host.Seconds > 0 {
-		text += " in " + units.Elapsed(r.Host.Seconds)
+		text += " in " + units.Moment(r.Host.Seconds)
 	}
 	text += ", "
 	if l := r.StoreLoad; l != nil {

@@ -172,7 +172,7 @@ func describeGap(gap transition.Gap) string {
 	if gap.Lasts {
 		return "without endpoints"
 	}
-	return "without endpoints for " + gap.Duration.Round(time.Second).String()
+	return "without endpoints for " + units.ShortClock(gap.Duration.Round(time.Second))
 }
 
 // explainGap continues a sentence that begins with the Service.

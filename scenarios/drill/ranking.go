@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
@@ -194,11 +193,11 @@ func (o Outcome) Recovery(replicas int) string {
 	case !o.Recovered && o.watched == 0:
 		return "not while watched"
 	case !o.Recovered && o.watched < time.Minute:
-		return "not in " + o.watched.Truncate(time.Second).String()
+		return "not in " + units.ShortClock(o.watched.Truncate(time.Second))
 	case !o.Recovered:
-		return "not in " + strings.TrimSuffix(o.watched.Truncate(time.Minute).String(), "0s")
+		return "not in " + units.ShortClock(o.watched.Truncate(time.Minute))
 	case o.Lowest >= replicas:
 		return notAffected
 	}
-	return "after " + time.Duration(o.RecoverySeconds*float64(time.Second)).Round(time.Second).String()
+	return "after " + units.ShortClock(time.Duration(o.RecoverySeconds*float64(time.Second)).Round(time.Second))
 }

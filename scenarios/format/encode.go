@@ -12,6 +12,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // Encode writes a scenario as YAML, as a person would: fields in the order of the documentation, none that is empty, short
@@ -151,19 +153,7 @@ func layOut(n *yaml.Node) (width int) {
 	return width
 }
 
-// tidy writes a duration without the parts that are 0: 1m, not 1m0s.
-func tidy(d time.Duration) string {
-	text := d.String()
-	if strings.HasSuffix(text, "m0s") {
-		text = strings.TrimSuffix(text, "0s")
-	}
-	if strings.HasSuffix(text, "h0m") {
-		text = strings.TrimSuffix(text, "0m")
-	}
-	return text
-}
-
-func (d Duration) encodeNode() *yaml.Node { return textNode(tidy(time.Duration(d))) }
+func (d Duration) encodeNode() *yaml.Node { return textNode(units.ShortClock(time.Duration(d))) }
 
 func (t Timestamp) encodeNode() *yaml.Node { return plainNode(t.Format(time.RFC3339Nano)) }
 
@@ -199,7 +189,7 @@ func (a After) encodeNode() *yaml.Node {
 	if a.Pause == 0 {
 		return textNode(a.Step)
 	}
-	return textNode(a.Step + "+" + tidy(time.Duration(a.Pause)))
+	return textNode(a.Step + "+" + units.ShortClock(time.Duration(a.Pause)))
 }
 
 func (k Kubelet) encodeNode() *yaml.Node {

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -52,7 +51,10 @@ func (o *Outcome) Page() *page.Hunt {
 
 func (o *Outcome) addFigures(p *page.Hunt) {
 	h := o.Hunt
-	simulated := cmp.Or(strings.TrimSuffix(timeline.Seconds(h.Simulated).Round(time.Minute).String(), "0s"), units.Seconds(h.Simulated))
+	simulated := units.Seconds(h.Simulated)
+	if minutes := timeline.Seconds(h.Simulated).Round(time.Minute); minutes > 0 {
+		simulated = units.ShortClock(minutes)
+	}
 	p.Summary = fmt.Sprintf("%s in %v, %s simulated", units.Count(h.Tried-o.Resumed, "run"), o.extent(), simulated)
 	if o.Resumed > 0 {
 		p.Summary = units.Count(o.Resumed, "earlier run") + " and " + p.Summary

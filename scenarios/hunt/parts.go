@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/units"
@@ -91,7 +90,7 @@ func (o *Outcome) extent() string {
 	if shards := o.options.Split.Merged(); shards > 0 {
 		return units.Count(shards, "shard")
 	}
-	return o.Took.Round(100 * time.Millisecond).String()
+	return units.Moment(o.Took.Seconds())
 }
 
 // addToPart keeps the result of a shard's trial. It leaves out the host's time, so that a shard always gives the same part.

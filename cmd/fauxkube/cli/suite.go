@@ -178,7 +178,7 @@ func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.
 		compared.AddTo(shown)
 	}
 	wording.AddNotes(shown, s.notes...)
-	extent := time.Since(s.began).Round(10 * time.Millisecond).String()
+	extent := units.Moment(time.Since(s.began).Seconds())
 	if shards := s.app.split.Merged(); shards > 0 {
 		extent = units.Count(shards, "shard")
 	} else if s.size < len(s.jobs) {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // tree is the YAML of a scenario, with the objects of its manifests as parts of it. Its entries are numbered from top to bottom, so that
@@ -213,19 +215,12 @@ func SimplerValues(field, text string) (all []string) {
 	for _, simpler := range []time.Duration{
 		0, d.Truncate(time.Minute), d.Round(time.Minute), d.Round(10 * time.Second), d.Round(time.Second),
 	} {
-		if word := before + short(simpler); effort(simpler) < effort(d) && !slices.Contains(all, word) &&
+		if word := before + units.ShortClock(simpler); effort(simpler) < effort(d) && !slices.Contains(all, word) &&
 			(simpler > 0 || field != "duration") {
 			all = append(all, word)
 		}
 	}
 	return all
-}
-
-func short(d time.Duration) string {
-	if text, ok := strings.CutSuffix(d.String(), "m0s"); ok {
-		return text + "m"
-	}
-	return d.String()
 }
 
 // effort is how much a duration asks of its reader. It falls with every change of simplify, which therefore ends.
