@@ -86,7 +86,8 @@ func (r *Report) Answer() Answer {
 	if lead := r.Lead(); lead != nil {
 		return r.AnswerTo(lead)
 	}
-	text := fmt.Sprintf("everything held: %s, %s, and all built-in checks", units.Count(len(r.Expectations), "expectation"), units.Count(len(r.Measures), "measure"))
+	text := fmt.Sprintf("everything held: %s, %s, and all built-in checks",
+		units.Count(len(r.Expectations), "expectation"), units.Count(len(r.Measures), "measure"))
 	if n := len(r.NotMeasured()); n > 0 {
 		text += fmt.Sprintf("; %d not measured", n)
 	}

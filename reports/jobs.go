@@ -46,7 +46,8 @@ func (j ReplayedJobs) Sentences() []string {
 	m := j.Metrics
 	seconds := func(name string) string { return units.Seconds(m[name]) }
 	finished := m["jobs"] - m["jobs_never_fit"] - m["jobs_unfinished"]
-	count := fmt.Sprintf("%s: %.0f of %s finished in %s", j.Trace, finished, units.Count(int(m["jobs"]), "job"), seconds("makespan_seconds"))
+	count := fmt.Sprintf("%s: %.0f of %s finished in %s",
+		j.Trace, finished, units.Count(int(m["jobs"]), "job"), seconds("makespan_seconds"))
 	if n := m["jobs_never_fit"]; n > 0 {
 		count += fmt.Sprintf("; %.0f can never fit", n)
 	}

@@ -107,7 +107,8 @@ func (d prose) standingOf(scenario, candidate, baseline string) string {
 	case v.Decision == Equal:
 		return fmt.Sprintf("%s does not differ from %s in %s.", candidate, baseline, m.Title)
 	}
-	return fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.", candidate, baseline, m.Title, amount, units.Count(v.Pairs, "seed"))
+	return fmt.Sprintf("%s against %s in %s: %s, but with %s the data can't tell.",
+		candidate, baseline, m.Title, amount, units.Count(v.Pairs, "seed"))
 }
 
 // reservations says in which other metrics each candidate is worse than the baseline.

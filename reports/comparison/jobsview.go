@@ -132,7 +132,8 @@ func (v jobsView) changes(candidate string) section {
 	}
 	s := section{title: fmt.Sprintf("Jobs that gained and lost most with %s: completion time, s, seed %d%s", candidate, v.Seeds[0], v.suffix)}
 	if !before.hasEachJob() || !after.hasEachJob() {
-		s.lines = []string{"Not known: resumed and merged runs keep single jobs only for workloads of up to " + units.Grouped(mostStoredJobs) + ". Run this seed alone to see them."}
+		s.lines = []string{"Not known: resumed and merged runs keep single jobs only for workloads of up to " +
+			units.Grouped(mostStoredJobs) + ". Run this seed alone to see them."}
 		return s
 	}
 	gains, losses, equal := changedJobs(before, after)

@@ -131,7 +131,8 @@ func (d view) heading() string {
 	for _, s := range d.Scenarios {
 		names = append(names, fmt.Sprintf("%s (%s)", s.Name, s.About))
 	}
-	return fmt.Sprintf("%s: %s on %s, %s", d.Subject, units.Count(len(d.named()), d.noun()), strings.Join(names, ", "), units.Count(len(d.Seeds), "seed"))
+	return fmt.Sprintf("%s: %s on %s, %s",
+		d.Subject, units.Count(len(d.named()), d.noun()), strings.Join(names, ", "), units.Count(len(d.Seeds), "seed"))
 }
 
 // PolicyFiles is the value of Compared if the candidates are manifests that say how Jobs are queued.
@@ -244,7 +245,8 @@ func (d view) curves(scenario, suffix string) section {
 		return section{}
 	}
 	s := section{
-		title:  fmt.Sprintf("%s, %s, by %s: mean over %s, sd = standard deviation%s", capital(m.Title), m.Unit, m.Axis, units.Count(len(d.complete(scenario)), "seed"), suffix),
+		title: fmt.Sprintf("%s, %s, by %s: mean over %s, sd = standard deviation%s",
+			capital(m.Title), m.Unit, m.Axis, units.Count(len(d.complete(scenario)), "seed"), suffix),
 		header: []string{"scheduler"},
 	}
 	if d.samples[scenario].exact {

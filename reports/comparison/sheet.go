@@ -169,7 +169,8 @@ func failAlike(a, b []*reports.Tallied) bool {
 func (d view) failureOf(scenario string, candidates []string) sheet.Finding {
 	f := sheet.Finding{Text: d.prefix(scenario) + candidates[0] + " cannot win: it " + d.fails(scenario, candidates[0])}
 	if len(candidates) > 1 {
-		f.Text, f.Affects = d.prefix(scenario)+units.Count(len(candidates), d.noun())+" cannot win: their runs fail in the same way", candidates
+		f.Text, f.Affects = d.prefix(scenario)+units.Count(len(candidates),
+			d.noun())+" cannot win: their runs fail in the same way", candidates
 	}
 	first := d.tally(scenario, candidates[0]).Findings
 	for i, x := range first {
@@ -209,7 +210,8 @@ func (d view) notes() []reports.Note {
 		if order := d.eligible(x.Name); len(order) > 1 {
 			m := d.first(x.Name)
 			if v := d.pair(x.Name, m.Name, order[0], d.opponent(x.Name, order)); v.lostByCorrection() && !m.isNegligible(&v) {
-				text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds", units.Count(len(d.Ranked(x.Name)), d.noun()), order[0], 2*len(d.Seeds))
+				text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds",
+					units.Count(len(d.Ranked(x.Name)), d.noun()), order[0], 2*len(d.Seeds))
 				all.add(x.Name, reports.Note{Code: codeManyPairs, Message: text})
 			}
 		}

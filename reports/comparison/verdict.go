@@ -187,7 +187,8 @@ func (m *Metric) nothing(difference float64) bool {
 // sentence returns the verdict as a sentence.
 func (v *Verdict) sentence(m *Metric) string {
 	if v.Decision == Equal {
-		return fmt.Sprintf("There is no difference between %s and %s in %s on %s: %s.", v.A, v.B, m.Title, units.Count(v.Pairs, "seed"), m.value(v.MedianA)+m.unit()+m.where())
+		return fmt.Sprintf("There is no difference between %s and %s in %s on %s: %s.",
+			v.A, v.B, m.Title, units.Count(v.Pairs, "seed"), m.value(v.MedianA)+m.unit()+m.where())
 	}
 	numbers := v.numbers(m)
 	switch {

@@ -99,7 +99,8 @@ func (f *HuntFinding) facts() []sheet.Fact {
 func (h *Hunt) figures() []sheet.Section {
 	var kinds, marks [][]string
 	for _, k := range h.Kinds {
-		kinds = append(kinds, []string{k.Name, units.Grouped(int64(k.Count)), units.Seconds(k.Average), units.Seconds(k.Most), strconv.FormatUint(k.Seed, 10)})
+		kinds = append(kinds, []string{k.Name, units.Grouped(int64(k.Count)), units.Seconds(k.Average), units.Seconds(k.Most),
+			strconv.FormatUint(k.Seed, 10)})
 	}
 	recovery := sheet.Section{Title: "Time to recover", Shown: sheet.Verbose, Table: sheet.Table([]string{"after", "times", "average", "longest", "with seed"}, kinds)}
 	if len(kinds) > 0 {

@@ -111,7 +111,8 @@ func (l *spreadList) addRun(r *reports.Report) {
 	}
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		l.add("lost "+t.Step, "Lost requests of "+r.NameSteps(t.Step), sample{seed: r.Seed, value: float64(t.Failed), text: units.Grouped(t.Failed)})
+		l.add("lost "+t.Step, "Lost requests of "+r.NameSteps(t.Step),
+			sample{seed: r.Seed, value: float64(t.Failed), text: units.Grouped(t.Failed)})
 	}
 	for _, each := range latencies(r) {
 		if each.main {

@@ -65,7 +65,8 @@ func clients(requests []reports.Requests) sheet.Section {
 	slices.SortStableFunc(sums, func(a, b *sum) int { return int(b.count - a.count) })
 	var rows [][]string
 	for _, s := range sums {
-		rows = append(rows, []string{s.client, s.verb, units.Grouped(s.count), units.Grouped(s.failed), units.Percent(float64(s.count) / float64(max(total, 1)))})
+		rows = append(rows, []string{s.client, s.verb, units.Grouped(s.count), units.Grouped(s.failed),
+			units.Percent(float64(s.count) / float64(max(total, 1)))})
 	}
 	return foldedTable("API requests by verb", rows, "client", "verb", "requests", "refused", "share")
 }
@@ -131,7 +132,8 @@ func circumstances(r *reports.Report) sheet.Section {
 	}
 	for i := range r.Traffic {
 		t := &r.Traffic[i]
-		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step), units.Grouped(t.Unsent) + " not sent, " + units.Grouped(t.Aggregated) + " aggregated"})
+		rows = append(rows, []string{"requests of " + r.StepTitle(t.Step),
+			units.Grouped(t.Unsent) + " not sent, " + units.Grouped(t.Aggregated) + " aggregated"})
 	}
 	return foldedTable("Scenario and cluster", slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" }), "what", "value")
 }

@@ -21,7 +21,8 @@ func (s *Story) Sheet() *sheet.Sheet {
 		found.Facts = append(found.Facts, sheet.Fact{Label: "this bug was planted", Text: bug})
 	}
 	found.Facts = append(found.Facts, sheet.Repeat(s.Repeat))
-	doc := &sheet.Sheet{Status: sheet.Failed, Reason: s.Title, Findings: []sheet.Finding{found}, Extent: "it broke at " + units.Clock(s.At), Style: ChartStyle}
+	doc := &sheet.Sheet{Status: sheet.Failed, Reason: s.Title, Findings: []sheet.Finding{found}, Extent: "it broke at " + units.Clock(s.At),
+		Style: ChartStyle}
 	for _, text := range s.Saturated {
 		doc.Notes = append(doc.Notes, sheet.Note{Code: "saturated", Text: text, Warning: true})
 	}
@@ -69,7 +70,8 @@ func (s *Story) Seen() string {
 // Outline returns the timeline and the main causes, for the page of a hunt. That needs ChartStyle.
 func (s *Story) Outline(title string) sheet.Section {
 	return sheet.Section{
-		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + units.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true), HTML: drawing("timeline", s.draw()),
+		Title: title, Shown: sheet.InPage, Lines: sheet.Lines("At " + units.Clock(s.At) + ": " + s.Seen()), Table: table(s.Causes, true),
+		HTML: drawing("timeline", s.draw()),
 	}
 }
 

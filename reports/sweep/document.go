@@ -94,7 +94,8 @@ func New(p Plan, seeds []uint64, runs [][]*reports.Report, notes []reports.Note)
 	d.Split = d.mainSplit()
 	d.Notes = append(d.Notes, versionNotes(runs)...)
 	if len(seeds) < statistics.LeastForInterval && slices.ContainsFunc(d.spreads(), spread.matters) {
-		text := fmt.Sprintf("with %s, intervals are only the range of the runs: a 95 %% interval takes %d seeds", units.Count(len(seeds), "seed"), statistics.LeastForInterval)
+		text := fmt.Sprintf("with %s, intervals are only the range of the runs: a 95 %% interval takes %d seeds",
+			units.Count(len(seeds), "seed"), statistics.LeastForInterval)
 		d.Notes = append(d.Notes, reports.Note{Kind: reports.Remark, Code: CodeFewSeeds, Message: text})
 	}
 	if slices.ContainsFunc(slices.Concat(runs...), func(r *reports.Report) bool { return r.Repeating.MayDiffer() }) {

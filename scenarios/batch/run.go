@@ -79,7 +79,8 @@ func Run[J, R any](ctx context.Context, o Options, jobs []J, do func(context.Con
 func journalNotes(o Options, replaced *Stored, resumed int) []reports.Note {
 	switch {
 	case resumed > 0:
-		return []reports.Note{{Kind: reports.Remark, Code: CodeResumed, Message: fmt.Sprintf("resumed: %s had %s", o.Journal, units.Count(resumed, "finished run"))}}
+		return []reports.Note{{Kind: reports.Remark, Code: CodeResumed,
+			Message: fmt.Sprintf("resumed: %s had %s", o.Journal, units.Count(resumed, "finished run"))}}
 	case replaced == nil:
 		return nil
 	}
@@ -89,6 +90,7 @@ func journalNotes(o Options, replaced *Stored, resumed int) []reports.Note {
 	}
 	return []reports.Note{{
 		Kind: reports.Remark, Code: CodeJournalReplaced,
-		Message: fmt.Sprintf("not resumed: %s had %s of %s; it is now %s", o.Journal, units.Count(len(replaced.Lines), "finished run"), why, replaced.Path),
+		Message: fmt.Sprintf("not resumed: %s had %s of %s; it is now %s",
+			o.Journal, units.Count(len(replaced.Lines), "finished run"), why, replaced.Path),
 	}}
 }

@@ -208,7 +208,8 @@ func exactEstimates(t *jobs.Table) []reports.Note {
 	if count == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("estimates are the true durations for %d of the trace's %s, which have none", count, units.Count(len(t.Jobs), "job"))
+	text := fmt.Sprintf("estimates are the true durations for %d of the trace's %s, which have none",
+		count, units.Count(len(t.Jobs), "job"))
 	return []reports.Note{{Kind: reports.Assumed, Code: codeEstimatesExact, Subject: t.Name, Message: text}}
 }
 

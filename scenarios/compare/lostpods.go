@@ -67,7 +67,8 @@ func (l *lostPods) findings() []reports.Finding {
 	}
 	slices.Sort(l.keys)
 	f := reports.Finding{Source: reports.SourceRun, Code: codePodsLost, Object: "imported pods", Message: fmt.Sprintf(
-		"%s that ran at import completed or were preempted, so the nodes carry less than the real ones: %s", units.Count(len(l.keys), "pod"), format.Abridge(l.keys))}
+		"%s that ran at import completed or were preempted, so the nodes carry less than the real ones: %s", units.Count(len(l.keys),
+			"pod"), format.Abridge(l.keys))}
 	for _, key := range l.keys {
 		f.Objects = append(f.Objects, refs.To(api.Pods, key))
 	}

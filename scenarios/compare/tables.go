@@ -249,6 +249,7 @@ func (w *workload) loadOnNodes() float64 {
 }
 
 func asks(j *jobs.Job) string {
-	return strings.TrimSpace(fmt.Sprintf("job %q asks for %s with cpus %g, memory %.4g GiB, gpus %g %s", j.Name, units.Count(int(j.Members), "member"),
+	return strings.TrimSpace(fmt.Sprintf("job %q asks for %s with cpus %g, memory %.4g GiB, gpus %g %s",
+		j.Name, units.Count(int(j.Members), "member"),
 		float64(j.Each.MilliCPU)/1000, float64(j.Each.MemoryBytes)/(1<<30), float64(j.Each.Amounts().GPU)/gpu.Whole, j.Each.GPUModels))
 }

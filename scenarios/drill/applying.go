@@ -34,7 +34,8 @@ func (d *drill) judgeChange(store *cluster.Store, t *tracker) {
 		}
 		s := &t.standings[i]
 		found := weakness{workload: old, outcome: &Outcome{Lowest: s.lowest}, harm: HarmOutage}
-		text := fmt.Sprintf("applying the change preempts %s, and %d of %d serve at the lowest", units.Count(len(s.preempted), "pod"), s.lowest, old.Replicas)
+		text := fmt.Sprintf("applying the change preempts %s, and %d of %d serve at the lowest",
+			units.Count(len(s.preempted), "pod"), s.lowest, old.Replicas)
 		switch now, exists := d.inventory.index[old.Name]; {
 		case !exists || d.inventory.workloads[now].isPassive():
 			found.harm, found.outcome.Lowest, text = HarmDown, 0, fmt.Sprintf("the change leaves it without a ready pod; it had %d", old.Replicas)

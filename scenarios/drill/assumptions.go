@@ -43,7 +43,8 @@ func (d *drill) stateAssumptions(c *cluster.Cluster) {
 	assume(loses && c.Fleet() != nil && c.Topology().Autoscaler.Name != cluster.NoAutoscaler, "autoscaler", "the autoscaler can add nodes, but not in a zone or pool that is lost")
 	assume(replaces, "upgrade", fmt.Sprintf("drains and upgrades replace %s at a time. A new machine takes %s to start, and has none of the old one's local volumes",
 		units.Count(max(d.options.Surge, 1), "node"), units.ShortClock(upgrade.Provisioning)))
-	assume(keeps, "maintenance", fmt.Sprintf("a node that no provider manages is drained without a new one, and uncordoned after %s", units.ShortClock(upgrade.Maintenance)))
+	assume(keeps, "maintenance", fmt.Sprintf("a node that no provider manages is drained without a new one, and uncordoned after %s",
+		units.ShortClock(upgrade.Maintenance)))
 	assume(replaces || keeps, "budgets", "a pod that blocks a drain is deleted so that the trial goes on, and that wait is not part of an upgrade's duration")
 	assume(d.enlarged > 0, "size", fmt.Sprintf("the default nodes were made %d times as large, so that no trial runs out of room; --nodes or --cluster tests the room", enlargement))
 	assume(d.secondNodes, "second nodes", "the default cluster has at least two nodes in each zone, and a new pod prefers a node to which "+
@@ -133,5 +134,6 @@ func (d *drill) aboutRepairs() string {
 			parts = append(parts, fmt.Sprintf("%s (%s)", way.words, units.Count(n, "machine")))
 		}
 	}
-	return fmt.Sprintf("after %s, or once its pods are evicted, a lost machine is %s; a lost zone returns", units.ShortClock(repairAfter), strings.Join(parts, " or "))
+	return fmt.Sprintf("after %s, or once its pods are evicted, a lost machine is %s; a lost zone returns",
+		units.ShortClock(repairAfter), strings.Join(parts, " or "))
 }

@@ -89,7 +89,8 @@ func (d *drill) report(c *Cause) {
 		}
 	}
 	if isTotal(f.Code) {
-		f.Subject, f.Object, f.Message = c.subject, placeOf(c.Trials[0])+" "+c.subject, "its loss takes "+units.Count(len(c.Workloads), "workload")+" down"
+		f.Subject, f.Object, f.Message = c.subject, placeOf(c.Trials[0])+" "+c.subject, "its loss takes "+units.Count(len(c.Workloads),
+			"workload")+" down"
 		c.Effect = fmt.Sprintf("the loss of the only %s takes %s down", placeOf(c.Trials[0]), someOf(c.Workloads))
 	}
 	d.advise(c)

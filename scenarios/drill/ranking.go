@@ -82,7 +82,8 @@ func (r *Result) warnings() (sentences []string) {
 		}
 	}
 	if inPool > 0 {
-		sentences = append(sentences, "Not counted: the loss of a pool takes all replicas of "+units.Count(inPool, "workload")+"; only spot pools are expected to be lost as a whole.")
+		sentences = append(sentences, "Not counted: the loss of a pool takes all replicas of "+units.Count(inPool,
+			"workload")+"; only spot pools are expected to be lost as a whole.")
 	}
 	for _, b := range r.Cluster.Blockers {
 		if b.Unhealthy && !slices.Contains(unhealthy, b.Workload) {

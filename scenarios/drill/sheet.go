@@ -36,7 +36,8 @@ func (r *Result) trialsSheet() *sheet.Sheet {
 	r.addNotes(s)
 	s.Harms = r.harms(s.Heading())
 	if r.patchFolder != "" {
-		s.Next = append(s.Next, sheet.Fact{Label: "wrote", Text: fmt.Sprintf("%s to the kustomize component %s", units.Count(len(r.patches), "change"), r.patchFolder)})
+		s.Next = append(s.Next, sheet.Fact{Label: "wrote",
+			Text: fmt.Sprintf("%s to the kustomize component %s", units.Count(len(r.patches), "change"), r.patchFolder)})
 	} else if len(r.patches) > 0 {
 		s.Next = append(s.Next, sheet.Fact{Label: "hint", Text: "--patches FOLDER writes the changes as a kustomize component"})
 	}

@@ -119,7 +119,8 @@ func (i *Injected) failpointNotes() (all []reports.Note) {
 	bySite := map[string]int{}
 	i.countFirings(bySite)
 	for _, name := range slices.Sorted(maps.Keys(bySite)) {
-		all = append(all, reports.Note{Kind: reports.Remark, Code: reports.CodeFailpointFired, Subject: name, Message: name + " fired " + units.Count(bySite[name], "time")})
+		all = append(all, reports.Note{Kind: reports.Remark, Code: reports.CodeFailpointFired, Subject: name,
+			Message: name + " fired " + units.Count(bySite[name], "time")})
 	}
 	return all
 }

@@ -78,7 +78,8 @@ func (j *KEDAJudge) findScaledObjects(found *Found) {
 	if len(unchecked) > 0 {
 		found.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: codeSourcesUnchecked, Objects: unchecked,
-			Message: "KEDA scales " + units.Count(len(unchecked), "workload") + " by triggers whose addresses, queries and credentials are not checked",
+			Message: "KEDA scales " + units.Count(len(unchecked), "workload") +
+				" by triggers whose addresses, queries and credentials are not checked",
 		})
 	}
 	for _, v := range unread {

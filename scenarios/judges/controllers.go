@@ -198,7 +198,8 @@ func noteController(found *Found, c *reports.Controller, a *containers.Controlle
 }
 
 func describeRejection(x containers.Rejection) string {
-	text := fmt.Sprintf("%s %s (%d %s, %s): %s", x.Verb, x.Resource, x.Status, http.StatusText(x.Status), units.Count(int(x.Count), "time"), x.Message)
+	text := fmt.Sprintf("%s %s (%d %s, %s): %s",
+		x.Verb, x.Resource, x.Status, http.StatusText(x.Status), units.Count(int(x.Count), "time"), x.Message)
 	return strings.TrimSuffix(text, ": ")
 }
 

@@ -42,7 +42,8 @@ func (j *PermissionsJudge) NoteRefusals(found *Found) {
 	for _, refusal := range j.Cluster.Refusals() {
 		found.AddNote(reports.Note{
 			Kind: reports.Remark, Code: codeComponentForbidden, Subject: refusal.User,
-			Message: fmt.Sprintf("a component lacked a permission for %s; the first: %v", units.Count(refusal.Count, "request"), refusal.First),
+			Message: fmt.Sprintf("a component lacked a permission for %s; the first: %v",
+				units.Count(refusal.Count, "request"), refusal.First),
 		})
 	}
 }
@@ -91,7 +92,8 @@ func (j *PermissionsJudge) noteUncheckedPermissions(found *Found) {
 	if bindings := j.untriedBindings(); len(bindings) > 0 {
 		found.AddNote(reports.Note{
 			Kind: reports.Skipped, Code: "permissions-not-checked", Objects: bindings,
-			Message: "programs in pods do not run, so permissions that they lack are not found: " + units.Count(len(bindings), "role binding"),
+			Message: "programs in pods do not run, so permissions that they lack are not found: " +
+				units.Count(len(bindings), "role binding"),
 		})
 	}
 }

@@ -54,7 +54,8 @@ func (j *RejectionsJudge) Observe(c *cluster.Commit) {
 func (j *RejectionsJudge) Report() (_ []reports.Finding, notes []reports.Note) {
 	for _, reason := range api.SortedKeys(j.byReason) {
 		g := j.byReason[reason]
-		text := fmt.Sprintf("kubelets rejected %s (%s), first %s on %s", units.Count(g.count, "pod"), reason, api.KeyOf(g.first), g.first.Spec.NodeName)
+		text := fmt.Sprintf("kubelets rejected %s (%s), first %s on %s",
+			units.Count(g.count, "pod"), reason, api.KeyOf(g.first), g.first.Spec.NodeName)
 		if a := g.first.Annotations; a[gpu.AnnotationCount]+a[gpu.AnnotationMilli] != "" && a[gpu.AnnotationIndex] == "" {
 			text += "; the scheduler sees GPUs in annotations and sizes only with spec.cluster.scheduler.policy"
 		}

@@ -202,7 +202,8 @@ func (r *remote) fill(ctx context.Context, split *batch.Split) error {
 	if r.job.Attached {
 		verb = "attached to"
 	}
-	r.say(fmt.Sprintf("%s the Job %s with %s, in the namespace %s of the context %s", verb, r.job.Name(), units.Count(r.job.Shards(), "shard"), r.client.Namespace, r.flags.context))
+	r.say(fmt.Sprintf("%s the Job %s with %s, in the namespace %s of the context %s",
+		verb, r.job.Name(), units.Count(r.job.Shards(), "shard"), r.client.Namespace, r.flags.context))
 	outcome, err := r.job.Wait(ctx, time.Duration(r.flags.startTimeout), r.showProgress(ctx))
 	if errors.Is(err, kubejob.ErrDeleted) {
 		r.job = nil

@@ -75,7 +75,8 @@ func replaySession(ctx context.Context, a *app, path, scenario string) error {
 	}
 	s := sessionSheet(nil, replayed.Report)
 	s.Digest = replayed.Report.Digest
-	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began", replayed.Requests, units.Seconds(replayed.Until.Seconds()))
+	s.Extent = fmt.Sprintf("%d requests repeated, until %s since the steps began",
+		replayed.Requests, units.Seconds(replayed.Until.Seconds()))
 	if opening := replayed.Opening; opening != nil {
 		for _, f := range wording.SheetFindings(opening, findingsNotIn(replayed.Report, opening.Findings())) {
 			f.Text = "before clients connected: " + f.Text

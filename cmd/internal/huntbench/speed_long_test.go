@@ -132,7 +132,8 @@ func TestTimeToTheFirstFinding(t *testing.T) {
 		return
 	}
 	ratio := statistics.Median(now) / statistics.Median(before)
-	t.Logf("medians: %.2f s with f030d107, %.2f s now, ratio %.2f; median of the ratios: %.2f", statistics.Median(before), statistics.Median(now), ratio, statistics.Median(ratios))
+	t.Logf("medians: %.2f s with f030d107, %.2f s now, ratio %.2f; median of the ratios: %.2f",
+		statistics.Median(before), statistics.Median(now), ratio, statistics.Median(ratios))
 	if ratio > maxRatio {
 		t.Errorf("the ratio of the medians is %.2f, want at most %.2f", ratio, maxRatio)
 	}

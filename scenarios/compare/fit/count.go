@@ -92,9 +92,12 @@ func (f *filler) notes(r *Room, twin *planning.Twin) (notes []reports.Note) {
 		}
 	}
 	add(len(unrequested) > 0, reports.Remark, codeNoRequests, "a replica requests no %s, so the count ignores what it uses of that, unless the dump has measured it", strings.Join(unrequested, " and no "))
-	add(r.Unplaced > 0, reports.Remark, codeLacksReplicas, "the workload wants %s, and lacks a node for %d", units.Count(r.Wanted, "replica"), r.Unplaced)
+	add(r.Unplaced > 0, reports.Remark, codeLacksReplicas, "the workload wants %s, and lacks a node for %d",
+		units.Count(r.Wanted, "replica"), r.Unplaced)
 	pending, lower := f.otherPods()
-	add(pending > 0, reports.Remark, codeOthersPending, "other workloads have %s without a node; the scheduler has tried them first, and no room is kept for them", units.Count(pending, "pod"))
+	add(pending > 0, reports.Remark, codeOthersPending,
+		"other workloads have %s without a node; the scheduler has tried them first, and no room is kept for them",
+		units.Count(pending, "pod"))
 	add(lower > 0 && r.Stop.Cause == StopScheduler, reports.Remark, codeNoPreemption,
 		"further replicas might preempt some of %s with a lower priority; that is not counted as room", units.Count(lower, "pod"))
 	if twin != nil {
@@ -107,7 +110,8 @@ func (f *filler) notes(r *Room, twin *planning.Twin) (notes []reports.Note) {
 			if short := int(h.Spec.MaxReplicas) - r.Replicas - r.More; short > 0 || r.Unplaced > 0 && r.More == 0 {
 				reach = "not all of which fit"
 			}
-			add(r.Stop.Cause != StopLimit, reports.Remark, codePodAutoscaler, "%s scales the workload to at most %s, %s", nameOf(h), units.Count(int(h.Spec.MaxReplicas), "replica"), reach)
+			add(r.Stop.Cause != StopLimit, reports.Remark, codePodAutoscaler, "%s scales the workload to at most %s, %s",
+				nameOf(h), units.Count(int(h.Spec.MaxReplicas), "replica"), reach)
 		}
 	}
 	add(f.orderMatters(), reports.Assumed, codeOrderMatters,

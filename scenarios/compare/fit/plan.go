@@ -326,11 +326,14 @@ func (j *judge) notes(best sizing, t *planning.Twin) (notes []reports.Note) {
 		"give dollars an hour with --set pool.NAME.price=0.19 or --instance-types FILE", format.Abridge(unpriced))
 	add(true, reports.Assumed, codeByRequests, "the nodes are sized for today's replicas and their requests, or their measured usage where that is more, without room for growth%s", j.model.describeDormant())
 	add(len(j.model.withoutRoom) > 0, reports.Remark, codeNoRoomToday, "today's nodes lack the room to start all pods of %s, and no more is kept", format.Abridge(j.model.withoutRoom))
-	add(unrequested > 0, reports.Assumed, codeNoRequests, "the cluster has %s without a request for CPU or for memory; no room is kept for what is not requested", units.Count(unrequested, "pod"))
+	add(unrequested > 0, reports.Assumed, codeNoRequests,
+		"the cluster has %s without a request for CPU or for memory; no room is kept for what is not requested",
+		units.Count(unrequested, "pod"))
 	add(spot, reports.Remark, codeSpotAndMove, "pods of removed nodes may move to spot nodes, unless selectors or taints keep them away")
 	add(t.Autoscaler != "", reports.Skipped, codeNoAutoscaler, "%s is turned off in all runs: the nodes must survive a loss without new ones", t.Autoscaler)
 	weak := len((&attempt{results: j.baselines}).failures())
 	add(weak > 0 && len(j.notReady) == 0, reports.Remark, codeWeakToday,
-		"today's cluster fails these trials with %s, which smaller ones may have too; fauxkube drill shows them", units.Count(weak, "finding"))
+		"today's cluster fails these trials with %s, which smaller ones may have too; fauxkube drill shows them", units.Count(weak,
+			"finding"))
 	return notes
 }

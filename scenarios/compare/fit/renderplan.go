@@ -73,7 +73,8 @@ func (p *Plan) headline() string {
 // next says what to do before the answer is used.
 func (p *Plan) next() (all []sheet.Fact) {
 	if p.Smaller && p.MeasuredPods > 0 {
-		all = append(all, sheet.Fact{Label: "check", Text: "that the dump was taken at peak load: it has one sample of the usage of " + units.Count(p.MeasuredPods, "pod")})
+		all = append(all, sheet.Fact{Label: "check",
+			Text: "that the dump was taken at peak load: it has one sample of the usage of " + units.Count(p.MeasuredPods, "pod")})
 	} else if p.Smaller {
 		all = append(all, sheet.Fact{Label: "check", Text: "that the pods use no more than they request, because the nodes are sized by requests"})
 	}

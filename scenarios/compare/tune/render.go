@@ -42,7 +42,8 @@ func (r *Result) WriteConfiguration(w io.Writer) error {
 
 // Sheet returns the result for people.
 func (r *Result) Sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Status: sheet.Failed, Subject: r.Scenario, Extent: units.Count(len(r.Candidates), "configuration") + " in " + units.Count(r.Runs, "run")}
+	s := &sheet.Sheet{Status: sheet.Failed, Subject: r.Scenario,
+		Extent: units.Count(len(r.Candidates), "configuration") + " in " + units.Count(r.Runs, "run")}
 	switch r.Outcome {
 	case Improved:
 		v := r.verdict(r.Goal.Name)

@@ -52,7 +52,8 @@ func WriteScenario(
 		for _, c := range report.Controllers {
 			s.Spec.Controllers = append(s.Spec.Controllers, c.Image)
 		}
-		written := &sheet.Sheet{Status: sheet.Done, Reason: fmt.Sprintf("wrote %s, which holds with %s", path, units.Count(len(report.Expectations), "expectation"))}
+		written := &sheet.Sheet{Status: sheet.Done,
+			Reason: fmt.Sprintf("wrote %s, which holds with %s", path, units.Count(len(report.Expectations), "expectation"))}
 		wording.AddNotes(written, scenarioNotes(s, report, failed)...)
 		if err = outfile.WriteNew(path, textOf(s)); err == nil {
 			written.Extent, err = writeSchema(filepath.Join(filepath.Dir(path), SchemaFile), scenarios.Schema(), "schema")

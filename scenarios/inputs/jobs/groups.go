@@ -138,8 +138,9 @@ func (g *group) figures(o *Outcome, splits []Split) comparison.JobGroup {
 	}
 	slices.Sort(waits)
 	return comparison.JobGroup{
-		Name: g.name, Jobs: len(waits), WaitingMean: mean(waits), WaitingP95: statistics.Percentile(waits, 95), WaitingMax: waits[len(waits)-1],
-		Waiting: meanSplit(splits, g.records), CompletionMean: completion / float64(len(waits)),
+		Name: g.name, Jobs: len(waits), WaitingMean: mean(waits), WaitingP95: statistics.Percentile(waits, 95),
+		WaitingMax: waits[len(waits)-1],
+		Waiting:    meanSplit(splits, g.records), CompletionMean: completion / float64(len(waits)),
 	}
 }
 

@@ -89,5 +89,6 @@ func (b *Builder) sizeControlPlane(t *cluster.Topology) {
 		}
 	}
 	t.ControlPlane.Cores = cluster.CoresFor(nodes)
-	b.note(reports.Remark, codeCoresChosen, "", "cpu: auto has chosen %d cores for each host of the control plane, for %s", t.ControlPlane.Cores, units.Count(nodes, "node"))
+	b.note(reports.Remark, codeCoresChosen, "", "cpu: auto has chosen %d cores for each host of the control plane, for %s",
+		t.ControlPlane.Cores, units.Count(nodes, "node"))
 }

@@ -61,7 +61,8 @@ type (
 // read returns the current values. It rounds used and fragmented GPUs to the precision of the published logs.
 func read(g *gauges.Gauges) reading {
 	return reading{
-		decimals2(float64(g.Meter.Used.GPU) / float64(g.Meter.Capacity.GPU/gpu.Whole) / 10), decimals2(g.Fragmented()), float64(g.Meter.NodesInUse),
+		decimals2(float64(g.Meter.Used.GPU) / float64(g.Meter.Capacity.GPU/gpu.Whole) / 10), decimals2(g.Fragmented()),
+		float64(g.Meter.NodesInUse),
 		g.Meter.PackingDensity(), g.Imbalance(), g.Kilowatts(), g.Meter.DollarsPerHour(),
 	}
 }

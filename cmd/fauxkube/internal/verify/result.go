@@ -63,7 +63,8 @@ func (r *Result) Tally() *reports.Tally {
 // Sheet returns the result for people.
 func (r *Result) Sheet() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Held, Subject: r.Scenario}
-	s.Extent = fmt.Sprintf("%s with GOMAXPROCS=%d and %d; expectations are not judged", units.Count(len(r.Seeds), "seed"), r.GOMAXPROCS[0], r.GOMAXPROCS[1])
+	s.Extent = fmt.Sprintf("%s with GOMAXPROCS=%d and %d; expectations are not judged",
+		units.Count(len(r.Seeds), "seed"), r.GOMAXPROCS[0], r.GOMAXPROCS[1])
 	var rows [][]string
 	what, steps := "two processes", int64(0)
 	for _, seed := range r.Seeds {
@@ -72,7 +73,8 @@ func (r *Result) Sheet() *sheet.Sheet {
 		}
 		if seed.Difference == nil {
 			steps += int64(seed.Equal.Steps)
-			rows = append(rows, []string{fmt.Sprint(seed.Seed), units.Grouped(int64(seed.Equal.Steps)), fmt.Sprintf("%016x", seed.Equal.Digest)})
+			rows = append(rows,
+				[]string{fmt.Sprint(seed.Seed), units.Grouped(int64(seed.Equal.Steps)), fmt.Sprintf("%016x", seed.Equal.Digest)})
 		}
 	}
 	s.Sections = []sheet.Section{{Table: sheet.Table([]string{"seed", "equal steps", "digest of both"}, rows)}}

@@ -72,7 +72,8 @@ func (f Factors) Costs(fitting []Recording) map[string]host.Cost {
 	for _, r := range fitting {
 		p50, p99 = append(p50, r.FsyncP50), append(p99, r.FsyncP99)
 	}
-	costs["etcd.fsync"] = host.Cost{Dist: sim.LogNormal(times(time.Millisecond, statistics.Median(p50)), times(time.Millisecond, statistics.Median(p99)))}
+	costs["etcd.fsync"] = host.Cost{Dist: sim.LogNormal(times(time.Millisecond, statistics.Median(p50)),
+		times(time.Millisecond, statistics.Median(p99)))}
 	return costs
 }
 
