@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
@@ -79,11 +80,8 @@ func (q *requested) values(r *run, end *verdict.Result, report *reports.Report) 
 	for _, m := range all {
 		values[m.Metric] = m.Value
 	}
-	for i := range report.Traffic {
-		values[catalogue.LostRequests] += float64(report.Traffic[i].Lost())
-	}
-	if a := report.Autoscaling; a != nil {
-		values[catalogue.NodeChurn] = float64(a.Launched + a.Terminated)
+	for _, m := range figures.Read(report, figures.Measures) {
+		values[m.Name] = m.Value
 	}
 	return values
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -48,10 +49,10 @@ type family []changeIn
 type familyKey struct{ scenario, metric, unit string }
 
 func (c changeIn) family() familyKey {
-	if c.grows {
+	if c.Grows {
 		return familyKey{scenario: c.scenario.Name, unit: c.Unit}
 	}
-	return familyKey{cmp.Or(c.scenario.group, c.scenario.Name), cmp.Or(c.total, c.Name), c.Unit}
+	return familyKey{cmp.Or(c.scenario.group, c.scenario.Name), cmp.Or(c.Total, c.Name), c.Unit}
 }
 
 // families returns those with a clear change, and then the main ones.
@@ -60,7 +61,7 @@ func (r *Result) families() (all []family) {
 		return slices.Concat(s.worse(), s.suspects(), s.unjudged(), s.excused(), s.clear())
 	}, drawnFirst)
 	others := r.collect(func(s *Scenario) []*Change { return slices.Concat(s.small(), s.unchanged) }, largestFirst)
-	isMain := func(c changeIn) bool { return c.main && (c.Before != 0 || c.After != 0) }
+	isMain := func(c changeIn) bool { return c.Main && (c.Before != 0 || c.After != 0) }
 	index := map[familyKey]int{}
 	for _, c := range slices.Concat(changed, slices.DeleteFunc(slices.Clone(others), func(c changeIn) bool { return !isMain(c) })) {
 		if _, known := index[c.family()]; !known && len(all) < mostCharts && c.isDrawable() {
@@ -79,7 +80,7 @@ func (r *Result) families() (all []family) {
 // drawnFirst is worstFirst, except that the inner latencies of the control plane come last if they do no harm.
 func drawnFirst(a, b *Change) int {
 	rank := func(c *Change) int {
-		if c.status() == "" && c.driver == withPods {
+		if c.status() == "" && c.Driver == figures.WithPods {
 			return 1
 		}
 		return 0
@@ -95,7 +96,7 @@ func (c *Change) isDrawable() bool { return !math.IsInf(c.Before, 0) || !math.Is
 
 func (r *Result) chart(f family) *chart.Pairs {
 	before, after := r.names()
-	if !f[0].grows && f[0].scenario.candidate == "" {
+	if !f[0].Grows && f[0].scenario.candidate == "" {
 		slices.SortStableFunc(f, func(a, b changeIn) int { return strings.Compare(a.Name, b.Name) }) // p50 comes before p99.
 	}
 	caption, names := f.titles()
@@ -149,11 +150,11 @@ func (c *Change) key(name string) chart.Key {
 
 // titles returns the words that the titles of all rows have, and what tells each row apart.
 func (f family) titles() (shared string, own []string) {
-	common := slices.DeleteFunc(strings.Fields(f[0].shownName()), func(word string) bool {
-		return slices.ContainsFunc(f, func(c changeIn) bool { return !slices.Contains(strings.Fields(c.shownName()), word) })
+	common := slices.DeleteFunc(strings.Fields(f[0].ShownName()), func(word string) bool {
+		return slices.ContainsFunc(f, func(c changeIn) bool { return !slices.Contains(strings.Fields(c.ShownName()), word) })
 	})
 	for _, c := range f {
-		words := slices.DeleteFunc(strings.Fields(c.shownName()), func(word string) bool { return slices.Contains(common, word) })
+		words := slices.DeleteFunc(strings.Fields(c.ShownName()), func(word string) bool { return slices.Contains(common, word) })
 		own = append(own, cmp.Or(c.scenario.candidate, strings.Join(words, " ")))
 	}
 	return strings.TrimSuffix(strings.Join(common, " "), " of"), own
@@ -175,10 +176,10 @@ func (f family) axis() chart.Axis {
 	if low < 0 {
 		x = chart.Around(low, high, f[0].Unit)
 	}
-	if x.Title == unitSeconds && high > 0 && high < 1 {
+	if x.Title == figures.Seconds && high > 0 && high < 1 {
 		x.Title, x.Format = "ms", func(seconds float64) string { return chart.Number(1000 * seconds) }
 	}
-	if x.Title == unitSeconds {
+	if x.Title == figures.Seconds {
 		x.Title = "seconds"
 	}
 	if never {

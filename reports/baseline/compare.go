@@ -115,13 +115,13 @@ type pair struct{ before, after *reports.Report }
 func (s *Scenario) acceptSlowerStages() {
 	shorter := false
 	for _, c := range s.Changes {
-		if c.total == catalogue.PodStartup && c.Regression {
+		if c.Total == catalogue.PodStartup && c.Regression {
 			return
 		}
-		shorter = shorter || c.total == catalogue.PodStartup && c.Clear
+		shorter = shorter || c.Total == catalogue.PodStartup && c.Clear
 	}
 	for _, c := range s.Changes {
-		if shorter && c.part && c.Regression {
+		if shorter && c.Part && c.Regression {
 			c.Regression, c.excuse = false, "pods start faster"
 		}
 	}
@@ -286,7 +286,7 @@ func (s *Scenario) describeFailed(failed []pair, threshold float64) {
 func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
 	titles := titlesAfter(pairs)
 	for i := range t.added {
-		lacking = appendNew(lacking, titles.in(cmp.Or(t.added[i].total, t.added[i].shownName())))
+		lacking = appendNew(lacking, titles.in(cmp.Or(t.added[i].Total, t.added[i].ShownName())))
 	}
 	if len(lacking) > 0 {
 		s.note(reports.Skipped, codeFiguresNotCompared, "not compared, because the baseline lacks them: "+nameList(lacking))
@@ -294,7 +294,7 @@ func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
 	if len(t.cutShort) > 0 {
 		var names []string
 		for i := range t.cutShort {
-			names = appendNew(names, titles.in(t.cutShort[i].shownName()))
+			names = appendNew(names, titles.in(t.cutShort[i].ShownName()))
 		}
 		s.note(reports.Skipped, codeConvergenceNotCompared,
 			"not compared in the seeds in which only a lower bound is known: "+nameList(names))
@@ -309,7 +309,7 @@ func (s *Scenario) requireEqual(pairs []pair) {
 	var changed int
 	var name, change string
 	if len(s.Changes) > 0 {
-		changed, name, change = len(s.Changes), s.Changes[0].shownName(), s.Changes[0].text()
+		changed, name, change = len(s.Changes), s.Changes[0].ShownName(), s.Changes[0].text()
 	} else {
 		changed, name, change = len(s.figures), s.figures[0].name, s.figures[0].after+", was "+s.figures[0].before
 	}
@@ -334,10 +334,10 @@ func (s *Scenario) noteChance(pairs []pair) {
 func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 	var removed, gone []string
 	for i := range lost {
-		if m := &lost[i]; m.declared && edited {
-			removed = append(removed, m.shownName())
+		if m := &lost[i]; m.Declared && edited {
+			removed = append(removed, m.ShownName())
 		} else {
-			gone = append(gone, m.shownName())
+			gone = append(gone, m.ShownName())
 		}
 	}
 	if len(removed) > 0 {

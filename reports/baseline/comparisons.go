@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/internal/harms"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -177,25 +178,25 @@ func isShownAt(m *comparison.Metric, at *float64) bool {
 func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.Measure) Metric {
 	d := c.document
 	m := Metric{
-		Name: described.Name, title: described.Title, Value: measure.Value, Unit: described.Unit, Better: Better(described.Better),
-		least: math.Pow10(-described.Digits) / 2, exact: c.scenario.Exact, loss: c.document.CountsLostWork(described), score: true,
-		editions: editionsOf(described.Name),
+		Name: described.Name, Title: described.Title, Value: measure.Value, Unit: described.Unit, Better: described.Better,
+		Least: math.Pow10(-described.Digits) / 2, Loss: d.CountsLostWork(described), Editions: figures.EditionsOf(described.Name),
+		exact: c.scenario.Exact, score: true,
 	}
 	if strings.HasPrefix(described.Name, catalogue.Unavailability) { // Unlike reports of runs, comparisons counted first starts.
-		m.editions = []int{2}
+		m.Editions = []int{2}
 	}
 	if measure.At != nil {
 		m.Name += fmt.Sprintf(" at %g", *measure.At)
-		m.title += described.Where(*measure.At)
+		m.Title += described.Where(*measure.At)
 	}
 	if slices.Contains(d.Bounds, c.candidate) || c.candidate == d.Reference {
-		m.Better = Neither
+		m.Better = catalogue.Neither
 	}
 	if m.Unit == "ms" {
-		m.Value, m.Unit, m.least = m.Value/1000, unitSeconds, catalogue.LeastLatency
+		m.Value, m.Unit, m.Least = m.Value/1000, figures.Seconds, catalogue.LeastLatency
 	}
 	isJudged := measure.At == nil || described.JudgedAt != nil && *described.JudgedAt == *measure.At
-	m.main = isJudged && described == d.Deciding(c.scenario.Name)
+	m.Main = isJudged && described == d.Deciding(c.scenario.Name)
 	return m
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -25,7 +26,7 @@ func contest(spread, pack float64, failing ...string) *comparison.Document {
 			all = append(all, run)
 		}
 	}
-	metric := comparison.Metric{Name: "wait", Title: "waiting time", Unit: "s", Difference: "s", Better: comparison.Lower, Digits: 1}
+	metric := comparison.Metric{Name: "wait", Title: "waiting time", Unit: "s", Difference: "s", Better: catalogue.Lower, Digits: 1}
 	return comparison.New(h, []comparison.Metric{metric}, all)
 }
 
@@ -67,7 +68,7 @@ func TestWorkThatACandidateLeavesUndoneIsAHarm(t *testing.T) {
 		all[i].Measures = append(slices.Clone(all[i].Measures), comparison.Measure{Metric: "pending", Value: 3})
 	}
 	d.Metrics[0].Guard = "pending"
-	pending := comparison.Metric{Name: "pending", Title: "pending pods", Better: comparison.Lower}
+	pending := comparison.Metric{Name: "pending", Title: "pending pods", Better: catalogue.Lower}
 	d = comparison.New(d.Header, append(d.Metrics, pending), all)
 	s := CompareCandidates(d, d, DefaultThreshold).Sheet()
 	if want := "spread on week left work undone (pending pods: 3)"; s.Tone() != sheet.Harmed || !strings.Contains(s.Heading(), want) {

@@ -10,16 +10,18 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
 // Curve is a metric in several groups of runs, such as the values of a sweep.
 type Curve struct {
 	// Name is that of the Metric. Title is for people, and never has the hash of a step.
-	Name   string `json:"name"`
-	Title  string `json:"title"`
-	Unit   string `json:"unit"`
-	Better Better `json:"better"`
+	Name   string              `json:"name"`
+	Title  string              `json:"title"`
+	Unit   string              `json:"unit"`
+	Better catalogue.Direction `json:"better"`
 	// Main is true for the scenario's measures, convergence, lost requests and the most important latencies.
 	Main bool `json:"main"`
 	// Family is equal for the percentiles of one latency.
@@ -95,11 +97,8 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 		}
 		works[r.Seed] = workOf(r)
 		splits := splitsOf(r)
-		for _, m := range Metrics(r) {
-			if math.IsInf(m.Value, 0) && !m.main { // Nothing converges after a wait.
-				continue
-			}
-			if strings.HasPrefix(m.Name, ExpectationName("")) { // The time until it was met says the same.
+		for _, m := range metricsOf(r, figures.Curves) {
+			if math.IsInf(m.Value, 0) && !m.Main { // Nothing converges after a wait.
 				continue
 			}
 			c := index[m.Name]
@@ -109,8 +108,8 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 			}
 			p := c.Points[0]
 			p.definitions, p.work = r.Definitions, works
-			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.atLeast}), p.AtLeast || m.atLeast
-			if s := splits[m.Name]; s != nil && !m.atLeast {
+			p.Samples, p.AtLeast = append(p.Samples, Sample{r.Seed, Amount(m.Value), m.AtLeast}), p.AtLeast || m.AtLeast
+			if s := splits[m.Name]; s != nil && !m.AtLeast {
 				p.splits = append(p.splits, seedSplit{r.Seed, s})
 			}
 		}
@@ -130,9 +129,11 @@ func Curves(runs []*reports.Report) (all []*Curve) {
 }
 
 func newCurve(m Metric) *Curve {
-	c := &Curve{Name: m.Name, Title: m.shownName(), Unit: m.Unit, Better: m.Better, Main: m.main, Family: m.Name, Points: []*Point{{}}, metric: m}
-	if m.total != "" && m.Unit == unitSeconds {
-		c.Family = m.total
+	c := &Curve{
+		Name: m.Name, Title: m.ShownName(), Unit: m.Unit, Better: m.Better, Main: m.Main, Family: m.Name, Points: []*Point{{}}, metric: m,
+	}
+	if m.Total != "" && m.Unit == figures.Seconds {
+		c.Family = m.Total
 	}
 	return c
 }
@@ -202,7 +203,7 @@ func (c *Curve) variation() float64 {
 
 // Matters reports whether the medians of two points differ by at least the smallest amount that counts for the metric.
 func (c *Curve) Matters(a, b int) bool {
-	return math.Abs(float64(c.Points[a].Median-c.Points[b].Median)) >= c.metric.least
+	return math.Abs(float64(c.Points[a].Median-c.Points[b].Median)) >= c.metric.Least
 }
 
 // Bound returns the bounds that the scenario has for the metric, or "".

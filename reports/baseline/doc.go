@@ -1,6 +1,5 @@
 // Package baseline compares runs with earlier runs of the same scenarios, to find what a change has made worse.
 //
-//	Metrics            what can become worse about a run, as a flat list
 //	Compare            compares scenario by scenario, on the seeds that both sides have
 //	Confirm            does so too, and runs more seeds if there are too few for a verdict
 //	CompareCandidates  is Compare for each candidate of two comparisons
@@ -10,12 +9,13 @@
 // # When a metric is worse
 //
 // Simulated figures repeat with the seed. If the scenario, its files and its settings are unchanged, all of Report.Figures must be
-// equal: any difference comes from the simulator or a plugin, and fails the comparison. Metrics are the figures that can be worse.
+// equal: any difference comes from the simulator or a plugin, and fails the comparison. Metrics are the figures that can be worse:
+// package figures has their table.
 // Runs with real controllers need not be equal: their code may have changed, and they may race. The next rules apply to them.
 //
 // A change of the inputs usually also shifts random delays, which adds noise. A metric is then worse only if all of this is true:
 //
-//   - The median change on the same seed exceeds the threshold. Very small absolute changes do not count (metrics.go).
+//   - The median change on the same seed exceeds the threshold. Very small absolute changes do not count (figures.Description.Least).
 //   - The 95 % confidence interval of that median does not reach zero.
 //   - Wilcoxon's signed-rank test yields p <= 0.001. With 8 to 10 seeds, which are too few for that, all seeds must agree.
 //

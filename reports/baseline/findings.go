@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // Codes of findings.
@@ -70,9 +71,9 @@ func (r *Result) Tally() *reports.Tally {
 			if c.Parts != nil {
 				f.Details = []string{c.Parts.String()}
 			}
-			f.Object = s.Name + ": " + c.shownName()
+			f.Object = s.Name + ": " + c.ShownName()
 			f.Value = &reports.Value{Seen: literal(c.After), Operator: "<=", Bound: literal(c.bound)}
-			if c.Better == Higher {
+			if c.Better == catalogue.Higher {
 				f.Value.Operator = ">="
 			}
 			if c.Some != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -21,7 +22,7 @@ func (c *Change) size() float64 {
 func largestFirst(a, b *Change) int { return cmp.Compare(float32(b.size()), float32(a.size())) }
 
 func (c *Change) severity() sheet.Severity {
-	if c.loss || c.successRate {
+	if c.Loss || c.successRate {
 		return sheet.Loss
 	}
 	return sheet.Degradation
@@ -32,7 +33,7 @@ func (c *Change) class() int {
 	worse := c.Regression || c.Suspect
 	return slices.Index([]bool{
 		worse && c.severity() == sheet.Loss,
-		worse && (!c.grows || c.Unit != unitSeconds),
+		worse && (!c.Grows || c.Unit != figures.Seconds),
 		worse,
 		c.status() != "" && c.severity() == sheet.Loss,
 		c.status() != "",

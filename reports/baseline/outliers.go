@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -21,11 +22,11 @@ const neverSignificance = .15
 // value by more than the threshold and by more than the baseline's range. Seeds that were infinite in the baseline and are
 // finite now count as evidence against a regression.
 func (c *Change) findOutliers(v *values, threshold float64) {
-	if c.Better == Neither {
+	if c.Better == catalogue.Neither {
 		return
 	}
 	sign := 1.0
-	if c.Better == Higher {
+	if c.Better == catalogue.Higher {
 		sign = -1
 	}
 	worst, best := math.Inf(-1), math.Inf(1)
@@ -76,7 +77,7 @@ const mostJitter = 2
 
 // isJitter reports whether a change that is not significant is too common to be worth a warning. It has no part in a verdict.
 func (c *Change) isJitter() bool {
-	return c.Unit == unitSeconds && math.Abs(c.Difference) < catalogue.LeastConvergence && c.size() < mostJitter
+	return c.Unit == figures.Seconds && math.Abs(c.Difference) < catalogue.LeastConvergence && c.size() < mostJitter
 }
 
 // doubt describes the largest worsening that is not statistically significant, or returns "".

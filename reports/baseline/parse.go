@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 )
 
 // Parse reads a report or a list of reports, and refuses those that nothing can be compared with: they would be equal to anything.
@@ -28,7 +29,7 @@ func complete(r *reports.Report) error {
 		return nil
 	case r.Scenario.Name == "":
 		return errors.New("it does not name its scenario, so it is not the report of a run")
-	case len(Metrics(r)) == 0:
+	case len(figures.Read(r, figures.Baselines)) == 0:
 		return errors.New("it has no metrics, so it is not the report of a run")
 	}
 	return nil

@@ -157,7 +157,7 @@ func (r *Result) partTable() sheet.Section {
 	s := sheet.Section{Title: "The part of each time that changed most", LeastRows: 1}
 	var rows [][]string
 	for _, c := range r.collect((*Scenario).withParts, worstFirst) {
-		name, part := c.shownName(), c.Parts.Parts[0]
+		name, part := c.ShownName(), c.Parts.Parts[0]
 		if c.Parts.OfSlowest {
 			name += " (slowest sample)"
 		}

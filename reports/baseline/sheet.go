@@ -167,7 +167,7 @@ func (r *Result) describe(all []changeIn) string {
 		text = "for " + r.label(worst.scenario) + ", " + text
 	}
 	// A percentile alone would suggest that only the slowest requests are affected.
-	isMedian := func(c changeIn) bool { return c.median && c.family() == worst.family() }
+	isMedian := func(c changeIn) bool { return c.Median && c.family() == worst.family() }
 	if i := slices.IndexFunc(all, isMedian); i > 0 {
 		was, is := all[i].amounts()
 		text += fmt.Sprintf(", and p50 from %s to %s", was, is)
@@ -198,15 +198,15 @@ func (r *Result) firstProblem() (sheet.Harm, bool) {
 func (r *Result) regressionsByCause() (all []sheet.Finding) {
 	index, explained := map[[2]string]int{}, map[int]bool{}
 	for _, c := range r.collect((*Scenario).worse, worstFirst) {
-		key, text := [2]string{c.scenario.Name, cmp.Or(c.Since, c.total, c.Name)}, c.scenario.Name+": "+c.sentence()
+		key, text := [2]string{c.scenario.Name, cmp.Or(c.Since, c.Total, c.Name)}, c.scenario.Name+": "+c.sentence()
 		if c.scenario.candidate != "" {
 			key[1] = ""
 		}
 		i, known := index[key]
 		parts := c.Parts.String()
 		if known {
-			all[i].Affects, all[i].Details = append(all[i].Affects, c.shownName()), append(all[i].Details, text)
-			parts = "for " + c.shownName() + ", " + parts
+			all[i].Affects, all[i].Details = append(all[i].Affects, c.ShownName()), append(all[i].Details, text)
+			parts = "for " + c.ShownName() + ", " + parts
 		} else {
 			i = len(all)
 			index[key], all = i, append(all, sheet.Finding{Text: text, Facts: c.scenario.possibleCause()})

@@ -108,7 +108,7 @@ func (c *Curve) addSamples(t *table, before, after Sample, g growth) {
 
 func (c *Curve) metricOf(s Sample) Metric {
 	m := c.metric
-	m.Value, m.atLeast = float64(s.Value), s.AtLeast
+	m.Value, m.AtLeast = float64(s.Value), s.AtLeast
 	return m
 }
 
@@ -162,4 +162,4 @@ func (c *Curve) Severity() sheet.Severity {
 }
 
 // Optional reports whether a run may lack the metric although nothing has changed about what is measured.
-func (c *Curve) Optional() bool { return c.metric.optional || c.metric.grows }
+func (c *Curve) Optional() bool { return c.metric.Optional || c.metric.Grows }

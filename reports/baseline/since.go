@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 )
 
 // A step must account for this fraction of a regression to be named as its start. Latencies are noisier than cumulative metrics.
@@ -33,7 +34,7 @@ func (c *Change) since(pairs []pair, threshold float64) string {
 		if before == nil || after == nil {
 			return ""
 		}
-		earlier, later := totalOf(before, c.total), totalOf(after, c.total)
+		earlier, later := figures.TotalOf(before, c.Total), figures.TotalOf(after, c.Total)
 		for j, step := range after.Steps {
 			k := slices.IndexFunc(parts, func(p part) bool { return p.step == step })
 			if k < 0 {
@@ -46,7 +47,7 @@ func (c *Change) since(pairs []pair, threshold float64) string {
 		}
 	}
 	relevant := relevantLatency * whole
-	if c.grows {
+	if c.Grows {
 		relevant = relevantGrowth * whole
 	}
 	for _, p := range parts {
@@ -66,9 +67,9 @@ func (c *Change) excess(before, after *reports.Total, i, j int) (expected, exces
 		countBefore, nanosBefore = before.At(i)
 	}
 	switch {
-	case c.Unit == unitRequests:
+	case c.Unit == figures.Requests:
 		return float64(countBefore), float64(count - countBefore)
-	case c.grows || count == 0:
+	case c.Grows || count == 0:
 		return float64(nanosBefore), float64(nanos - nanosBefore)
 	}
 	// For latencies, expect the baseline's mean in this step, or else its mean over the whole run.

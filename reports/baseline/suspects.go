@@ -134,7 +134,7 @@ func (r *Result) clearedTable() sheet.Section {
 	for _, c := range r.collect((*Scenario).cleared, worstFirst) {
 		was, is := c.amounts()
 		note := fmt.Sprintf("worse with %d of %d seeds", c.scenario.now(c.Change).worseSeeds, len(c.scenario.tried))
-		rows = append(rows, sheet.Cells(c.shownName(), r.label(c.scenario), was, is, c.amountOfChange(), note))
+		rows = append(rows, sheet.Cells(c.ShownName(), r.label(c.scenario), was, is, c.amountOfChange(), note))
 	}
 	return r.section("Worse at first, but not with more seeds", rows)
 }

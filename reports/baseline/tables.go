@@ -32,7 +32,7 @@ func (r *Result) table(title string, some func(*Scenario) []*Change) sheet.Secti
 	var rows [][]sheet.Cell
 	for _, c := range r.collect(some, largestFirst) {
 		was, is := c.amounts()
-		row := sheet.Cells(c.shownName(), r.label(c.scenario), was, is, c.amountOfChange(), c.remark())
+		row := sheet.Cells(c.ShownName(), r.label(c.scenario), was, is, c.amountOfChange(), c.remark())
 		row[3].Status, row[4].Status = c.status(), c.status()
 		rows = append(rows, row)
 	}

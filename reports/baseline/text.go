@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -46,15 +47,15 @@ const manyTimes = 9
 
 // sentence says what is worse, by how much, and since when.
 func (c *Change) sentence() string {
-	text := c.shownName() + " is worse than in the baseline"
+	text := c.ShownName() + " is worse than in the baseline"
 	switch share := math.Abs(c.share(c.Difference)); {
 	case math.IsInf(share, 0) || math.IsNaN(share):
 	case share >= manyTimes:
-		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.shownName(), share+1)
-	case c.awaited != "":
-		text = fmt.Sprintf("“%s” took %s longer than in the baseline", c.awaited, percent(share))
+		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.ShownName(), share+1)
+	case c.Awaited != "":
+		text = fmt.Sprintf("“%s” took %s longer than in the baseline", c.Awaited, percent(share))
 	default:
-		text = fmt.Sprintf("%s is %s worse than in the baseline", c.shownName(), percent(share))
+		text = fmt.Sprintf("%s is %s worse than in the baseline", c.ShownName(), percent(share))
 	}
 	was, is := c.amounts()
 	return text + fmt.Sprintf(": %s, was %s", is, was) + c.circumstances()
@@ -74,7 +75,7 @@ func (c *Change) supplement() string {
 
 func (c *Change) isBriefWithoutAmounts() bool {
 	share := c.share(c.Difference)
-	return c.awaited != "" && share > 0 && share < manyTimes
+	return c.Awaited != "" && share > 0 && share < manyTimes
 }
 
 // circumstances ends a sentence with the seeds, and with the step at which the change began.
@@ -92,14 +93,14 @@ func (c *Change) circumstances() string {
 // brief is a short form of sentence, for a heading.
 func (c *Change) brief() string {
 	if c.isBriefWithoutAmounts() {
-		return fmt.Sprintf("“%s” took %s longer", c.awaited, percent(c.share(c.Difference)))
+		return fmt.Sprintf("“%s” took %s longer", c.Awaited, percent(c.share(c.Difference)))
 	}
 	was, is := c.amounts()
 	verb := "rose"
 	if c.Difference < 0 {
 		verb = "fell"
 	}
-	text := fmt.Sprintf("%s %s from %s to %s", c.shownName(), verb, was, is)
+	text := fmt.Sprintf("%s %s from %s to %s", c.ShownName(), verb, was, is)
 	if change := c.relative(); change != "" {
 		text += " (" + change + ")"
 	}
@@ -113,7 +114,7 @@ func (c *Change) amounts() (was, is string) {
 		bounds := between(c.Before, c.After)
 		was, is = c.amount(c.Before, bounds...), c.amount(c.After, bounds...)
 	}
-	if (c.atLeast || c.unmet) && !math.IsInf(c.After, 0) {
+	if (c.AtLeast || c.Unmet) && !math.IsInf(c.After, 0) {
 		is = "at least " + is
 	}
 	return was, is
@@ -170,16 +171,16 @@ func (c *Change) direction() string {
 	return "more"
 }
 
-func (m *Metric) isPercentage() bool { return strings.HasPrefix(m.Unit, unitPercent) }
+func (m *Metric) isPercentage() bool { return strings.HasPrefix(m.Unit, figures.Percent) }
 
 // amount formats a value with its unit. It has enough digits to stay on its side of each bound.
 func (m *Metric) amount(value float64, bounds ...float64) string {
 	switch {
 	case math.IsInf(value, 0):
 		return "never"
-	case m.Unit == unitSeconds && value != 0 && math.Abs(value) < 1:
+	case m.Unit == figures.Seconds && value != 0 && math.Abs(value) < 1:
 		return units.Seconds(value, bounds...)
-	case m.Unit == unitRequests && len(bounds) == 0:
+	case m.Unit == figures.Requests && len(bounds) == 0:
 		return fmt.Sprintf("%.0f %s", value, m.Unit)
 	case m.Unit == "":
 		return units.Number(value, bounds...)

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -24,7 +26,7 @@ type values struct {
 	tried, open int
 }
 
-// table has the values of every metric, in the order of Metrics.
+// table has the values of every metric, in the order of figures.Table.
 type table struct {
 	all   []*values
 	index map[string]*values
@@ -49,7 +51,7 @@ func (t *table) add(m Metric, seed uint64, before, after float64) *values {
 		v = &values{Metric: m}
 		t.index[m.Name], t.all = v, append(t.all, v)
 	}
-	v.atLeast = v.atLeast || m.atLeast
+	v.AtLeast = v.AtLeast || m.AtLeast
 	v.seeds, v.before, v.after = append(v.seeds, seed), append(v.before, before), append(v.after, after)
 	v.comparable = append(v.comparable, after)
 	return v
@@ -71,7 +73,8 @@ func (v *values) discount(g growth, factor float64) {
 func valuesOf(pairs []pair) *table {
 	t := newTable()
 	for _, p := range pairs {
-		before, after := t.sameMeaning(Metrics(p.before), Metrics(p.after), p.before.Definitions, p.after.Definitions)
+		before, after := metricsOf(p.before, figures.Baselines), metricsOf(p.after, figures.Baselines)
+		before, after = t.sameMeaning(before, after, p.before.Definitions, p.after.Definitions)
 		t.addRun(p.after.Seed, before, after, growthOf(workOf(p.before), workOf(p.after)), p.ownGrowth())
 	}
 	t.finish()
@@ -81,7 +84,7 @@ func valuesOf(pairs []pair) *table {
 // sameMeaning leaves out the metrics whose definitions differ between two editions, and records them.
 func (t *table) sameMeaning(before, after []Metric, was, is int) (earlier, later []Metric) {
 	differs := func(m Metric) bool {
-		if !m.redefined(was, is) {
+		if !m.Redefined(was, is) {
 			return false
 		}
 		t.redefined = appendMetric(t.redefined, m)
@@ -102,13 +105,13 @@ func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float6
 		e, known := earlier[m.Name]
 		delete(earlier, m.Name)
 		switch {
-		case m.grows && handlesRequests(&m):
+		case m.Grows && handlesRequests(&m):
 			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer+own, g.explains(&m)))
-		case m.grows:
+		case m.Grows:
 			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer, g.explains(&m)))
 		case !known:
 			t.added = appendMetric(t.added, m)
-		case e.atLeast || m.atLeast:
+		case e.AtLeast || m.AtLeast:
 			t.addBounds(e, m, seed)
 		default:
 			t.add(m, seed, e.Value, m.Value).discount(g, g.explains(&m))
@@ -116,9 +119,9 @@ func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float6
 	}
 	for _, m := range before {
 		switch _, gone := earlier[m.Name]; {
-		case gone && m.grows:
+		case gone && m.Grows:
 			t.add(m, seed, m.Value, 0)
-		case gone && !m.optional:
+		case gone && !m.Optional:
 			t.lost = appendMetric(t.lost, m)
 		}
 	}
@@ -146,9 +149,9 @@ func (t *table) changes(threshold float64) (changed, unchanged []*Change, equal 
 // addBounds adds values of which one or both are lower bounds, if they show which is greater.
 func (t *table) addBounds(before, after Metric, seed uint64) {
 	switch {
-	case !before.atLeast && after.Value > before.Value, !after.atLeast && after.Value < before.Value, math.IsInf(after.Value, 1):
+	case !before.AtLeast && after.Value > before.Value, !after.AtLeast && after.Value < before.Value, math.IsInf(after.Value, 1):
 		t.add(after, seed, before.Value, after.Value)
-	case !math.IsInf(before.Value, 1) && (before.atLeast != after.atLeast || before.Value != after.Value):
+	case !math.IsInf(before.Value, 1) && (before.AtLeast != after.AtLeast || before.Value != after.Value):
 		t.cutShort = appendMetric(t.cutShort, after)
 		t.open[after.Name]++
 	}
@@ -276,14 +279,11 @@ func (v *values) differences() []float64 {
 	return all
 }
 
-// minErrors is the smallest difference of a success rate that counts: one more error in a thousand.
-const minErrors = .001
-
 // isSuccessRate reports whether the values are fractions whose ideal is 1. Their error rates are compared: 91 % instead of
 // 99.9 % means 90 times as many errors.
 func (v *values) isSuccessRate() bool {
 	outside := func(value float64) bool { return !(value >= 0 && value <= 1) }
-	return !v.score && v.Better == Higher && v.Unit == "" &&
+	return !v.score && v.Better == catalogue.Higher && v.Unit == "" &&
 		!slices.ContainsFunc(v.before, outside) && !slices.ContainsFunc(v.after, outside) && statistics.Median(v.before) >= .5
 }
 
@@ -294,9 +294,9 @@ func (v *values) limit(before, threshold float64) float64 {
 
 func (m *Metric) limitAs(successRate bool, before, threshold float64) float64 {
 	if successRate {
-		return max(minErrors, threshold*(1-math.Abs(before)))
+		return max(figures.LeastErrors, threshold*(1-math.Abs(before)))
 	}
-	limit := m.least
+	limit := m.Least
 	if !math.IsInf(before, 0) {
 		limit = max(limit, threshold*math.Abs(before))
 	}
@@ -304,5 +304,5 @@ func (m *Metric) limitAs(successRate bool, before, threshold float64) float64 {
 }
 
 func (m *Metric) isWorse(difference float64) bool {
-	return m.Better == Lower && difference > 0 || m.Better == Higher && difference < 0
+	return m.Better == catalogue.Lower && difference > 0 || m.Better == catalogue.Higher && difference < 0
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 )
 
 // work is how much a run's input has asked of the cluster, and what the components have spent on it.
@@ -30,20 +31,9 @@ type work struct {
 // item is a client's requests for one resource, or the CPU time of one operation.
 type item struct {
 	name         string
-	grows        driver
+	grows        figures.Driver
 	count, value float64
 }
-
-// driver is the part of the work with which a figure grows.
-type driver int
-
-const (
-	withNothing driver = iota
-	withPods
-	withNodes
-	withEither
-	withBoth
-)
 
 func workOf(r *reports.Report) *work {
 	w := &work{scenario: r.Scenario, settings: r.Cluster.Settings, seconds: countedSeconds(r), items: map[string][]item{}}
@@ -55,22 +45,22 @@ func workOf(r *reports.Report) *work {
 		w.add(reports.RequestsName(q.Client), item{name: resource, grows: driverOf(resource, q.Verb), count: n, value: n})
 	}
 	for _, c := range r.Costs {
-		for _, metric := range cpuMetricsOf(c.Operation) {
-			w.add(metric, item{name: c.Operation, grows: withBoth, count: float64(c.Count), value: c.CPUSeconds})
+		for _, metric := range figures.CPUFiguresOf(c.Operation) {
+			w.add(metric, item{name: c.Operation, grows: figures.WithBoth, count: float64(c.Count), value: c.CPUSeconds})
 		}
 	}
 	return w
 }
 
 // driverOf says with what the requests for a resource grow. Each node lists and watches for itself, and has Events of its own.
-func driverOf(resource, verb string) driver {
+func driverOf(resource, verb string) figures.Driver {
 	switch {
 	case slices.Contains([]string{"nodes", "leases", "csinodes", "nodeclaims"}, resource):
-		return withNodes
+		return figures.WithNodes
 	case resource == "events", verb == "list", verb == "watch":
-		return withEither
+		return figures.WithEither
 	}
-	return withPods
+	return figures.WithPods
 }
 
 func (w *work) add(metric string, it item) {
@@ -91,7 +81,7 @@ func (w *work) find(metric string, like item) *item {
 }
 
 // stepClients are the metrics of the clients through which steps send their own requests.
-var stepClients = []string{ownRequests, reports.RequestsName("clusterloader"), reports.RequestsName("kube-burner")}
+var stepClients = []string{figures.OwnRequests, reports.RequestsName("clusterloader"), reports.RequestsName("kube-burner")}
 
 func (w *work) countPods(r *reports.Report) {
 	var direct float64
@@ -214,15 +204,15 @@ func (g growth) podsAskedFor() float64 {
 	return g.before.created + added + replaced*(most-1)
 }
 
-func (g growth) factor(d driver) float64 {
+func (g growth) factor(d figures.Driver) float64 {
 	switch d {
-	case withPods:
+	case figures.WithPods:
 		return g.pods
-	case withNodes:
+	case figures.WithNodes:
 		return g.nodes
-	case withEither:
+	case figures.WithEither:
 		return max(g.pods, g.nodes)
-	case withBoth:
+	case figures.WithBoth:
 		return g.pods * g.nodes
 	default:
 		return 1
@@ -231,8 +221,8 @@ func (g growth) factor(d driver) float64 {
 
 // explains returns the factor by which more pods and nodes explain a metric's growth.
 func (g growth) explains(m *Metric) float64 {
-	if !m.grows || g.pods*g.nodes == 1 {
-		return g.factor(m.driver)
+	if !m.Grows || g.pods*g.nodes == 1 {
+		return g.factor(m.Driver)
 	}
 	var before, expected float64
 	for _, was := range g.before.items[m.Name] {
@@ -248,7 +238,7 @@ func (g growth) expect(was item, is *item) float64 {
 		return was.value
 	}
 	factor := max(g.factor(was.grows), g.longer)
-	if was.grows == withNodes {
+	if was.grows == figures.WithNodes {
 		factor = g.nodes * g.longer
 	}
 	// An operation may get more frequent. It may only get more expensive if it has more nodes to consider.

@@ -1,7 +1,3 @@
-// Package catalogue is the table of metrics. It has the name, title, unit and direction of everything that runs measure, for all
-// commands that show, bound, sweep or rank by a metric.
-//
-// A [Metric] is a row of the table. A [Figure] is one number of a metric, such as a percentile, or the convergence after one step.
 package catalogue
 
 import (
@@ -39,6 +35,8 @@ const (
 	Objective
 	// Comparison has those that only comparisons measure.
 	Comparison
+	// Report has those that package figures computes from a report, and describes itself. The table here has no rows for them.
+	Report
 )
 
 // Kind says how the values of a metric arise.

@@ -81,7 +81,7 @@ var ofComponents = []Metric{
 	counter("scheduler_queue_incoming_pods_total", "pods added to the scheduler's queues").by("event instance queue"),
 	counter("scheduler_schedule_attempts_total", "attempts to schedule a pod").by("instance profile result"),
 	latency("scheduler_scheduling_algorithm_duration_seconds", "time to choose a node").by("instance"),
-	latency("scheduler_scheduling_attempt_duration_seconds", "duration of a scheduling attempt").by("instance profile result").
+	latency(SchedulingAttempt, "duration of a scheduling attempt").by("instance profile result").
 		means("how long an attempt took, with binding"),
 	count("scheduler_unschedulable_pods", "pods that a plugin keeps from being scheduled", "").by("instance plugin profile"),
 }

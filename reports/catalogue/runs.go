@@ -13,6 +13,7 @@ const (
 	LostRequests      = "lost_requests"
 	PodStartup        = "pod_startup"
 	CreateToSchedule  = "create_to_schedule"
+	SchedulingAttempt = "scheduler_scheduling_attempt_duration_seconds"
 	PreferencesMet    = "preferences_met"
 	// PodStartupObjective is the name of an objective.
 	PodStartupObjective = "pod-startup-latency"

@@ -5,6 +5,8 @@ import (
 	"html"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
@@ -20,7 +22,8 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 			runs = append(runs, r)
 		}
 	}
-	d, err := Decode(bytes.NewReader(New(h, []Metric{{Name: "cost", Title: "cost", Difference: "$", Better: Lower}}, runs).JSON()))
+	cost := Metric{Name: "cost", Title: "cost", Difference: "$", Better: catalogue.Lower}
+	d, err := Decode(bytes.NewReader(New(h, []Metric{cost}, runs).JSON()))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -19,12 +20,15 @@ func manyMetrics(seeds int) *Document {
 		Details:   []Detail{{Name: "spread", About: "spreads"}, {Name: "pack", About: "packs", AssumedCost: true}},
 	}
 	list := []Metric{
-		{Name: "balance", Title: "imbalance", Unit: "points of deviation", Difference: "points", Better: Lower, Digits: 1},
-		{Name: "cost", Title: "cost", Unit: "$ an hour", Difference: "$ an hour", Better: Lower, Digits: 2},
-		{Name: "used", Title: "nodes", Difference: "nodes", Better: Lower, Axis: "seconds", Chart: true},
-		{Name: "lost", Title: "lost pods", Difference: "pods", Better: Lower},
-		{Name: "near", Title: "near thing", Difference: "things", Better: Lower, Digits: 1},
-		{Name: "latency", Title: "latency", Unit: "ms", Difference: "ms", Better: Lower, At: []float64{50, 99}, Axis: "th percentile", JudgedAt: &p99, Simulated: true},
+		{Name: "balance", Title: "imbalance", Unit: "points of deviation", Difference: "points", Better: catalogue.Lower, Digits: 1},
+		{Name: "cost", Title: "cost", Unit: "$ an hour", Difference: "$ an hour", Better: catalogue.Lower, Digits: 2},
+		{Name: "used", Title: "nodes", Difference: "nodes", Better: catalogue.Lower, Axis: "seconds", Chart: true},
+		{Name: "lost", Title: "lost pods", Difference: "pods", Better: catalogue.Lower},
+		{Name: "near", Title: "near thing", Difference: "things", Better: catalogue.Lower, Digits: 1},
+		{
+			Name: "latency", Title: "latency", Unit: "ms", Difference: "ms", Better: catalogue.Lower,
+			At: []float64{50, 99}, Axis: "th percentile", JudgedAt: &p99, Simulated: true,
+		},
 	}
 	var runs []Run
 	for seed := range uint64(seeds) {

@@ -18,6 +18,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -26,9 +27,15 @@ var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
 var (
 	half    = 50.0
 	metrics = []Metric{
-		{Name: "fill", Title: "fill", Unit: "% of the cluster", Difference: "points", Better: Higher, At: []float64{25, 50, 75}, Axis: "% arrived", JudgedAt: &half, Digits: 2, Chart: true},
-		{Name: "waste", Title: "waste", Unit: "% of the cluster", Difference: "points", Better: Lower, At: []float64{25, 50, 75}, Axis: "% arrived", JudgedAt: &half, Digits: 2, Chart: true},
-		{Name: "failed", Title: "failed pods", Difference: "pods", Better: Lower},
+		{
+			Name: "fill", Title: "fill", Unit: "% of the cluster", Difference: "points", Better: catalogue.Higher,
+			At: []float64{25, 50, 75}, Axis: "% arrived", JudgedAt: &half, Digits: 2, Chart: true,
+		},
+		{
+			Name: "waste", Title: "waste", Unit: "% of the cluster", Difference: "points", Better: catalogue.Lower,
+			At: []float64{25, 50, 75}, Axis: "% arrived", JudgedAt: &half, Digits: 2, Chart: true,
+		},
+		{Name: "failed", Title: "failed pods", Difference: "pods", Better: catalogue.Lower},
 		{Name: "pods", Title: "pods"},
 	}
 )
@@ -143,7 +150,7 @@ func TestWhatRoundsToNothingIsNotBetter(t *testing.T) {
 			runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i), false}}},
 				Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i) + x.lead, false}}})
 		}
-		d := New(h, []Metric{{Name: "cost", Title: "cost", Unit: "$", Difference: "$", Better: Lower, Digits: 2}}, runs)
+		d := New(h, []Metric{{Name: "cost", Title: "cost", Unit: "$", Difference: "$", Better: catalogue.Lower, Digits: 2}}, runs)
 		if v := d.Verdicts[0]; v.Decision != x.want {
 			t.Errorf("%g less: %+v", x.lead, v)
 		}
@@ -166,7 +173,7 @@ func TestSeedBySeedDecides(t *testing.T) {
 		runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, a, false}}},
 			Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, b, false}}})
 	}
-	higher := []Metric{{Name: "failed", Title: "score", Difference: "points", Better: Higher, Digits: 1}}
+	higher := []Metric{{Name: "failed", Title: "score", Difference: "points", Better: catalogue.Higher, Digits: 1}}
 	d := New(h, higher, runs)
 	if got := viewOf(d).conclusion("small"); got != "a has the best median in score, but seed by seed it is behind b." {
 		t.Error(got)

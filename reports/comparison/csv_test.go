@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 const csvHeader = "scenario,candidate,seed,metric,at,value,unit,axis,at_least,failed,excluded,reason"
@@ -36,7 +37,7 @@ func TestCSVHasEachValueOfEachRun(t *testing.T) {
 		Scenarios: []Scenario{{Name: "s, t", Vary: []Setting{{"seed", "20s"}, {"image", "@x"}}}},
 	}
 	described := []Metric{
-		{Name: "cost", Unit: "$", Better: Lower},
+		{Name: "cost", Unit: "$", Better: catalogue.Lower},
 		{Name: "start", Unit: "ms", Axis: "th percentile", JudgedAt: &p99},
 	}
 	d := New(h, described, []Run{
@@ -66,7 +67,7 @@ func TestCSVOfAnOlderDocumentHasThePointOnTheAxis(t *testing.T) {
 	h := Header{Schedulers: []string{"a"}, Seeds: []uint64{1}, Scenarios: []Scenario{
 		{Name: "small", Varied: "nodes", Value: 4}, {Name: "large", Varied: "nodes", Value: 8000, Label: "8k"},
 	}}
-	d := New(h, []Metric{{Name: "wait", Better: Lower}, {Name: metricNeverFit}}, []Run{
+	d := New(h, []Metric{{Name: "wait", Better: catalogue.Lower}, {Name: metricNeverFit}}, []Run{
 		{Scheduler: "a", Scenario: "small", Seed: 1, Measures: []Measure{{metricNeverFit, nil, 2, false}}},
 		{Scheduler: "a", Scenario: "large", Seed: 1, Measures: []Measure{{"wait", nil, 5, false}}},
 	})

@@ -90,25 +90,14 @@ type Scenario struct {
 	Measures []string `json:"measures,omitempty"`
 }
 
-// Direction determines which values of a metric are better.
-type Direction string
-
-// Values of Direction.
-const (
-	Higher Direction = "higher"
-	Lower  Direction = "lower"
-	// Neither is for purely descriptive metrics.
-	Neither Direction = ""
-)
-
 // Metric describes a measured quantity.
 type Metric struct {
 	Name string `json:"name"`
 	// Title is the name for users. Unit is the unit of the values, and Difference that of differences.
-	Title      string    `json:"title"`
-	Unit       string    `json:"unit"`
-	Difference string    `json:"difference"`
-	Better     Direction `json:"better"`
+	Title      string              `json:"title"`
+	Unit       string              `json:"unit"`
+	Difference string              `json:"difference"`
+	Better     catalogue.Direction `json:"better"`
 	// At contains the points of a curve that tables show. It is empty if there is only one value per run. Axis
 	// describes the points.
 	At   []float64 `json:"at,omitempty"`
@@ -135,10 +124,12 @@ type Metric struct {
 }
 
 // MetricOf returns a row of the catalogue. It panics if there is none of that name.
-func MetricOf(name string) Metric {
-	row := catalogue.Get(name)
+func MetricOf(name string) Metric { return MetricFrom(catalogue.Get(name)) }
+
+// MetricFrom returns the form in which documents store the description of a metric.
+func MetricFrom(row catalogue.Metric) Metric {
 	return Metric{
-		Name: name, Title: row.Title, Unit: row.Unit, Difference: row.Difference, Better: Direction(row.Better), Digits: row.Digits,
+		Name: row.Name, Title: row.Title, Unit: row.Unit, Difference: row.Difference, Better: row.Better, Digits: row.Digits,
 		Least: row.Least,
 	}
 }

@@ -33,7 +33,7 @@ type contender struct{ scenario, scheduler, metric string }
 
 // exclude finds the schedulers that cannot win in a metric.
 func (d *Document) exclude(scenario string, m *Metric) {
-	if m.Better == Neither {
+	if m.Better == catalogue.Neither {
 		return
 	}
 	candidates := d.candidates()
@@ -86,7 +86,7 @@ func (d *Document) placesLess(scenario string, m *Metric, a, b string) bool {
 		placed, order := d.values(scenario, b, catalogue.MeanPlaced, nil), d.byMedian(scenario, m)
 		return len(placed) > 0 && slices.Index(order, a) < slices.Index(order, b) &&
 			statistics.Median(x)-statistics.Median(y) > workTolerance*statistics.Median(placed)
-	case guard.Better == Higher:
+	case guard.Better == catalogue.Higher:
 		return statistics.Median(x) < (1-workTolerance)*statistics.Median(y)
 	}
 	return statistics.Median(x) > statistics.Median(y) || slices.Max(x) > 0 && slices.Max(y) == 0

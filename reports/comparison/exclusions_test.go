@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/wording"
 )
@@ -25,7 +26,8 @@ func cheapAndDear(t *testing.T, guard Metric, edit func(*Run)) *Document {
 			runs = append(runs, r)
 		}
 	}
-	d, err := Decode(bytes.NewReader(New(h, []Metric{{Name: "cost", Title: "cost", Better: Lower, Guard: guard.Name}, guard}, runs).JSON()))
+	cost := Metric{Name: "cost", Title: "cost", Better: catalogue.Lower, Guard: guard.Name}
+	d, err := Decode(bytes.NewReader(New(h, []Metric{cost, guard}, runs).JSON()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,8 +35,8 @@ func cheapAndDear(t *testing.T, guard Metric, edit func(*Run)) *Document {
 }
 
 var (
-	pendingPods = Metric{Name: "pending", Better: Lower}
-	allocated   = Metric{Name: "allocation", Better: Higher}
+	pendingPods = Metric{Name: "pending", Better: catalogue.Lower}
+	allocated   = Metric{Name: "allocation", Better: catalogue.Higher}
 	crashLoop   = reports.Finding{Source: reports.SourceObject, Code: "not-ready", Object: "pod web", Message: "it keeps crashing"}
 )
 

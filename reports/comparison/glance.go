@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"math"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 )
 
@@ -40,7 +41,7 @@ func glanceRow(m *Metric, v *Verdict) chart.Row {
 		if r.Note = fmt.Sprintf("%+.0f %%", v.Difference*scale); v.Difference != 0 && math.Abs(v.Difference*scale) < .5 {
 			r.Note = "< 1 %"
 		}
-		if m.Better == Lower {
+		if m.Better == catalogue.Lower {
 			scale = -scale
 		}
 		r.Middle, r.Low, r.High = v.Difference*scale, min(v.Low*scale, v.High*scale), max(v.Low*scale, v.High*scale)

@@ -31,7 +31,7 @@ func (d prose) leftByLeader(scenario string) (all []sheet.Harm) {
 // CountsLostWork reports whether a metric counts pods or jobs that did not run.
 func (d *Document) CountsLostWork(m *Metric) bool {
 	isGuard := slices.ContainsFunc(d.Metrics, func(other Metric) bool { return other.Guard == m.Name })
-	return m.Name == metricNeverFit || m.Better == Lower && isGuard && m.Name != catalogue.MeanPending
+	return m.Name == metricNeverFit || m.Better == catalogue.Lower && isGuard && m.Name != catalogue.MeanPending
 }
 
 // LostWork returns the pods or jobs that a candidate did not run. Each text continues a sentence that begins with the candidate.

@@ -6,12 +6,13 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 // A comparison is green only if both candidates pass and the winner loses nothing. Otherwise its heading says what is wrong.
 func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
-	waste := Metric{Name: "waste", Title: "waste", Better: Lower}
+	waste := Metric{Name: "waste", Title: "waste", Better: catalogue.Lower}
 	rapid.Check(t, func(rt *rapid.T) {
 		failing := rapid.SampledFrom([]string{"", "", "cheap", "dear"}).Draw(rt, "failing")
 		seed, extra := rapid.Uint64Range(1, 6).Draw(rt, "seed"), rapid.SampledFrom([]float64{-5, 0, 5}).Draw(rt, "extra")
@@ -42,7 +43,8 @@ func TestHeadingNamesFailuresAndThePriceOfALead(t *testing.T) {
 }
 
 func TestWorkThatAllCandidatesLeaveUndoneIsAHarm(t *testing.T) {
-	s := cheapAndDear(t, Metric{Name: "pending", Title: "pods pending", Better: Lower}, func(r *Run) { r.Measures[1].Value = 7 }).Sheet()
+	pending := Metric{Name: "pending", Title: "pods pending", Better: catalogue.Lower}
+	s := cheapAndDear(t, pending, func(r *Run) { r.Measures[1].Value = 7 }).Sheet()
 	if want := "; cheap left work undone (pods pending: 7)"; !strings.HasSuffix(s.Heading(), want) || s.Tone() != sheet.Harmed {
 		t.Errorf("%s: %s; want %q", s.Tone(), s.Heading(), want)
 	}

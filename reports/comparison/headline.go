@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -44,7 +45,7 @@ func (d *Document) MedianRow(scenario string, m *Metric, schedulers []string) []
 				cell += " assumed"
 			}
 			values := d.values(scenario, name, m.Name, m.JudgedAt)
-			isCount := m.Unit == "" && m.Better == Lower // A single seed can keep a candidate from winning.
+			isCount := m.Unit == "" && m.Better == catalogue.Lower // A single seed can keep a candidate from winning.
 			if most := slices.Max(append([]float64{0}, values...)); x.Median == 0 && most > 0 && isCount {
 				cell += " (at worst " + shown.value(most) + ")"
 			}
@@ -132,7 +133,7 @@ func (m *Metric) Advantage(winner, other string, better, worse float64) string {
 	if worse != 0 && better/worse >= almostNothing && m.Difference != "points" && m.Amount(better) != m.Amount(worse) {
 		margin = percent(100*math.Abs(better/worse-1)) + " "
 	}
-	if strings.HasPrefix(m.Unit, "$") && m.Better == Lower {
+	if strings.HasPrefix(m.Unit, "$") && m.Better == catalogue.Lower {
 		const format = "%s is %scheaper than %s: %s against %s"
 		return fmt.Sprintf(format, winner, margin, other, m.Amount(better), units.Dollars(m.shown(worse)))
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -16,7 +17,7 @@ const lengthTolerance = .01
 // Diluted reports whether a mean over a run is ahead of another one by no more than the run is longer. For a cost per hour, the total
 // is then no lower.
 func (m *Metric) Diluted(mean, length, otherMean, otherLength float64) bool {
-	if m.Better == Higher {
+	if m.Better == catalogue.Higher {
 		mean, otherMean = otherMean, mean
 	}
 	return mean < otherMean && length > (1+lengthTolerance)*otherLength && mean*length >= (1-lengthTolerance)*otherMean*otherLength

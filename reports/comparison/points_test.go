@@ -6,15 +6,19 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 var pointMetrics = []Metric{
-	{Name: "waiting_seconds_mean", Title: "mean waiting time", Unit: "s", Difference: "s", Better: Lower, Guard: "jobs_unfinished"},
-	{Name: "gpu_use", Title: "GPU use", Unit: "% of capacity", Difference: "points", Better: Higher, Digits: 1},
-	{Name: "cost_dollars", Title: "cost", Unit: "$", Difference: "$", Better: Lower, Digits: 2},
-	{Name: "jobs_unfinished", Title: "Jobs that did not finish", Difference: "Jobs", Better: Lower},
+	{
+		Name: "waiting_seconds_mean", Title: "mean waiting time", Unit: "s", Difference: "s", Better: catalogue.Lower,
+		Guard: "jobs_unfinished",
+	},
+	{Name: "gpu_use", Title: "GPU use", Unit: "% of capacity", Difference: "points", Better: catalogue.Higher, Digits: 1},
+	{Name: "cost_dollars", Title: "cost", Unit: "$", Difference: "$", Better: catalogue.Lower, Digits: 2},
+	{Name: "jobs_unfinished", Title: "Jobs that did not finish", Difference: "Jobs", Better: catalogue.Lower},
 	{Name: metricNeverFit, Title: "Jobs that can never fit"},
 }
 

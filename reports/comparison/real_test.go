@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -41,7 +42,7 @@ func TestFreeComputationWinsNothing(t *testing.T) {
 			{Name: "fork", Real: true, Metered: c.ofFork == metered},
 		}
 		m := c.metric
-		m.Title, m.Better, m.Digits = "it", Lower, 2
+		m.Title, m.Better, m.Digits = "it", catalogue.Lower, 2
 		var runs []Run
 		for _, seed := range h.Seeds {
 			noise := float64(seed)

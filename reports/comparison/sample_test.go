@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -26,7 +27,7 @@ func drawn(trial, seeds uint64, means ...float64) *Document {
 				Measures: []Measure{{"score", nil, workload + means[i] + r.NormFloat64(), false}}})
 		}
 	}
-	return New(h, []Metric{{Name: "score", Title: "score", Better: Higher, Digits: 2}}, runs)
+	return New(h, []Metric{{Name: "score", Title: "score", Better: catalogue.Higher, Digits: 2}}, runs)
 }
 
 // Any verdict between two of the six counts, whether or not the headline has it. A bad seventh must not help the others to one.
@@ -144,7 +145,7 @@ func TestIdenticalLeadersNeedNoMoreSeeds(t *testing.T) {
 
 func TestALeadingBaselineShowsWhereItIsWorse(t *testing.T) {
 	h := Header{Schedulers: []string{"a", "b"}, Scenarios: []Scenario{{Name: "s", Exact: true}}, Seeds: []uint64{0}}
-	d := New(h, []Metric{{Name: "x", Better: Lower}, {Name: "y", Title: "cost", Better: Lower}}, []Run{
+	d := New(h, []Metric{{Name: "x", Better: catalogue.Lower}, {Name: "y", Title: "cost", Better: catalogue.Lower}}, []Run{
 		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1, false}, {"y", nil, 2, false}}},
 		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2, false}, {"y", nil, 1, false}}},
 	})

@@ -3,6 +3,7 @@ package comparison
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -45,7 +46,7 @@ func (d *Document) Shown(scenario string) []*Metric {
 
 // judged returns those of the Shown metrics for which there are verdicts.
 func (d *Document) judged(scenario string) []*Metric {
-	return slices.DeleteFunc(d.Shown(scenario), func(m *Metric) bool { return m.Better == Neither })
+	return slices.DeleteFunc(d.Shown(scenario), func(m *Metric) bool { return m.Better == catalogue.Neither })
 }
 
 // otherOwn returns the scenario's own measures without the one that decides, which has a table of its own.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -12,9 +13,9 @@ func tradeOff(change func(*Header, []Metric)) *Document {
 	h := Header{Schedulers: []string{"a", "b"}, Scenarios: []Scenario{{Name: "s"}}, Seeds: []uint64{1, 2, 3, 4, 5, 6}}
 	var described []Metric
 	for _, name := range []string{"cost", "usual", "power_kilowatts", "energy_kilowatt_hours", "second", "first", "aimless"} {
-		described = append(described, Metric{Name: name, Title: "the_" + name, Better: Lower, Chart: true})
+		described = append(described, Metric{Name: name, Title: "the_" + name, Better: catalogue.Lower, Chart: true})
 	}
-	described[len(described)-1].Better = Neither
+	described[len(described)-1].Better = catalogue.Neither
 	change(&h, described)
 	var runs []Run
 	for _, x := range h.Scenarios {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -61,7 +62,7 @@ type Verdict struct {
 
 // judge compares all pairs of schedulers in a metric.
 func (d *Document) judge(scenario string, m *Metric) {
-	if m.Better == Neither || len(d.complete(scenario)) == 0 {
+	if m.Better == catalogue.Neither || len(d.complete(scenario)) == 0 {
 		return
 	}
 	order := d.ranked(scenario, m)
@@ -109,7 +110,7 @@ func (d *Document) byMedian(scenario string, m *Metric) []string {
 	slices.SortStableFunc(order, func(a, b string) int {
 		x := d.Summary(scenario, a, m.Name, m.JudgedAt).Median
 		y := d.Summary(scenario, b, m.Name, m.JudgedAt).Median
-		if m.Better == Lower {
+		if m.Better == catalogue.Lower {
 			return cmp.Compare(x, y)
 		}
 		return cmp.Compare(y, x)
@@ -143,7 +144,7 @@ func (d *Document) compare(scenario string, m *Metric, a, b string) Verdict {
 		differences[i] = x[i] - y[i]
 	}
 	test := statistics.SignedRank(m.rounded(differences))
-	if m.Better == Lower {
+	if m.Better == catalogue.Lower {
 		test.Up, test.Down, test.Effect = test.Down, test.Up, 0-test.Effect // Subtract from 0 to avoid -0.
 	}
 	v := Verdict{
@@ -160,7 +161,7 @@ func (d *Document) compare(scenario string, m *Metric, a, b string) Verdict {
 
 func (v *Verdict) decide(m *Metric) {
 	beyond := v.Low > 0
-	if m.Better == Lower {
+	if m.Better == catalogue.Lower {
 		beyond = v.High < 0
 	}
 	significant := beyond && v.Corrected < significance

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
@@ -141,7 +142,7 @@ func stateOf(v reports.Verdict) string {
 func objectives(run *reports.Report, compared *baseline.Result) (all []objective) {
 	for i := range run.Expectations {
 		e := &run.Expectations[i]
-		o := objective{Name: e.Title(), State: stateOf(e.Verdict), Change: compared.Change(run, baseline.ExpectationName(e.ID))}
+		o := objective{Name: e.Title(), State: stateOf(e.Verdict), Change: compared.Change(run, figures.ExpectationName(e.ID))}
 		if o.Value, o.Bound = valueOf(e); e.Verdict != reports.Failed || e.Reading == nil {
 			o.Note = e.Message
 		}

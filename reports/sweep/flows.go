@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/wording"
 )
 
@@ -187,18 +188,18 @@ func readPods(r *reports.Report) []*reading {
 }
 
 func (f *flow) addCurves() {
-	throughput := f.curve("throughput", baseline.Higher, func(r *reading) float64 { return r.throughput })
+	throughput := f.curve("throughput", catalogue.Higher, func(r *reading) float64 { return r.throughput })
 	if len(measuredValues(throughput)) < 2 {
 		return
 	}
 	f.throughput = throughput
 	if slices.Concat(f.readings...)[0].traffic != nil {
-		f.offered = f.curve("offered load", baseline.Neither, func(r *reading) float64 { return r.demand })
+		f.offered = f.curve("offered load", catalogue.Neither, func(r *reading) float64 { return r.demand })
 	}
 }
 
 // curve returns a figure of the measured readings at each value.
-func (f *flow) curve(what string, better baseline.Better, figure func(*reading) float64) *baseline.Curve {
+func (f *flow) curve(what string, better catalogue.Direction, figure func(*reading) float64) *baseline.Curve {
 	c := &baseline.Curve{
 		Name: what + " of " + f.name, Title: what + " of " + f.title, Unit: f.unit, Better: better, Main: true,
 		Family: "throughput of " + f.name, Points: make([]*baseline.Point, len(f.readings)),

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -124,7 +125,7 @@ func jobSamples(r *reports.Report) (all []*baseline.Curve) {
 				name := f.name + " of step " + j.Step
 				p := &baseline.Point{Samples: []baseline.Sample{{Seed: r.Seed, Value: baseline.Amount(value)}}}
 				all = append(all, &baseline.Curve{
-					Name: name, Title: f.name + " of " + title, Unit: f.unit, Better: baseline.Lower,
+					Name: name, Title: f.name + " of " + title, Unit: f.unit, Better: catalogue.Lower,
 					Main: true, Family: name, Points: []*baseline.Point{p},
 				})
 			}

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // limit says where a flow loses work, and where its throughput stops growing. Values are given by their indexes.
@@ -151,7 +151,7 @@ func (d *Document) plateauAlong(f *flow, values []int) *plateau {
 		return nil
 	}
 	grows := func(figure func(*reading) float64, factor float64) bool {
-		points := f.curve("", baseline.Neither, figure).Points
+		points := f.curve("", catalogue.Neither, figure).Points
 		return points[last].Median > 0 && float64(points[last].Median) >= factor*float64(points[knee].Median)
 	}
 	p := &plateau{values: values[i:], grew: throughput(knee) >= f.leastGrowth(values[0])*throughput(values[0])}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -196,7 +197,7 @@ func newShift(c *baseline.Curve, found baseline.Shift) Shift {
 	shift.Changed = found.Parts
 	if shift.MoreWork = found.MoreWork; found.Worse {
 		shift.Direction = Worse
-	} else if c.Better == baseline.Neither || found.MoreWork != "" {
+	} else if c.Better == catalogue.Neither || found.MoreWork != "" {
 		shift.Direction = Changed
 	}
 	return shift

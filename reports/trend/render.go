@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/layout"
@@ -159,7 +160,7 @@ func (s *Scenario) firstWorsening(c *baseline.Curve) *Entry {
 		shift := &e.Shifts[i]
 		first = cmp.Or(first, shift)
 		excess := float64(shift.After - first.Before)
-		if c.Better == baseline.Higher {
+		if c.Better == catalogue.Higher {
 			excess = -excess
 		}
 		if excess <= s.threshold*math.Abs(float64(first.Before)) {

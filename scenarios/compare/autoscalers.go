@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
@@ -193,7 +194,7 @@ func (s *autoscalers) usualMetrics() []comparison.Metric {
 		find(all, catalogue.NodeCost).Title += s.assumed("prices", prices.CostLabel)
 		return all
 	}
-	all := slices.Clone(autoscalerMetrics)
+	all := withTable(slices.Clone(autoscalerMetrics), figures.Autoscalers)
 	all[0].Title += s.assumed("prices", prices.CostLabel)
 	if s.onTwins() {
 		all = append(all, concentrationMetrics...)
@@ -272,25 +273,15 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 		return comparison.Run{}, nil, fmt.Errorf("its cost can't be compared, because %w", early)
 	case early != nil:
 		return run, nil, nil
-	case len(report.Traffic) > 0: // Without requests, a zero would look like a result.
-		var lost int64
-		for i := range report.Traffic {
-			lost += report.Traffic[i].Failed + report.Traffic[i].Unsent
-		}
-		nodes = append(nodes, comparison.Measure{Metric: catalogue.LostRequests, Value: float64(lost)})
-	case s.options.Decides == catalogue.LostRequests && c.Scheduler != AsImported:
+	case len(report.Traffic) == 0 && s.options.Decides == catalogue.LostRequests && c.Scheduler != AsImported:
 		return comparison.Run{}, nil, errors.New(catalogue.LostRequests + " can't decide, because no step sends requests")
 	}
 	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
-	run.Measures = slices.Concat(nodes, run.Measures, []comparison.Measure{
-		{Metric: "node_cost_dollars", Value: a.CostDollars},
-		{Metric: "unschedulable", Value: float64(u.Unscheduled)},
-		unavailability(report),
-		{Metric: catalogue.Shortfall, Value: a.ShortfallSeconds},
-		{Metric: "evicted_pods", Value: float64(a.EvictedPods)},
-		{Metric: "node_churn", Value: float64(a.Launched + a.Terminated)},
-		schedulingLatency(e.Pods())[0], // The mean.
-	}, placed.undone(e.Pods()))
+	lost, others := separate(reported(report, figures.Autoscalers), catalogue.LostRequests)
+	cost, others := separate(others, catalogue.NodeCost)
+	unschedulable := []comparison.Measure{{Metric: "unschedulable", Value: float64(u.Unscheduled)}}
+	meanLatency := schedulingLatency(e.Pods())[:1]
+	run.Measures = slices.Concat(nodes, lost, run.Measures, cost, unschedulable, others, meanLatency, placed.undone(e.Pods()))
 	addJobs(&run, outcome())
 	s.addFigures(&run, report)
 	if s.onTwins() {

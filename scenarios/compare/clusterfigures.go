@@ -21,7 +21,7 @@ func (s *Clusters) chooseFigures(usual []comparison.Metric) (err error) {
 	}
 	metrics := s.figures.addTo(usual)
 	for i, scenario := range s.scenarios {
-		if m := find(metrics, s.decides(scenario)); m == nil || m.Better == comparison.Neither {
+		if m := find(metrics, s.decides(scenario)); m == nil || m.Better == catalogue.Neither {
 			return fmt.Errorf("scenario %s: %w", scenario.Metadata.Name, cannotDecide(s.decides(scenario), metrics, otherMetrics))
 		}
 		s.ownMetrics = append(s.ownMetrics, s.figures.ownMetrics(scenario))

@@ -12,7 +12,9 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -53,7 +55,7 @@ var clusters = Kind{
 type Clusters struct {
 	options    Options
 	metrics    []comparison.Metric
-	figures    figures
+	figures    scenarioFigures
 	schedulers []*resolved
 	scenarios  []*scenarios.Scenario
 	// hashes has the hash of each scenario and the files that it reads.
@@ -213,7 +215,7 @@ func find(metrics []comparison.Metric, name string) *comparison.Metric {
 
 func deciding(metrics []comparison.Metric) (names []string) {
 	for _, m := range metrics {
-		if m.Better != comparison.Neither {
+		if m.Better != catalogue.Neither {
 			names = append(names, m.Name)
 		}
 	}
@@ -323,6 +325,9 @@ func (s *Clusters) usualMetrics() []comparison.Metric {
 		if slices.Contains(meansOverTime, metrics[i].Name) && !s.onOwnPods() {
 			metrics[i].Over = runLength
 		}
+	}
+	if !s.onOwnPods() {
+		metrics = withTable(metrics, figures.Schedulers)
 	}
 	return withJobMetrics(metrics)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
@@ -30,7 +31,7 @@ func cannotDecide(metric string, metrics []comparison.Metric, further ...string)
 // decidedBy names further metrics in its error.
 func decidedBy(s Subject, metric string, further ...string) (Subject, error) {
 	m := find(s.Metrics(), metric)
-	if m != nil && m.Better != comparison.Neither {
+	if m != nil && m.Better != catalogue.Neither {
 		return decided{Subject: s, metric: metric}, nil
 	}
 	hasJobs := find(s.Metrics(), jobs.MetricUnfinished) != nil

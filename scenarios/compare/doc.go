@@ -54,8 +54,9 @@
 //	                        called an assumed cost where a scheduler's own plugins declare none
 //	pods, failed, used_*    the end state
 //
-// Package catalogue has the titles, units and directions. figures.go adds convergence, the scenario's measures, and any other metric of the
-// catalogue that the user names. For those, the scenario gets measures without bounds.
+// Package catalogue has the titles, units and directions. Package figures has the values that come from a run's report, and the recipe for
+// a new one. figures.go adds convergence, the scenario's measures, and any other metric of the catalogue that the user names. For those,
+// the scenario gets measures without bounds.
 //
 // If cost or nodes in use decide, runs also have lower bounds of these (bounds.go). Runs of tables have one of the makespan.
 //

@@ -23,17 +23,17 @@ type figure struct {
 	asked bool
 }
 
-// figures are what a comparison of scenarios measures besides the metrics of its kind: what the user names, convergence, and the
+// scenarioFigures are what a comparison of scenarios measures besides the metrics of its kind: what the user names, convergence, and the
 // scenarios' own measures.
-type figures struct {
+type scenarioFigures struct {
 	all []figure
 	// asked are the names that the user has given, also those of other metrics.
 	asked []string
 }
 
 // newFigures ignores the names that are among the usual metrics, and those that are not in the catalogue.
-func newFigures(all []*scenarios.Scenario, usual []comparison.Metric, asked []string) (figures, error) {
-	f := figures{asked: asked}
+func newFigures(all []*scenarios.Scenario, usual []comparison.Metric, asked []string) (scenarioFigures, error) {
+	f := scenarioFigures{asked: asked}
 	for _, name := range asked {
 		of, listed := catalogue.ParseFigure(name)
 		if !listed || find(usual, name) != nil || f.named(name) != nil || catalogue.Get(of.Metric).Source == catalogue.Comparison {
@@ -65,7 +65,7 @@ func newFigures(all []*scenarios.Scenario, usual []comparison.Metric, asked []st
 	return f, nil
 }
 
-func (f *figures) named(name string) *figure {
+func (f *scenarioFigures) named(name string) *figure {
 	if i := slices.IndexFunc(f.all, func(x figure) bool { return x.metric.Name == name }); i >= 0 {
 		return &f.all[i]
 	}
@@ -142,18 +142,18 @@ func metricOfFigure(name string, of catalogue.Figure, all []*scenarios.Scenario)
 	for _, s := range all {
 		own := measureOf(s, of)
 		switch {
-		case m.Better != comparison.Neither, own == nil, own.Max.Set == own.Min.Set:
+		case m.Better != catalogue.Neither, own == nil, own.Max.Set == own.Min.Set:
 		case own.Max.Set:
-			m.Better = comparison.Lower
+			m.Better = catalogue.Lower
 		default:
-			m.Better = comparison.Higher
+			m.Better = catalogue.Higher
 		}
 	}
 	return m
 }
 
 // measuredIn returns a copy of a scenario that also measures convergence and what the user has named. These measures have no bounds.
-func (f *figures) measuredIn(s *scenarios.Scenario) *scenarios.Scenario {
+func (f *scenarioFigures) measuredIn(s *scenarios.Scenario) *scenarios.Scenario {
 	s = s.Complete()
 	for _, x := range f.all {
 		if (x.asked || x.metric.Name == catalogue.Convergence) && measureOf(s, x.of) == nil {
@@ -165,11 +165,11 @@ func (f *figures) measuredIn(s *scenarios.Scenario) *scenarios.Scenario {
 }
 
 // addTo adds the figures to the usual metrics. Those of them that are only shown on request get their direction if the user names them.
-func (f *figures) addTo(usual []comparison.Metric) []comparison.Metric {
+func (f *scenarioFigures) addTo(usual []comparison.Metric) []comparison.Metric {
 	all := slices.Clone(usual)
 	for i := range all {
 		if row, listed := catalogue.Find(all[i].Name); listed && slices.Contains(f.asked, row.Name) {
-			all[i].Better = comparison.Direction(row.Better)
+			all[i].Better = row.Better
 		}
 	}
 	for _, x := range f.all {
@@ -182,7 +182,7 @@ func (f *figures) addTo(usual []comparison.Metric) []comparison.Metric {
 }
 
 // ownMetrics returns the names that a scenario's measures have in the comparison. It must be called before measuredIn adds others.
-func (f *figures) ownMetrics(s *scenarios.Scenario) (names []string) {
+func (f *scenarioFigures) ownMetrics(s *scenarios.Scenario) (names []string) {
 	for i := range s.Spec.Measure {
 		name := verdict.FigureOf(&s.Spec.Measure[i]).String()
 		if j := slices.IndexFunc(f.all, func(x figure) bool { return x.of.String() == name }); j >= 0 {
@@ -196,7 +196,7 @@ func (f *figures) ownMetrics(s *scenarios.Scenario) (names []string) {
 }
 
 // read gives a run the values that its report has. It drops the note that convergence was not measured, unless the user has named it.
-func (f *figures) read(run *comparison.Run, r *reports.Report) {
+func (f *scenarioFigures) read(run *comparison.Run, r *reports.Report) {
 	for _, x := range f.all {
 		switch row := rowOf(r, x.of); {
 		case row != nil && row.AtLeast && x.of.IsConvergence(): // Its value is only the length of the run.
@@ -247,7 +247,7 @@ var explaining = map[string]catalogue.Figure{
 }
 
 // timeOf returns the time whose split explains a metric, if there is one.
-func (f *figures) timeOf(metric string) (of catalogue.Figure, found bool) {
+func (f *scenarioFigures) timeOf(metric string) (of catalogue.Figure, found bool) {
 	x := f.named(metric)
 	if x == nil {
 		of, found = explaining[metric]

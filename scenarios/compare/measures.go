@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
 	"github.com/fauxkube/fauxkube/scenarios/judges/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
@@ -22,15 +23,12 @@ const (
 	totalCost   = "cost_dollars"
 	totalEnergy = "energy_kilowatt_hours"
 	runLength   = "run_seconds"
-	attempts    = "scheduler_scheduling_attempt_duration_seconds"
+	attempts    = catalogue.SchedulingAttempt
 	secondsAxis = "seconds after the first step"
 )
 
-// The percentile that verdicts on latencies are about, and those that tables show.
-var (
-	judgedPercentile = 99.0
-	percentiles      = []float64{50, 90, 99}
-)
+// judgedPercentile is the one that verdicts on latencies are about.
+var judgedPercentile = 99.0
 
 // clusterMetrics are those of whole clusters; the first decides where nobody says otherwise. Means are over the time
 // from the first step to the end of the run.
@@ -56,7 +54,7 @@ func listed(names ...string) (all []comparison.Metric) {
 func unjudged(names ...string) []comparison.Metric {
 	all := listed(names...)
 	for i := range all {
-		all[i].Better = comparison.Neither
+		all[i].Better = catalogue.Neither
 	}
 	return all
 }
@@ -94,7 +92,7 @@ func ofGPUTrace(name string) comparison.Metric {
 	m, own := comparison.MetricOf(name), onGPUTraces[name]
 	m.Unit, m.Difference, m.Digits = own.unit, own.difference, own.digits
 	if name == "imbalance" {
-		m.Better = comparison.Neither
+		m.Better = catalogue.Neither
 	}
 	return m
 }
@@ -109,26 +107,17 @@ var neverPlacedMetric = comparison.MetricOf("never_placed")
 func latency(name string) comparison.Metric {
 	m := comparison.MetricOf(name)
 	m.Unit, m.Difference, m.Digits, m.Least = "ms", "ms", 2, 1000*m.Least
-	m.At, m.Axis, m.JudgedAt, m.Simulated = percentiles, "th percentile", &judgedPercentile, name == attempts
+	m.At, m.Axis, m.JudgedAt, m.Simulated = figures.Percentiles, "th percentile", &judgedPercentile, name == attempts
 	return m
 }
 
 // clusterMeasures are a run's values.
 func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measure {
-	all := slices.Concat(placement.Measures(&u), failedChecks(r), []comparison.Measure{
-		unavailability(r), {Metric: "failed", Value: float64(u.Unscheduled)},
-	})
+	unavailability, others := separate(reported(r, figures.Schedulers), catalogue.Unavailability)
+	failed := []comparison.Measure{{Metric: "failed", Value: float64(u.Unscheduled)}}
+	all := slices.Concat(placement.Measures(&u), failedChecks(r), unavailability, failed, others)
 	addAt := func(metric string, at, value float64) {
 		all = append(all, comparison.Measure{Metric: metric, At: &at, Value: value})
-	}
-	for i := range r.Latencies {
-		l := &r.Latencies[i]
-		if l.Name == catalogue.PodStartup || l.Name == attempts && l.Labels == "result=scheduled" {
-			for j, value := range []float64{l.P50, l.P90, l.P99} {
-				addAt(l.Name, percentiles[j], value)
-				all[len(all)-1].AtLeast = l.IsLowerBound(percentiles[j])
-			}
-		}
 	}
 	for _, s := range u.Samples {
 		addAt("nodes_used", s.After.Seconds(), float64(s.NodesInUse))
@@ -138,13 +127,35 @@ func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measu
 	return all
 }
 
-// unavailability returns the figure that the report has.
-func unavailability(r *reports.Report) comparison.Measure {
-	total := r.StepTotals.Total(reports.Unavailability)
-	_, nanos := total.Sum()
-	return comparison.Measure{
-		Metric: catalogue.Unavailability, Value: time.Duration(nanos).Seconds(), AtLeast: total != nil && total.AtLeast,
+// withTable adds the rows of the table of figures that a list lacks.
+func withTable(metrics []comparison.Metric, in figures.Commands) []comparison.Metric {
+	metrics = slices.Clip(metrics)
+	for _, row := range figures.Metrics(in) {
+		if find(metrics, row.Name) == nil {
+			metrics = append(metrics, comparison.MetricFrom(row))
+		}
 	}
+	return metrics
+}
+
+// reported returns a run's values of the table of figures.
+func reported(r *reports.Report, in figures.Commands) (all []comparison.Measure) {
+	for _, m := range figures.Read(r, in) {
+		all = append(all, comparison.Measure{Metric: m.Name, At: m.At, Value: m.Value, AtLeast: m.AtLeast})
+	}
+	return all
+}
+
+// separate takes a metric out of some measures. Callers use it to keep the order of a document's rows, on which its outcome depends.
+func separate(all []comparison.Measure, metric string) (named, others []comparison.Measure) {
+	for _, m := range all {
+		if m.Metric == metric {
+			named = append(named, m)
+		} else {
+			others = append(others, m)
+		}
+	}
+	return named, others
 }
 
 // schedulingLatency returns the mean and the percentiles. They are 0 if no pod was to be scheduled.
@@ -171,7 +182,7 @@ func guarded(metrics []comparison.Metric) []comparison.Metric {
 	metrics = slices.Clone(metrics)
 	for i := range metrics {
 		switch m := &metrics[i]; {
-		case m.Better == comparison.Neither:
+		case m.Better == catalogue.Neither:
 		case find(metrics, catalogue.MeanPending) != nil:
 			if !slices.Contains(waitsInReplays, m.Name) {
 				m.Guard = catalogue.MeanPending

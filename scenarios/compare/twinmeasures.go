@@ -34,7 +34,7 @@ func metricsOfTwins(ownPods bool) []comparison.Metric {
 	}
 	all = slices.DeleteFunc(all, func(m comparison.Metric) bool {
 		return slices.Contains([]string{power, totalCost, totalEnergy, "unavailability_seconds", catalogue.PodStartup}, m.Name) ||
-			m.Better == comparison.Neither && m.Name != neverPlacedMetric.Name && m.Name != undoneMetric.Name
+			m.Better == catalogue.Neither && m.Name != neverPlacedMetric.Name && m.Name != undoneMetric.Name
 	})
 	for i := range all {
 		if all[i].Chart {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -141,7 +141,7 @@ func (a *app) completeMetrics(c *cobra.Command, args []string, typed string) ([]
 	var all []cobra.Completion
 	if subject, err := kind.Subject(o); err == nil {
 		for _, m := range subject.Metrics() {
-			if m.Better != comparison.Neither {
+			if m.Better != catalogue.Neither {
 				all = append(all, cobra.CompletionWithDesc(m.Name, m.Title))
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	componentsettings "github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
@@ -75,6 +76,11 @@ read those without a star, as in metric('apiserver_request_total', 'verb=LIST').
 			for _, m := range catalogue.All() {
 				rows = append(rows, metricRow(&m))
 			}
+			for _, m := range figures.Metrics(figures.Comparisons) {
+				if m.Source == catalogue.Report {
+					rows = append(rows, metricRow(&m))
+				}
+			}
 			return printColumns(a.out, rows)
 		},
 	}
@@ -91,6 +97,8 @@ func metricRow(m *catalogue.Metric) []string {
 	switch m.Source {
 	case catalogue.Comparison:
 		text += "; only in compare and tune"
+	case catalogue.Report:
+		text += "; not in spec.measure"
 	case catalogue.Objective:
 		text += "; an objective"
 	default:

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -69,7 +70,7 @@ func findMetric(name string, metrics []comparison.Metric) (comparison.Metric, er
 		if m.Name == name {
 			return m, nil
 		}
-		if m.Better != comparison.Neither {
+		if m.Better != catalogue.Neither {
 			known = append(known, m.Name)
 		}
 	}

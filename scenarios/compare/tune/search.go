@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -54,7 +55,7 @@ func (s *search) judge(c *candidate) {
 	}
 	if values := valuesOf(c.runs, &s.goal); values != nil {
 		precision := math.Pow10(s.goal.Digits + 2)
-		if c.cost = math.Round(statistics.Mean(values)*precision) / precision; s.goal.Better == comparison.Higher {
+		if c.cost = math.Round(statistics.Mean(values)*precision) / precision; s.goal.Better == catalogue.Higher {
 			c.cost = -c.cost
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -124,11 +125,11 @@ func (s *search) readGoal(subject compare.Subject) (err error) {
 		return err
 	}
 	switch {
-	case s.goal.Better == comparison.Neither:
+	case s.goal.Better == catalogue.Neither:
 		return fmt.Errorf("%s only describes a run and can't be optimised; it can be a constraint", s.goal.Name)
-	case s.goal.Better == comparison.Higher && s.Minimize != "":
+	case s.goal.Better == catalogue.Higher && s.Minimize != "":
 		return fmt.Errorf("higher values of %s are better: use --maximize", s.goal.Name)
-	case s.goal.Better == comparison.Lower && s.Maximize != "":
+	case s.goal.Better == catalogue.Lower && s.Maximize != "":
 		return fmt.Errorf("lower values of %s are better: use --minimize", s.goal.Name)
 	}
 	for _, text := range append([]string{unplaced + "<=today"}, s.Require...) {

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -29,7 +30,7 @@ func metricsOf(names ...string) (all []comparison.Metric) {
 	for _, name := range names {
 		m := comparison.MetricOf(name)
 		m.Digits = min(m.Digits, mostDigits)
-		if m.Better != comparison.Neither && name != MetricUnfinished {
+		if m.Better != catalogue.Neither && name != MetricUnfinished {
 			m.Guard = MetricUnfinished
 		}
 		all = append(all, m)

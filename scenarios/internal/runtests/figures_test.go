@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios"
 )
@@ -22,7 +22,7 @@ const (
 
 func figuresByName(r *reports.Report) map[string]float64 {
 	all := map[string]float64{"fsyncs": float64(r.Store.Fsyncs)}
-	for _, m := range baseline.Metrics(r) {
+	for _, m := range figures.Read(r, figures.Baselines) {
 		all[m.Name] = m.Value
 	}
 	return all

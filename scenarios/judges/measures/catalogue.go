@@ -8,29 +8,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
-// Metric is something that scenarios can bound under measure, or read with metric().
-type Metric struct {
-	Name string
-	// Labels are the names of the labels that its series have.
-	Labels []string
-	What   string
-	// OnlyMeasure says that it exists at the end of a run only: metric() does not know it.
-	OnlyMeasure bool
-}
-
-// Metrics lists the rows of the catalogue that a scenario can measure.
-func Metrics() (all []Metric) {
-	for _, row := range catalogue.All() {
-		if row.Source != catalogue.Comparison && row.Source != catalogue.Objective {
-			all = append(all, metricOf(row))
-		}
-	}
-	return all
-}
-
-func metricOf(row catalogue.Metric) Metric {
-	return Metric{Name: row.Name, Labels: row.Labels, What: row.Description(), OnlyMeasure: row.Source != catalogue.Series}
-}
+// Metric is a row of the catalogue that scenarios can bound under measure. metric() can read it too if its Source is Series.
+type Metric struct{ catalogue.Metric }
 
 // FindMetric looks a metric up. The error says what was probably meant; nearest finds the nearest of several names.
 func FindMetric(name string, labels []string, nearest func(string, []string) string) (Metric, error) {
@@ -38,8 +17,10 @@ func FindMetric(name string, labels []string, nearest func(string, []string) str
 	switch {
 	case !found:
 		var names []string
-		for _, m := range Metrics() {
-			names = append(names, m.Name)
+		for _, m := range catalogue.All() {
+			if m.Source != catalogue.Comparison && m.Source != catalogue.Objective {
+				names = append(names, m.Name)
+			}
 		}
 		return Metric{}, fmt.Errorf("no metric is called %q%s; `fauxkube list metrics` lists them", name, meant(nearest(name, names)))
 	case row.Source == catalogue.Comparison:
@@ -47,7 +28,7 @@ func FindMetric(name string, labels []string, nearest func(string, []string) str
 	case row.Source == catalogue.Objective:
 		return Metric{}, fmt.Errorf("%s is an objective: write {objective: %[1]s} under measure", name)
 	}
-	m := metricOf(row)
+	m := Metric{row}
 	for _, label := range labels {
 		if !slices.Contains(m.Labels, label) {
 			return m, fmt.Errorf("%s has no label %q%s; it has: %s", name, label, meant(nearest(label, m.Labels)), orNone(m.Labels))

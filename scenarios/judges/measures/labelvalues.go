@@ -12,8 +12,7 @@ import (
 
 // Counts reports whether the metric is a counter or a histogram. Their series appear with the first event, so that none means 0.
 func (m Metric) Counts() bool {
-	row, _ := catalogue.Find(m.Name)
-	return row.Source == catalogue.Series && row.Kind != catalogue.Value
+	return m.Source == catalogue.Series && m.Kind != catalogue.Value
 }
 
 const httpMethods = "GET POST PUT PATCH DELETE"

@@ -80,7 +80,7 @@ func ReadableMetric(name string, want map[string]string) (measures.Metric, error
 	switch {
 	case err != nil:
 		return m, err
-	case m.OnlyMeasure:
+	case m.Source != catalogue.Series:
 		return m, fmt.Errorf("%s is only available at the end of the run: use it under measure", name)
 	}
 	return m, m.CheckValues(want, format.Nearest)

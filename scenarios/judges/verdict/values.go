@@ -225,7 +225,7 @@ func (r *Result) leftOut(s *scope, metric string) (n int64, what string) {
 func countsFromZero(m *format.Measure) bool {
 	names := slices.Sorted(maps.Keys(m.Labels))
 	metric, err := measures.FindMetric(m.Metric, names, format.Nearest)
-	if err != nil || catalogue.Get(m.Metric).Kind != catalogue.Counter {
+	if err != nil || metric.Kind != catalogue.Counter {
 		return false
 	}
 	isOpen := func(label string) bool { return !metric.HasFixedValues(label) }

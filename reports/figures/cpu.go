@@ -1,4 +1,4 @@
-package baseline
+package figures
 
 import (
 	"slices"
@@ -11,18 +11,18 @@ type program struct{ name, workPrefix string }
 
 var programs = []program{{"kube-apiserver", "apiserver"}, {"kube-controller-manager", "kcm"}, {"kube-scheduler", "scheduler"}}
 
-// withWholePrograms adds the work of each program to the metric with its name, which otherwise has only its idle time. The work also
-// stays a metric of its own, because the idle time would hide its regressions in a small cluster.
-func withWholePrograms(all []Metric) []Metric {
+// withWholePrograms adds the work of each program to the figure with its name, which otherwise has only its idle time. The work also
+// stays a figure of its own, because the idle time would hide its regressions in a small cluster.
+func withWholePrograms(all []Reading) []Reading {
 	index := func(prefix string) int {
-		return slices.IndexFunc(all, func(m Metric) bool { return m.Name == reports.CPUName(prefix) })
+		return slices.IndexFunc(all, func(m Reading) bool { return m.Name == reports.CPUName(prefix) })
 	}
 	for _, p := range programs {
 		whole, work := index(p.name), index(p.workPrefix)
 		if work < 0 {
 			continue
 		}
-		all[work].title = reports.CPUName(p.name) + " without idle work"
+		all[work].Title = reports.CPUName(p.name) + " without idle work"
 		if whole >= 0 {
 			all[whole].Value += all[work].Value
 		}
@@ -30,8 +30,8 @@ func withWholePrograms(all []Metric) []Metric {
 	return all
 }
 
-// cpuMetricsOf returns the names of the metrics that include an operation's CPU time.
-func cpuMetricsOf(operation string) []string {
+// CPUFiguresOf returns the names of the figures that include an operation's CPU time.
+func CPUFiguresOf(operation string) []string {
 	own := reports.CPUName(operation)
 	for _, p := range programs {
 		if own == reports.CPUName(p.workPrefix) {
@@ -41,8 +41,8 @@ func cpuMetricsOf(operation string) []string {
 	return []string{own}
 }
 
-// totalOf returns a metric's values for each step, or nil. Reports have a program's idle time and its work as two totals.
-func totalOf(totals *reports.StepTotals, name string) *reports.Total {
+// TotalOf returns a figure's values for each step, or nil. Reports have a program's idle time and its work as two totals.
+func TotalOf(totals *reports.StepTotals, name string) *reports.Total {
 	own := totals.Total(name)
 	i := slices.IndexFunc(programs, func(p program) bool { return reports.CPUName(p.name) == name })
 	if i < 0 || own == nil {
