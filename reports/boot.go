@@ -15,13 +15,3 @@ type Boot struct {
 	CPUSeconds float64 `json:"cpuSeconds"`
 	Fsyncs     int64   `json:"fsyncs"`
 }
-
-func (c *figureList) boot() {
-	if b := c.run.Boot; b != nil {
-		c.row("boot", "duration", "", nil, b.Seconds, "s")
-		c.row("boot", "requests", "", nil, float64(b.Requests), "")
-		c.row("boot", "latency of API calls", "p99", nil, b.APICallP99, "ms")
-		c.row("boot", "cpu", "", nil, b.CPUSeconds, "s")
-		c.row("boot", "fsyncs", "", nil, float64(b.Fsyncs), "")
-	}
-}

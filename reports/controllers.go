@@ -106,15 +106,3 @@ func (c *Controller) String() string {
 	}
 	return text
 }
-
-func (c *figureList) controllers() {
-	for _, k := range c.run.Controllers {
-		c.counts("controllers", k.Image, []namedCount{{"starts", int64(k.Starts)}, {"requests", k.Requests}, {"writes", k.Writes}, {"refused", k.Refused}})
-		for _, p := range k.Lacks {
-			c.row("controllers", k.Image, p.User+" may not "+p.String(), nil, float64(p.Requests), "")
-		}
-		for _, e := range k.Exits {
-			c.row("controllers", k.Image, fmt.Sprint("exits with code ", e.Code), nil, float64(e.Times), "")
-		}
-	}
-}

@@ -53,10 +53,3 @@ func (r *Report) SetPrograms(all []Program) {
 		r.AddNote(all[i].Note())
 	}
 }
-
-func (c *figureList) programs() {
-	for i := range c.run.ControlPlane {
-		p := &c.run.ControlPlane[i]
-		c.counts("real programs", p.Component, []namedCount{{"starts", int64(p.Starts)}, {"requests", p.Requests}})
-	}
-}

@@ -23,15 +23,6 @@ func (o Outage) String() string {
 	return fmt.Sprintf("%s had no serving replica for %s", o.Workload, units.Moment(o.Seconds))
 }
 
-func (c *figureList) outages() {
-	if s := c.run.APISilence; s != nil {
-		c.row("outages", "API servers", "duration", &s.From, s.Seconds, "s")
-	}
-	for _, o := range c.run.Outages {
-		c.row("outages", o.Workload.String(), "duration", &o.From, o.Seconds, "s")
-	}
-}
-
 // ShortestAPIOutage is in seconds. The election of a leader of etcd, or the start of an API server, takes less.
 const ShortestAPIOutage = 15
 

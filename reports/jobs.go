@@ -2,8 +2,6 @@ package reports
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports/units"
@@ -65,15 +63,4 @@ func (j ReplayedJobs) Sentences() []string {
 		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f",
 			units.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
 	}, j.causes()...)
-}
-
-func (c *figureList) jobs() {
-	for _, j := range c.run.Jobs {
-		for _, name := range slices.Sorted(maps.Keys(j.Metrics)) {
-			c.row("jobs", j.Step, name, nil, j.Metrics[name], "")
-		}
-		for _, w := range j.Waiting {
-			c.row("jobs", j.Step, "waiting_seconds_because_"+w.Cause, nil, w.Seconds, "")
-		}
-	}
 }

@@ -58,11 +58,3 @@ func (r *Report) MeteredSeconds() (seconds float64) {
 	}
 	return seconds
 }
-
-func (c *figureList) meters() {
-	for _, p := range c.run.Metered() {
-		c.counts("metered programs", p.Name, []namedCount{
-			{"instructions", int64(p.Instructions)}, {"allocations", int64(p.Allocations)}, {"allocated bytes", int64(p.Bytes)},
-		})
-	}
-}

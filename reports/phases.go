@@ -41,13 +41,3 @@ func (p *Phase) Column(m *Measure) int {
 
 // Has reports whether a measure is one of the phase's values.
 func (p *Phase) Has(m *Measure) bool { return p.Column(m) >= 0 }
-
-func (c *figureList) phases() {
-	for i := range c.run.Phases {
-		p := &c.run.Phases[i]
-		c.row("phases", p.Metric, "count", nil, float64(p.Count), "")
-		for j, seconds := range p.Values() {
-			c.row("phases", p.Metric, PhaseStatistics[j], nil, seconds, "s")
-		}
-	}
-}

@@ -58,26 +58,3 @@ func (r *Replay) Add(f ReplayFigure, distance float64) {
 
 // IsWhole reports whether the run has lasted as long as the recording.
 func (r *Replay) IsWhole() bool { return r.ComparedSeconds >= r.RecordedSeconds }
-
-// replay adds the figures of the run's side of a replay.
-func (c *figureList) replay() {
-	r := c.run.Replay
-	if r == nil {
-		return
-	}
-	c.row("replay", "compared", "", nil, r.ComparedSeconds, "s")
-	for _, f := range r.Figures {
-		if f.Replayed != nil {
-			c.row("replay", f.Metric, "", nil, *f.Replayed, "")
-		}
-		if f.Error != nil {
-			c.row("replay", f.Metric, "error", nil, f.Error.Absolute, "")
-		}
-		for i, value := range f.ReplayedCurve {
-			c.row("replay history", f.Metric, "", new((float64(i)+.5)*r.ComparedSeconds/float64(len(f.ReplayedCurve))), value, "")
-		}
-	}
-	for _, o := range r.NotReplayed {
-		c.row("not replayed", o.What, "", nil, float64(o.Count), "")
-	}
-}

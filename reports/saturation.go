@@ -61,7 +61,7 @@ const CodeSaturated Code = "saturated"
 func SaturationNotes(all []Saturation) (notes []Note) {
 	for _, resource := range Resources() {
 		same := slices.DeleteFunc(slices.Clone(all), func(s Saturation) bool {
-			return s.Resource != resource || s.isOfBoot()
+			return s.Resource != resource || s.IsOfBoot()
 		})
 		if len(same) == 0 {
 			continue
@@ -85,8 +85,8 @@ func SaturationNotes(all []Saturation) (notes []Note) {
 	return notes
 }
 
-// isOfBoot reports whether a shortage had ended by the first look after the boot. Only reports of older versions have such entries.
-func (s *Saturation) isOfBoot() bool { return s.From < 0 && s.To < 2 }
+// IsOfBoot reports whether a shortage had ended by the first look after the boot. Only reports of older versions have such entries.
+func (s *Saturation) IsOfBoot() bool { return s.From < 0 && s.To < 2 }
 
 const codeBootSaturated Code = "boot-saturated"
 
@@ -111,16 +111,17 @@ func (s *Saturation) String() string {
 	queue := "with up to " + units.Count(s.LongestQueue, "request") + " waiting"
 	switch s.Resource {
 	case CPU:
-		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.who(), when, s.use(), units.Moment(s.LongestWait))
+		return fmt.Sprintf("%s ran out of CPU %s: %s; work waited up to %s", s.Who(), when, s.use(), units.Moment(s.LongestWait))
 	case Disk:
-		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.who(), when, units.Moment(s.LongestWait))
+		return fmt.Sprintf("%s waited for its disk %s, up to %s for a flush", s.Who(), when, units.Moment(s.LongestWait))
 	case Seats:
-		return fmt.Sprintf("%s ran out of its %s %s, %s", s.who(), units.Count(int(s.Limit), "seat"), when, queue)
+		return fmt.Sprintf("%s ran out of its %s %s, %s", s.Who(), units.Count(int(s.Limit), "seat"), when, queue)
 	}
-	return fmt.Sprintf("%s was held back by its own rate limit (QPS %g) %s, %s", s.who(), s.Limit, when, queue)
+	return fmt.Sprintf("%s was held back by its own rate limit (QPS %g) %s, %s", s.Who(), s.Limit, when, queue)
 }
 
-func (s *Saturation) who() string {
+// Who names the host or program that was short of the resource.
+func (s *Saturation) Who() string {
 	switch {
 	case s.Resource == CPU:
 		return s.Machine
@@ -136,7 +137,7 @@ func (s *Saturation) who() string {
 func (s *Saturation) beside(first *Saturation) string {
 	switch {
 	case s.Resource == CPU || s.Component != first.Component || s.Part == "" && first.Part != "":
-		return s.who()
+		return s.Who()
 	case s.Part == first.Part:
 		return "on " + s.Machine
 	}
@@ -189,35 +190,6 @@ func (r *Report) Saturated() []string {
 	return saturation
 }
 
-// capacity lists the size of the control plane and its saturation in one table, which reports of older versions lack.
-func (c *figureList) capacity() {
-	const table = "capacity"
-	if c.run.CostTable == nil {
-		return
-	}
-	c.row(table, "cores of a control-plane host", "", nil, float64(c.run.Cluster.ControlPlaneCores), "")
-	c.row(table, "replaced rows of the cost table", "", nil, float64(c.run.CostTable.Replaced), "")
-	for i := range c.run.Saturation {
-		s := &c.run.Saturation[i]
-		if s.isOfBoot() {
-			continue
-		}
-		row := func(label string, value float64, unit string) {
-			c.row(table, fmt.Sprintf("%s of %s saturated", s.Resource, s.who()), label, &s.From, value, unit)
-		}
-		row("until", s.To, "s")
-		row("duration", s.Seconds, "s")
-		row("episodes", float64(s.Episodes), "")
-		row("limit", s.Limit, "")
-		row("longest wait", s.LongestWait, "s")
-		row("longest queue", float64(s.LongestQueue), "")
-		row("slowed by", s.SlowedBy, "")
-		for _, u := range s.Users {
-			row("share of "+u.Program, u.Share, "")
-		}
-	}
-}
-
 // SaturationSummary says what was saturated in any of the runs. It returns "" if nothing was, apart from the boot.
 func SaturationSummary(runs ...*Report) string {
 	text := ""
@@ -227,7 +199,7 @@ func SaturationSummary(runs ...*Report) string {
 		}
 		for i := range r.Saturation {
 			switch s := &r.Saturation[i]; {
-			case s.isOfBoot():
+			case s.IsOfBoot():
 			case s.Resource == RateLimit && s.Component == "kubelet":
 				text = "kubelets reached their rate limit for API requests"
 			case s.Resource == RateLimit:

@@ -8,7 +8,7 @@
 //
 // # When a metric is worse
 //
-// Simulated figures repeat with the seed. If the scenario, its files and its settings are unchanged, all of Report.Figures must be
+// Simulated figures repeat with the seed. If the scenario, its files and its settings are unchanged, all of figures.Raw must be
 // equal: any difference comes from the simulator or a plugin, and fails the comparison. Metrics are the figures that can be worse:
 // package figures has their table.
 // Runs with real controllers need not be equal: their code may have changed, and they may race. The next rules apply to them.

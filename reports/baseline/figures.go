@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -25,13 +26,13 @@ type figureChange struct {
 // figureSet contains the figures of a run.
 type figureSet struct {
 	ids    []figureID
-	series map[figureID][]reports.Figure
+	series map[figureID][]figures.Number
 	tables map[string]bool
 }
 
 func figuresOf(r *reports.Report) figureSet {
-	set := figureSet{series: map[figureID][]reports.Figure{}, tables: map[string]bool{}}
-	for _, f := range r.Figures() {
+	set := figureSet{series: map[figureID][]figures.Number{}, tables: map[string]bool{}}
+	for _, f := range figures.Raw(r) {
 		id := figureID{f.Table, f.Name, f.Labels}
 		if set.series[id] == nil {
 			set.ids = append(set.ids, id)
@@ -65,12 +66,12 @@ func (s *Scenario) compareFigures(pairs []pair) (lacking []string) {
 	return lacking
 }
 
-func sameFigure(a, b reports.Figure) bool {
+func sameFigure(a, b figures.Number) bool {
 	return a.Value == b.Value && (a.At == nil) == (b.At == nil) && (a.At == nil || *a.At == *b.At)
 }
 
 // figureChange compares the first figures of two series.
-func (s *Scenario) figureChange(name string, seed uint64, before, after []reports.Figure) figureChange {
+func (s *Scenario) figureChange(name string, seed uint64, before, after []figures.Number) figureChange {
 	f := figureChange{name: name, scenario: s.Name, seed: seed, before: "none", after: "none"}
 	var was, is float64
 	if len(before) > 0 {
@@ -88,7 +89,7 @@ func (s *Scenario) figureChange(name string, seed uint64, before, after []report
 }
 
 // figureText formats a figure with the digits that tell it from another value.
-func figureText(f reports.Figure, other float64) string {
+func figureText(f figures.Number, other float64) string {
 	text := (&Metric{Unit: f.Unit}).amount(f.Value, between(f.Value, other)...)
 	if f.At != nil {
 		text += fmt.Sprintf(" at %.9g s", *f.At)

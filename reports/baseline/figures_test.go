@@ -96,7 +96,7 @@ func numbers(t *testing.T, v reflect.Value, path string, visit func(path string,
 	}
 }
 
-// Every number of a report is changed in turn. A new field fails here until Report.Figures lists it.
+// Every number of a report is changed in turn. A new field fails here until figures.Raw lists it.
 func TestEveryFigureIsComparedAndExported(t *testing.T) {
 	// full returns a report in which the n-th number is changed, and the paths of all numbers.
 	skipped := map[string]bool{}

@@ -3,6 +3,7 @@
 //	Table    has a row for each figure, or for each family of figures, such as the convergence after each step
 //	Read     returns the values of one run that some commands show
 //	Metrics  describes the figures of comparisons, for their documents and for `fauxkube list metrics`
+//	Raw      lists every number of a report as it is stored there, without a direction or a title
 //
 // The package has values only. Each command has its own statistics, JSON and wording.
 //
@@ -51,9 +52,7 @@
 // To let scenarios bound the figure in spec.measure, add [Measures] to In, and a row of the same name to ofRuns in
 // reports/catalogue/runs.go. Comparisons and `fauxkube list metrics` then take the description from there.
 //
-// If the report lacks the data, add a field to it first. A number that a component counts needs no figure: see "Add a metric" in package
-// catalogue.
+// If the report lacks the data, first add a field to it, and a line to [Raw]. The tests of package baseline name the fields that Raw lacks.
 //
-// [reports.Report.Figures] is not a part of the table. It lists every raw number of a report, for CSV and for the check that equal inputs
-// give equal results.
+// A number that a component counts needs no figure: see "Add a metric" in package catalogue.
 package figures

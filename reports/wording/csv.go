@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -18,7 +19,7 @@ func WriteCSV(w io.Writer, runs []*reports.Report) error {
 	write("scenario", "seed", "table", "name", "labels", "at", "value", "unit")
 	for _, r := range runs {
 		scenario, seed := layout.TextCell(r.Scenario.Name), strconv.FormatUint(r.Seed, 10)
-		for _, f := range r.Figures() {
+		for _, f := range figures.Raw(r) {
 			at := ""
 			if f.At != nil {
 				at = strconv.FormatFloat(*f.At, 'f', -1, 64)

@@ -1,24 +1,26 @@
-package reports
+package figures
 
 import (
 	"fmt"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports"
 )
 
-// Figure is a number that a run has measured. Table, Name and Labels say what it is. The figures of a time series differ in At only.
-type Figure struct {
+// Number is something that a run has measured. Table, Name and Labels say what it is. The numbers of a time series differ in At only.
+type Number struct {
 	Table, Name, Labels string
-	// At is in simulated seconds since the steps began. It is nil if the figure is about the whole run.
+	// At is in simulated seconds since the steps began. It is nil if the number is about the whole run.
 	At    *float64
 	Value float64
 	Unit  string
 }
 
-// Figures returns every simulated figure of the report. WriteCSV exports them, and a baseline compares them.
+// Raw returns every simulated number of a report. CSV has them, and a baseline checks that equal inputs give equal numbers.
 //
-// A figure that earlier releases did not report belongs in a new table: a baseline can then tell that it is unknown, not different.
-func (r *Report) Figures() []Figure {
-	c := &figureList{run: r}
+// A number that earlier releases did not report belongs in a new table: a baseline can then tell that it is unknown, not different.
+func Raw(r *reports.Report) []Number {
+	c := &numbers{run: r}
 	c.steps()
 	c.verdicts()
 	c.measurements()
@@ -47,17 +49,17 @@ func (r *Report) Figures() []Figure {
 	return c.all
 }
 
-type figureList struct {
-	run *Report
-	all []Figure
+type numbers struct {
+	run *reports.Report
+	all []Number
 }
 
-func (c *figureList) row(table, name, labels string, at *float64, value float64, unit string) {
-	c.all = append(c.all, Figure{table, name, labels, at, value, unit})
+func (c *numbers) row(table, name, labels string, at *float64, value float64, unit string) {
+	c.all = append(c.all, Number{table, name, labels, at, value, unit})
 }
 
 // timeIfAny adds a duration that older reports lack.
-func (c *figureList) timeIfAny(table, name, labels string, seconds float64) {
+func (c *numbers) timeIfAny(table, name, labels string, seconds float64) {
 	if seconds > 0 {
 		c.row(table, name, labels, nil, seconds, "s")
 	}
@@ -68,13 +70,13 @@ type namedCount struct {
 	value int64
 }
 
-func (c *figureList) counts(table, name string, counts []namedCount) {
+func (c *numbers) counts(table, name string, counts []namedCount) {
 	for _, n := range counts {
 		c.row(table, name, n.label, nil, float64(n.value), "")
 	}
 }
 
-func (c *figureList) steps() {
+func (c *numbers) steps() {
 	for i := range c.run.Timeline {
 		s := &c.run.Timeline[i]
 		if s.Started != nil && s.Ended != nil {
@@ -93,7 +95,7 @@ func (c *figureList) steps() {
 }
 
 // unfinished has the convergences after repairs, and what the end of the run has cut short.
-func (c *figureList) unfinished() {
+func (c *numbers) unfinished() {
 	optional := func(table, name, labels string, seconds *float64) {
 		if seconds != nil {
 			c.row(table, name, labels, nil, *seconds, "s")
@@ -135,8 +137,10 @@ func (c *figureList) unfinished() {
 }
 
 // verdicts are 1 for what held, 0 for what did not, and -1 for what was not decided.
-func (c *figureList) verdicts() {
-	held := func(v Verdict) float64 { return map[Verdict]float64{Held: 1, NotSeen: -1}[v] }
+func (c *numbers) verdicts() {
+	held := func(v reports.Verdict) float64 {
+		return map[reports.Verdict]float64{reports.Held: 1, reports.NotSeen: -1}[v]
+	}
 	c.row("run", "held", "", nil, held(c.run.Verdict()), "")
 	for i := range c.run.Expectations {
 		e := &c.run.Expectations[i]
@@ -151,11 +155,11 @@ func (c *figureList) verdicts() {
 		}
 	}
 	for _, n := range c.run.NotMeasured() {
-		c.row("not measured", n.Subject, "", nil, held(NotSeen), "")
+		c.row("not measured", n.Subject, "", nil, held(reports.NotSeen), "")
 	}
 }
 
-func (c *figureList) measurements() {
+func (c *numbers) measurements() {
 	for i := range c.run.Latencies {
 		l := &c.run.Latencies[i]
 		labels := func(statistic string) string { return strings.Trim(l.Labels+","+statistic, ",") }
@@ -196,7 +200,7 @@ func (c *figureList) measurements() {
 }
 
 // history writes the least value of each interval, and the greatest one if that differs.
-func (c *figureList) history(table string, h *History) {
+func (c *numbers) history(table string, h *reports.History) {
 	if h == nil {
 		return
 	}
@@ -212,7 +216,7 @@ func (c *figureList) history(table string, h *History) {
 	}
 }
 
-func (c *figureList) stepTotals() {
+func (c *numbers) stepTotals() {
 	totals := c.run.StepTotals
 	if totals == nil {
 		return
@@ -233,7 +237,7 @@ func (c *figureList) stepTotals() {
 	}
 }
 
-func (c *figureList) storeLoad() {
+func (c *numbers) storeLoad() {
 	l := c.run.StoreLoad
 	if l == nil {
 		return
@@ -260,7 +264,7 @@ func (c *figureList) storeLoad() {
 	}
 }
 
-func (c *figureList) cluster() {
+func (c *numbers) cluster() {
 	k := &c.run.Cluster
 	first := k.Nodes
 	if k.FirstNodes != nil {
@@ -273,7 +277,7 @@ func (c *figureList) cluster() {
 }
 
 // conditions lists the intervals in which the condition of each expectation was met or not.
-func (c *figureList) conditions() {
+func (c *numbers) conditions() {
 	for _, t := range c.run.Trials {
 		for _, s := range t.Spans {
 			c.row("conditions", t.ID, fmt.Sprintf("met=%t", s.Met), &s.From, s.To-s.From, "s")
@@ -281,11 +285,12 @@ func (c *figureList) conditions() {
 	}
 }
 
-func (c *figureList) traffic() {
+func (c *numbers) traffic() {
 	for i := range c.run.Traffic {
 		t := &c.run.Traffic[i]
 		c.counts("traffic", t.Step, []namedCount{
-			{"sent", t.Sent}, {"succeeded", t.Succeeded}, {"failed", t.Failed}, {"unsent", t.Unsent}, {"retries", t.Retries}, {"aggregated", t.Aggregated},
+			{"sent", t.Sent}, {"succeeded", t.Succeeded}, {"failed", t.Failed}, {"unsent", t.Unsent},
+			{"retries", t.Retries}, {"aggregated", t.Aggregated},
 		})
 		if t.Ended != nil {
 			c.row("traffic", t.Step, "ended", nil, *t.Ended, "s")
@@ -306,10 +311,11 @@ func (c *figureList) traffic() {
 	}
 }
 
-func (c *figureList) applications() {
+func (c *numbers) applications() {
 	for _, a := range c.run.Applications {
 		c.counts("applications", a.Name, []namedCount{
-			{"containers", int64(a.Containers)}, {"received", a.Received}, {"rejected", a.Rejected}, {"failed", a.Failed}, {"abandoned", a.Abandoned}, {"retries", a.Retries},
+			{"containers", int64(a.Containers)}, {"received", a.Received}, {"rejected", a.Rejected},
+			{"failed", a.Failed}, {"abandoned", a.Abandoned}, {"retries", a.Retries},
 		})
 		c.row("applications", a.Name, "cpu", nil, a.CPU, "s")
 		c.row("applications", a.Name, "throttled", nil, a.Throttled, "s")
@@ -321,7 +327,7 @@ func (c *figureList) applications() {
 	}
 }
 
-func (c *figureList) autoscaling() {
+func (c *numbers) autoscaling() {
 	a := c.run.Autoscaling
 	if a == nil {
 		return
@@ -329,14 +335,15 @@ func (c *figureList) autoscaling() {
 	c.row("autoscaling", "nodes", "cost", nil, a.CostDollars, "$")
 	c.row("autoscaling", "nodes", "time", nil, a.NodeHours, "h")
 	c.counts("autoscaling", "nodes", []namedCount{
-		{"peak", int64(a.PeakNodes)}, {"launched", a.Launched}, {"terminated", a.Terminated}, {"interrupted", a.Interrupted}, {"failed launches", a.FailedLaunches},
+		{"peak", int64(a.PeakNodes)}, {"launched", a.Launched}, {"terminated", a.Terminated},
+		{"interrupted", a.Interrupted}, {"failed launches", a.FailedLaunches},
 	})
 	c.row("autoscaling", "pods", "evicted", nil, float64(a.EvictedPods), "")
 	c.row("autoscaling", "pods", "unavailability", nil, a.UnavailabilitySeconds, "s")
 }
 
 // coverage lists how much the checks judged, and how often Schedules fired.
-func (c *figureList) coverage() {
+func (c *numbers) coverage() {
 	for _, check := range c.run.Checks {
 		c.row("checks", string(check.Guarantee), "judged share", nil, check.JudgedShare, "")
 		for _, p := range check.Pauses {
