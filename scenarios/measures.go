@@ -5,7 +5,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
@@ -68,7 +67,7 @@ func (q *requested) begin(r *run) {
 
 // values returns the measured values of the metrics that have no series, by name.
 func (q *requested) values(r *run, end *verdict.Result, report *reports.Report) map[string]float64 {
-	var all []comparison.Measure
+	var all []catalogue.Measure
 	if measuresAnyOf(r.plan.Scenario, catalogue.Jobs) && len(end.Jobs.Records) > 0 {
 		all = jobs.Measure(end.Jobs)
 	}

@@ -175,7 +175,7 @@ func isShownAt(m *comparison.Metric, at *float64) bool {
 	return at == nil || slices.Contains(m.At, *at) || m.JudgedAt != nil && *m.JudgedAt == *at
 }
 
-func (c *candidateRuns) metric(described *comparison.Metric, measure comparison.Measure) Metric {
+func (c *candidateRuns) metric(described *comparison.Metric, measure catalogue.Measure) Metric {
 	d := c.document
 	m := Metric{
 		Name: described.Name, Title: described.Title, Value: measure.Value, Unit: described.Unit, Better: described.Better,

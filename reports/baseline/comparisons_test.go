@@ -19,7 +19,7 @@ func contest(spread, pack float64, failing ...string) *comparison.Document {
 		h.Seeds = append(h.Seeds, seed)
 		for i, seconds := range []float64{spread, pack} {
 			run := comparison.Run{Scheduler: h.Schedulers[i], Scenario: "week", Seed: seed}
-			run.Measures = []comparison.Measure{{Metric: "wait", Value: seconds + float64(seed%2)}}
+			run.Measures = []catalogue.Measure{{Metric: "wait", Value: seconds + float64(seed%2)}}
 			if slices.Contains(failing, run.Scheduler) {
 				run.Findings = []reports.Finding{{Code: "stuck", Object: "pod/a", Message: "is stuck"}}
 			}
@@ -65,7 +65,7 @@ func TestWorkThatACandidateLeavesUndoneIsAHarm(t *testing.T) {
 	d := contest(20, 30)
 	all := slices.Clone(d.Runs())
 	for i := range all {
-		all[i].Measures = append(slices.Clone(all[i].Measures), comparison.Measure{Metric: "pending", Value: 3})
+		all[i].Measures = append(slices.Clone(all[i].Measures), catalogue.Measure{Metric: "pending", Value: 3})
 	}
 	d.Metrics[0].Guard = "pending"
 	pending := comparison.Metric{Name: "pending", Title: "pending pods", Better: catalogue.Lower}
@@ -94,7 +94,7 @@ func TestPowerOfCandidatesIsComparedOnlyOnRequest(t *testing.T) {
 		d, power := contest(20, 30), comparison.MetricOf("power_kilowatts")
 		all := slices.Clone(d.Runs())
 		for i := range all {
-			all[i].Measures = append(slices.Clone(all[i].Measures), comparison.Measure{Metric: power.Name, Value: kilowatts})
+			all[i].Measures = append(slices.Clone(all[i].Measures), catalogue.Measure{Metric: power.Name, Value: kilowatts})
 		}
 		power.Asked = asked
 		return comparison.New(d.Header, append(d.Metrics, power), all)

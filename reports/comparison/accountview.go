@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -35,7 +36,7 @@ func (v jobsView) accountSections() (all []sheet.Section, hasGroups bool) {
 		return all, false
 	}
 	causes := why.shown(shown)
-	causes.LeastRows = len(causeTexts) + 1
+	causes.LeastRows = len(reports.WaitingCauses()) + 1
 	all = append(all, causes)
 	if len(who.rows) == 0 {
 		return all, false
@@ -242,10 +243,10 @@ func (v jobsView) whyWaited() section {
 		s.header = append(s.header, f.Scheduler)
 		sums = append(sums, seconds.Figure(totalOf(f.Waiting)))
 	}
-	for _, t := range causeTexts {
-		row, occurs, matters := []string{t.title}, false, false
+	for _, cause := range reports.WaitingCauses() {
+		row, occurs, matters := []string{cause.Title()}, false, false
 		for _, f := range all {
-			part := secondsOf(f.Waiting, t.cause)
+			part := secondsOf(f.Waiting, cause)
 			row = append(row, seconds.Figure(part))
 			occurs = occurs || part > 0
 			matters = matters || part >= max(remedySeconds, remedyShare*totalOf(f.Waiting))
@@ -253,8 +254,8 @@ func (v jobsView) whyWaited() section {
 		if occurs {
 			s.rows = append(s.rows, row)
 		}
-		if matters && t.remedy != "" {
-			s.lines = append(s.lines, fmt.Sprintf("%s: %s.", capital(t.title), t.remedy))
+		if matters && cause.Remedy() != "" {
+			s.lines = append(s.lines, fmt.Sprintf("%s: %s.", capital(cause.Title()), cause.Remedy()))
 		}
 	}
 	if len(s.rows) == 0 {
@@ -273,9 +274,10 @@ func (v jobsView) whyWaited() section {
 // byCandidate turns the table of the causes, so that it has a row for each of many candidates.
 func (v jobsView) byCandidate(causes section) section {
 	s := section{title: causes.title, lines: causes.lines, header: []string{v.noun()}}
+	all := reports.WaitingCauses()
 	for _, row := range causes.rows[:len(causes.rows)-1] {
-		i := slices.IndexFunc(causeTexts, func(t causeText) bool { return t.title == row[0] })
-		s.header = append(s.header, string(causeTexts[i].cause))
+		i := slices.IndexFunc(all, func(c reports.WaitingCause) bool { return c.Title() == row[0] })
+		s.header = append(s.header, string(all[i]))
 	}
 	s.header = append(s.header, "all")
 	for column, name := range causes.header[1:] {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // BoundRow is the name under which summaries and the ranking have the lower bound of a metric.
@@ -20,7 +22,7 @@ func (d *Document) lowerBounds(scenario string, m *Metric) []float64 {
 	if len(eligible) == 0 || m.JudgedAt != nil || slices.Contains(d.Schedulers, BoundRow) {
 		return nil
 	}
-	isOwn := func(x Measure) bool { return x.Metric == m.Name && x.At == nil }
+	isOwn := func(x catalogue.Measure) bool { return x.Metric == m.Name && x.At == nil }
 	bounds := slices.Repeat([]float64{math.Inf(1)}, len(seeds))
 	for i := range d.runs {
 		r := &d.runs[i]

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 func TestLowerBoundsAreShownOnlyIfTheyHold(t *testing.T) {
 	run := func(scheduler string, value, bound float64) Run {
-		r := Run{Scheduler: scheduler, Scenario: "s", Seed: 1, Measures: []Measure{{Metric: "nodes_used", Value: value}}}
+		r := Run{Scheduler: scheduler, Scenario: "s", Seed: 1, Measures: []catalogue.Measure{{Metric: "nodes_used", Value: value}}}
 		if bound > 0 {
-			r.LowerBounds = []Measure{{Metric: "nodes_used", Value: bound}}
+			r.LowerBounds = []catalogue.Measure{{Metric: "nodes_used", Value: bound}}
 		}
 		return r
 	}

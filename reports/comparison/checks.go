@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
@@ -13,7 +14,9 @@ import (
 const failedPrefix = "failed: "
 
 // FailedCheck returns the measure that records that a step, an expectation or a measure of the scenario did not hold in a run.
-func FailedCheck(name string) Measure { return Measure{Metric: failedPrefix + name, Value: 1} }
+func FailedCheck(name string) catalogue.Measure {
+	return catalogue.Measure{Metric: failedPrefix + name, Value: 1}
+}
 
 // failure is a check and the number of seeds with which it failed.
 type failure struct {

@@ -15,7 +15,7 @@ func TestTheCheapestIsNotBestIfItFailsACheck(t *testing.T) {
 	for seed := range uint64(6) {
 		h.Seeds = append(h.Seeds, seed)
 		for i, name := range h.Schedulers {
-			r := Run{Scheduler: name, Scenario: "shop", Seed: seed, Measures: []Measure{{"cost", nil, float64(i + 1), false}}}
+			r := Run{Scheduler: name, Scenario: "shop", Seed: seed, Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i + 1)}}}
 			if name == "cheap" || name == "middle" && seed == 0 {
 				r.Measures = append(r.Measures, FailedCheck("few are lost"))
 			}

@@ -35,13 +35,13 @@ func manyMetrics(seeds int) *Document {
 		h.Seeds = append(h.Seeds, seed)
 		for i, scheduler := range h.Schedulers {
 			pack, noise := float64(i), float64(seed)/100
-			r := Run{Scheduler: scheduler, Scenario: "small", Seed: seed, Measures: []Measure{
-				{"balance", nil, 5 + 10*pack + noise, false}, {"cost", nil, 8 - 4*pack + noise, false},
-				{"used", nil, 8 - 3*pack, false}, {"lost", nil, 0, false},
-				{"near", nil, 7 + pack/500, false}, {"latency", &p99, 20 + noise, false},
+			r := Run{Scheduler: scheduler, Scenario: "small", Seed: seed, Measures: []catalogue.Measure{
+				{Metric: "balance", Value: 5 + 10*pack + noise}, {Metric: "cost", Value: 8 - 4*pack + noise},
+				{Metric: "used", Value: 8 - 3*pack}, {Metric: "lost", Value: 0},
+				{Metric: "near", Value: 7 + pack/500}, {Metric: "latency", At: &p99, Value: 20 + noise},
 			}}
 			for second := 0.0; second < 50+10*float64(seed); second += 10 {
-				r.Measures = append(r.Measures, Measure{"used", &second, 8 - 3*pack, false})
+				r.Measures = append(r.Measures, catalogue.Measure{Metric: "used", At: &second, Value: 8 - 3*pack})
 			}
 			runs = append(runs, r)
 		}

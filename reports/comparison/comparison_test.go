@@ -68,10 +68,11 @@ func madeRuns(h Header) []Run {
 				r := Run{Scheduler: s, Scenario: scenario.Name, Seed: seed, Host: time.Duration(1+seed) * time.Millisecond, Decisions: 100}
 				for at := 0.0; at <= 75; at++ {
 					share := min(1, at/50)
-					r.Measures = append(r.Measures, Measure{"fill", &at, fill * share, false},
-						Measure{"waste", &at, (95 - fill) * share, false})
+					r.Measures = append(r.Measures, catalogue.Measure{Metric: "fill", At: &at, Value: fill * share},
+						catalogue.Measure{Metric: "waste", At: &at, Value: (95 - fill) * share})
 				}
-				r.Measures = append(r.Measures, Measure{"failed", nil, 100 - fill, false}, Measure{"pods", nil, 1000, false})
+				r.Measures = append(r.Measures, catalogue.Measure{Metric: "failed", Value: 100 - fill},
+					catalogue.Measure{Metric: "pods", Value: 1000})
 				runs = append(runs, r)
 			}
 		}
@@ -147,8 +148,13 @@ func TestWhatRoundsToNothingIsNotBetter(t *testing.T) {
 		h := made(13, "a", "b").Header
 		var runs []Run
 		for i, seed := range h.Seeds {
-			runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i), false}}},
-				Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"cost", nil, float64(i) + x.lead, false}}})
+			runs = append(runs, Run{
+				Scheduler: "a", Scenario: "small", Seed: seed, Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i)}},
+			},
+				Run{
+					Scheduler: "b", Scenario: "small", Seed: seed,
+					Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i) + x.lead}},
+				})
 		}
 		d := New(h, []Metric{{Name: "cost", Title: "cost", Unit: "$", Difference: "$", Better: catalogue.Lower, Digits: 2}}, runs)
 		if v := d.Verdicts[0]; v.Decision != x.want {
@@ -170,8 +176,8 @@ func TestSeedBySeedDecides(t *testing.T) {
 		if i == 6 {
 			a = 6.3
 		}
-		runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, a, false}}},
-			Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []Measure{{"failed", nil, b, false}}})
+		runs = append(runs, Run{Scheduler: "a", Scenario: "small", Seed: seed, Measures: []catalogue.Measure{{Metric: "failed", Value: a}}},
+			Run{Scheduler: "b", Scenario: "small", Seed: seed, Measures: []catalogue.Measure{{Metric: "failed", Value: b}}})
 	}
 	higher := []Metric{{Name: "failed", Title: "score", Difference: "points", Better: catalogue.Higher, Digits: 1}}
 	d := New(h, higher, runs)
@@ -378,7 +384,9 @@ func TestBounds(t *testing.T) {
 	h.Bounds = []string{"most"}
 	runs := without.Runs()
 	for _, seed := range h.Seeds {
-		runs = append(runs, Run{Scheduler: "most", Scenario: "small", Seed: seed, Measures: []Measure{{"fill", &half, 95, false}}})
+		runs = append(runs, Run{
+			Scheduler: "most", Scenario: "small", Seed: seed, Measures: []catalogue.Measure{{Metric: "fill", At: &half, Value: 95}},
+		})
 	}
 	d := New(h, metrics, runs)
 	if len(d.Verdicts) != len(without.Verdicts) {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
@@ -45,7 +46,7 @@ func (t *RunTable) WriteCSV(w io.Writer) error {
 		copy(settings, varied[r.Scenario])
 		result := []string{strconv.FormatBool(len(r.allFindings()) > 0), strconv.FormatBool(why != ""), why}
 		for _, m := range r.Measures {
-			write(run, m.cells(metrics[m.Metric]), result, settings)
+			write(run, valueCells(m, metrics[m.Metric]), result, settings)
 		}
 		if len(r.Measures) == 0 {
 			write(run, []string{"", "", "", "", "", ""}, result, settings)
@@ -55,8 +56,8 @@ func (t *RunTable) WriteCSV(w io.Writer) error {
 	return out.Error()
 }
 
-// cells returns the columns metric, at, value, unit, axis and at_least.
-func (m Measure) cells(of Metric) []string {
+// valueCells returns the columns metric, at, value, unit, axis and at_least.
+func valueCells(m catalogue.Measure, of Metric) []string {
 	at, axis := "", ""
 	if m.At != nil {
 		at, axis = strconv.FormatFloat(*m.At, 'f', -1, 64), strings.TrimPrefix(of.Axis, percentileAxis)

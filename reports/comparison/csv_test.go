@@ -42,10 +42,10 @@ func TestCSVHasEachValueOfEachRun(t *testing.T) {
 	}
 	d := New(h, described, []Run{
 		{Scheduler: "=a", Scenario: "s, t", Seed: 7,
-			Measures: []Measure{{"cost", nil, -1.0 / 3, false}, {"start", &p99, 12345678.9, false}}},
-		{Scheduler: "b", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 1e-7, false}}},
-		{Scheduler: "before", Scenario: "s, t", Seed: 7, Measures: []Measure{{"cost", nil, 3, false}}},
-		{Scheduler: "=a", Scenario: "s, t", Seed: 8, Measures: []Measure{{"cost", nil, 2, false}}},
+			Measures: []catalogue.Measure{{Metric: "cost", Value: -1.0 / 3}, {Metric: "start", At: &p99, Value: 12345678.9}}},
+		{Scheduler: "b", Scenario: "s, t", Seed: 7, Measures: []catalogue.Measure{{Metric: "cost", Value: 1e-7}}},
+		{Scheduler: "before", Scenario: "s, t", Seed: 7, Measures: []catalogue.Measure{{Metric: "cost", Value: 3}}},
+		{Scheduler: "=a", Scenario: "s, t", Seed: 8, Measures: []catalogue.Measure{{Metric: "cost", Value: 2}}},
 		{Scheduler: "b", Scenario: "s, t", Seed: 8, Findings: []reports.Finding{{Code: "stuck"}}},
 	})
 	want := csvHeader + `,vary_seed,vary_image
@@ -68,8 +68,8 @@ func TestCSVOfAnOlderDocumentHasThePointOnTheAxis(t *testing.T) {
 		{Name: "small", Varied: "nodes", Value: 4}, {Name: "large", Varied: "nodes", Value: 8000, Label: "8k"},
 	}}
 	d := New(h, []Metric{{Name: "wait", Better: catalogue.Lower}, {Name: metricNeverFit}}, []Run{
-		{Scheduler: "a", Scenario: "small", Seed: 1, Measures: []Measure{{metricNeverFit, nil, 2, false}}},
-		{Scheduler: "a", Scenario: "large", Seed: 1, Measures: []Measure{{"wait", nil, 5, false}}},
+		{Scheduler: "a", Scenario: "small", Seed: 1, Measures: []catalogue.Measure{{Metric: metricNeverFit, Value: 2}}},
+		{Scheduler: "a", Scenario: "large", Seed: 1, Measures: []catalogue.Measure{{Metric: "wait", Value: 5}}},
 	})
 	want := []string{
 		csvHeader + ",vary_nodes", "small,a,1,jobs_never_fit,,2,,,false,false,true,jobs-never-fit,4",

@@ -134,21 +134,12 @@ func MetricFrom(row catalogue.Metric) Metric {
 	}
 }
 
-// Measure is a value measured in a run.
-type Measure struct {
-	Metric string   `json:"metric"`
-	At     *float64 `json:"at"`
-	Value  float64  `json:"value"`
-	// AtLeast is true if the run has ended before something that counts, so that Value is a lower bound.
-	AtLeast bool `json:"at_least,omitempty"`
-}
-
 // Run contains the measurements of one scheduler for one scenario and seed.
 type Run struct {
-	Scheduler string    `json:"scheduler"`
-	Scenario  string    `json:"scenario"`
-	Seed      uint64    `json:"seed"`
-	Measures  []Measure `json:"measures"`
+	Scheduler string              `json:"scheduler"`
+	Scenario  string              `json:"scenario"`
+	Seed      uint64              `json:"seed"`
+	Measures  []catalogue.Measure `json:"measures"`
 	// Host is the CPU time that the run took on the host, and Decisions the number of scheduling decisions.
 	Host      time.Duration `json:"host_ns"`
 	Decisions int           `json:"decisions"`
@@ -169,7 +160,7 @@ type Run struct {
 	// Settings has the scheduler's configuration by paths, such as clientConnection.qps. Only the run with the first seed has it.
 	Settings map[string]string `json:"settings,omitempty"`
 	// LowerBounds has values of some metrics that no scheduler can go below with the pods or jobs of this run. See BoundRow.
-	LowerBounds []Measure `json:"lower_bounds,omitempty"`
+	LowerBounds []catalogue.Measure `json:"lower_bounds,omitempty"`
 	// Replay is the unchanged replay of a history. One run of each scenario and seed has it.
 	Replay *reports.Replay `json:"replay,omitempty"`
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/stablejson"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // Row is a value measured in a run.
@@ -54,19 +55,19 @@ type runOnHost struct {
 
 // runReport contains what a run reported besides its values.
 type runReport struct {
-	Scheduler  string             `json:"scheduler"`
-	Scenario   string             `json:"scenario"`
-	Seed       uint64             `json:"seed"`
-	Findings   []reports.Finding  `json:"findings,omitempty"`
-	Notes      []reports.Note     `json:"notes,omitempty"`
-	Repeat     string             `json:"repeat,omitempty"`
-	Placements string             `json:"placements,omitempty"`
-	Jobs       *Jobs              `json:"jobs,omitempty"`
-	Split      *reports.Split     `json:"split,omitempty"`
-	Settings   map[string]string  `json:"settings,omitempty"`
-	Latency    *SchedulingLatency `json:"scheduling_latency,omitempty"`
-	Replay     *reports.Replay    `json:"replay,omitempty"`
-	Bounds     []Measure          `json:"lower_bounds,omitempty"`
+	Scheduler  string              `json:"scheduler"`
+	Scenario   string              `json:"scenario"`
+	Seed       uint64              `json:"seed"`
+	Findings   []reports.Finding   `json:"findings,omitempty"`
+	Notes      []reports.Note      `json:"notes,omitempty"`
+	Repeat     string              `json:"repeat,omitempty"`
+	Placements string              `json:"placements,omitempty"`
+	Jobs       *Jobs               `json:"jobs,omitempty"`
+	Split      *reports.Split      `json:"split,omitempty"`
+	Settings   map[string]string   `json:"settings,omitempty"`
+	Latency    *SchedulingLatency  `json:"scheduling_latency,omitempty"`
+	Replay     *reports.Replay     `json:"replay,omitempty"`
+	Bounds     []catalogue.Measure `json:"lower_bounds,omitempty"`
 }
 
 // JSON returns the document in JSON, with one row per line.
@@ -160,7 +161,7 @@ func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 	}
 	for _, row := range rows {
 		r := run(key{row.Scheduler, row.Scenario, row.Seed})
-		r.Measures = append(r.Measures, Measure{row.Metric, row.At, row.Value, row.AtLeast})
+		r.Measures = append(r.Measures, catalogue.Measure{row.Metric, row.At, row.Value, row.AtLeast})
 	}
 	for _, h := range hosts {
 		r := run(key{h.Scheduler, h.Scenario, h.Seed})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 )
 
@@ -24,12 +25,12 @@ type JobGroup struct {
 	By   Grouping `json:"by"`
 	Name string   `json:"name"`
 	// Rank orders the groups of a grouping before their names do.
-	Rank        int64         `json:"rank,omitempty"`
-	Jobs        int           `json:"jobs"`
-	WaitingMean float64       `json:"waiting_seconds_mean"`
-	WaitingP95  float64       `json:"waiting_seconds_p95"`
-	WaitingMax  float64       `json:"waiting_seconds_max"`
-	Waiting     []WaitingPart `json:"waiting,omitempty"`
+	Rank        int64                 `json:"rank,omitempty"`
+	Jobs        int                   `json:"jobs"`
+	WaitingMean float64               `json:"waiting_seconds_mean"`
+	WaitingP95  float64               `json:"waiting_seconds_p95"`
+	WaitingMax  float64               `json:"waiting_seconds_max"`
+	Waiting     []reports.WaitingPart `json:"waiting,omitempty"`
 	// CompletionMean is the mean time from submission to end.
 	CompletionMean float64 `json:"completion_seconds_mean"`
 	// Share is the percentage of its equal share that a queue got. Weight is below 1 if it asks for little: its shortfall then counts
@@ -130,7 +131,7 @@ func meanGroup(runs []*JobGroup) JobGroup {
 	m.WaitingP95 = mean(func(g *JobGroup) float64 { return g.WaitingP95 })
 	m.WaitingMax = mean(func(g *JobGroup) float64 { return g.WaitingMax })
 	m.CompletionMean = mean(func(g *JobGroup) float64 { return g.CompletionMean })
-	var parts [][]WaitingPart
+	var parts [][]reports.WaitingPart
 	for _, g := range runs {
 		parts = append(parts, g.Waiting)
 	}

@@ -29,7 +29,7 @@ var pointWaits = map[float64][]float64{2: {7777, 7, 8, 9}, 4: {90000, 30000, 500
 func pointRun(x Scenario, name string, candidate int, seed uint64, load float64) Run {
 	r := Run{Scheduler: name, Scenario: x.Name, Seed: seed}
 	add := func(metric string, value float64) {
-		r.Measures = append(r.Measures, Measure{Metric: metric, Value: value})
+		r.Measures = append(r.Measures, catalogue.Measure{Metric: metric, Value: value})
 	}
 	add(metricNeverFit, map[float64]float64{1: 500, 2: 12}[x.Value])
 	if x.Value == 4 && candidate == 3 {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
@@ -17,7 +18,7 @@ func timed(fill func(r *Run) float64) *Document {
 		for _, name := range h.Schedulers {
 			r := Run{Scheduler: name, Scenario: "s", Seed: seed, Placements: "same"}
 			value := fill(&r)
-			r.Measures = []Measure{{Metric: "convergence_seconds", Value: value}}
+			r.Measures = []catalogue.Measure{{Metric: "convergence_seconds", Value: value}}
 			runs = append(runs, r)
 		}
 	}

@@ -24,7 +24,7 @@ func onHistory(t *testing.T, metric string, today, other float64, edit func(*rep
 	for _, seed := range h.Seeds {
 		noise := float64(seed)/10 - .35
 		for i, value := range []float64{today + noise, other + noise, 10} {
-			measures := []Measure{{Metric: metric, Value: value}}
+			measures := []catalogue.Measure{{Metric: metric, Value: value}}
 			runs = append(runs, Run{Scheduler: h.Schedulers[i], Scenario: "day", Seed: seed, Measures: measures})
 		}
 		runs[len(runs)-1].Replay = replay

@@ -24,7 +24,7 @@ func drawn(trial, seeds uint64, means ...float64) *Document {
 		workload := 100 + 5*r.NormFloat64()
 		for i, name := range h.Schedulers {
 			runs = append(runs, Run{Scheduler: name, Scenario: "small", Seed: seed,
-				Measures: []Measure{{"score", nil, workload + means[i] + r.NormFloat64(), false}}})
+				Measures: []catalogue.Measure{{Metric: "score", Value: workload + means[i] + r.NormFloat64()}}})
 		}
 	}
 	return New(h, []Metric{{Name: "score", Title: "score", Better: catalogue.Higher, Digits: 2}}, runs)
@@ -146,8 +146,8 @@ func TestIdenticalLeadersNeedNoMoreSeeds(t *testing.T) {
 func TestALeadingBaselineShowsWhereItIsWorse(t *testing.T) {
 	h := Header{Schedulers: []string{"a", "b"}, Scenarios: []Scenario{{Name: "s", Exact: true}}, Seeds: []uint64{0}}
 	d := New(h, []Metric{{Name: "x", Better: catalogue.Lower}, {Name: "y", Title: "cost", Better: catalogue.Lower}}, []Run{
-		{Scheduler: "a", Scenario: "s", Measures: []Measure{{"x", nil, 1, false}, {"y", nil, 2, false}}},
-		{Scheduler: "b", Scenario: "s", Measures: []Measure{{"x", nil, 2, false}, {"y", nil, 1, false}}},
+		{Scheduler: "a", Scenario: "s", Measures: []catalogue.Measure{{Metric: "x", Value: 1}, {Metric: "y", Value: 2}}},
+		{Scheduler: "b", Scenario: "s", Measures: []catalogue.Measure{{Metric: "x", Value: 2}, {Metric: "y", Value: 1}}},
 	})
 	if got := fmt.Sprint(viewOf(d).remarks("s")); !strings.Contains(got, "a is worse than b in: cost") {
 		t.Error(got)

@@ -22,9 +22,9 @@ func tradeOff(change func(*Header, []Metric)) *Document {
 		for _, seed := range h.Seeds {
 			for i, name := range h.Schedulers {
 				r := Run{Scheduler: name, Scenario: x.Name, Seed: seed,
-					Measures: []Measure{{"cost", nil, float64(seed) + float64(100*i), false}}}
+					Measures: []catalogue.Measure{{Metric: "cost", Value: float64(seed) + float64(100*i)}}}
 				for _, m := range described[1:] {
-					r.Measures = append(r.Measures, Measure{m.Name, nil, float64(20 - 10*i), false})
+					r.Measures = append(r.Measures, catalogue.Measure{m.Name, nil, float64(20 - 10*i), false})
 				}
 				runs = append(runs, r)
 			}

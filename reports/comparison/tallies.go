@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 const (
@@ -107,7 +108,9 @@ func (d *Document) sameBehaviorNote(scenario, scheduler string) string {
 
 // SameMeasures reports whether two runs measured equal values.
 func (r *Run) SameMeasures(other *Run) bool {
-	return slices.EqualFunc(r.Measures, other.Measures, func(a, b Measure) bool { return a.Metric == b.Metric && a.Value == b.Value && same(a.At, b.At) })
+	return slices.EqualFunc(r.Measures, other.Measures, func(a, b catalogue.Measure) bool {
+		return a.Metric == b.Metric && a.Value == b.Value && same(a.At, b.At)
+	})
 }
 
 // CodeNeverActed is the code of a note of a run that names a part of a scheduler's configuration that had no effect.

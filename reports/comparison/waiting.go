@@ -4,64 +4,11 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/layout"
 )
-
-// WaitingCause is why a job waited at a moment. Each moment has one.
-type WaitingCause string
-
-// Values of WaitingCause.
-const (
-	WaitedForGPUs         WaitingCause = "gpus"
-	WaitedForCPUs         WaitingCause = "cpus"
-	WaitedForMemory       WaitingCause = "memory"
-	WaitedFragmented      WaitingCause = "fragmented"
-	WaitedForPodLimit     WaitingCause = "pod-limit"
-	WaitedForOrder        WaitingCause = "order"
-	WaitedForQuota        WaitingCause = "quota"
-	WaitedAfterPreemption WaitingCause = "preempted"
-	WaitedAfterFailure    WaitingCause = "lost-node"
-	WaitedOtherwise       WaitingCause = "other"
-)
-
-// WaitingPart is the part of the mean waiting time that has one cause.
-type WaitingPart struct {
-	Cause   WaitingCause `json:"cause"`
-	Seconds float64      `json:"seconds"`
-}
-
-// causeText describes a cause. remedy says what a user can change.
-type causeText struct {
-	cause         WaitingCause
-	title, remedy string
-}
-
-var causeTexts = []causeText{
-	{cause: WaitedForGPUs, title: "too few free GPUs"},
-	{cause: WaitedForCPUs, title: "too few free CPUs"},
-	{cause: WaitedForMemory, title: "too little free memory"},
-	{cause: WaitedFragmented, title: "enough free, but fragmented", remedy: "try a placement that packs nodes, such as bestfit"},
-	{cause: WaitedForPodLimit, title: "too many pods on the nodes", remedy: "set pods in the pool's capacity; the default is 110"},
-	{cause: WaitedForOrder, title: "held by the queue's order"},
-	{cause: WaitedForQuota, title: "held by a quota"},
-	{cause: WaitedAfterPreemption, title: "preempted"},
-	{cause: WaitedAfterFailure, title: "lost a node"},
-	{cause: WaitedOtherwise, title: "something other than CPUs, memory or GPUs"},
-}
-
-func (c WaitingCause) text() causeText {
-	if i := slices.IndexFunc(causeTexts, func(t causeText) bool { return t.cause == c }); i >= 0 {
-		return causeTexts[i]
-	}
-	return causeText{cause: c, title: layout.OneLine(string(c))}
-}
-
-// Title returns a few words that describe the cause.
-func (c WaitingCause) Title() string { return c.text().title }
 
 // MainCause returns the largest of some parts, with its share of their sum. The share is 0 if no job has waited.
-func MainCause(parts []WaitingPart) (_ WaitingCause, share float64) {
-	var largest WaitingPart
+func MainCause(parts []reports.WaitingPart) (_ reports.WaitingCause, share float64) {
+	var largest reports.WaitingPart
 	for _, p := range parts {
 		if p.Seconds > largest.Seconds {
 			largest = p
@@ -73,29 +20,29 @@ func MainCause(parts []WaitingPart) (_ WaitingCause, share float64) {
 	return largest.Cause, largest.Seconds / totalOf(parts)
 }
 
-func totalOf(parts []WaitingPart) (seconds float64) {
+func totalOf(parts []reports.WaitingPart) (seconds float64) {
 	for _, p := range parts {
 		seconds += p.Seconds
 	}
 	return seconds
 }
 
-func secondsOf(parts []WaitingPart, c WaitingCause) float64 {
-	if i := slices.IndexFunc(parts, func(p WaitingPart) bool { return p.Cause == c }); i >= 0 {
+func secondsOf(parts []reports.WaitingPart, c reports.WaitingCause) float64 {
+	if i := slices.IndexFunc(parts, func(p reports.WaitingPart) bool { return p.Cause == c }); i >= 0 {
 		return parts[i].Seconds
 	}
 	return 0
 }
 
 // meanParts returns the mean of each cause over several runs. Unlike medians, means add up.
-func meanParts(runs [][]WaitingPart) (means []WaitingPart) {
-	for _, t := range causeTexts {
+func meanParts(runs [][]reports.WaitingPart) (means []reports.WaitingPart) {
+	for _, cause := range reports.WaitingCauses() {
 		var sum float64
 		for _, parts := range runs {
-			sum += secondsOf(parts, t.cause)
+			sum += secondsOf(parts, cause)
 		}
 		if sum != 0 {
-			means = append(means, WaitingPart{Cause: t.cause, Seconds: sum / float64(len(runs))})
+			means = append(means, reports.WaitingPart{Cause: cause, Seconds: sum / float64(len(runs))})
 		}
 	}
 	return means
@@ -124,7 +71,7 @@ func (d *Document) addJobFigures(scenario string) {
 }
 
 func meanAccount(runs []*JobAccount) (mean JobAccount) {
-	var waiting [][]WaitingPart
+	var waiting [][]reports.WaitingPart
 	var groups [][]JobGroup
 	for _, a := range runs {
 		waiting, groups = append(waiting, a.Waiting), append(groups, a.Groups)
@@ -138,8 +85,8 @@ func meanAccount(runs []*JobAccount) (mean JobAccount) {
 
 // JobAccount says why the jobs of a run waited, and who did.
 type JobAccount struct {
-	Waiting []WaitingPart `json:"waiting,omitempty"`
-	Groups  []JobGroup    `json:"groups,omitempty"`
+	Waiting []reports.WaitingPart `json:"waiting,omitempty"`
+	Groups  []JobGroup            `json:"groups,omitempty"`
 	// QueueGrows is 1 if more and more jobs waited until the last ones came. For several runs, it is the share of those.
 	QueueGrows float64 `json:"queue_grows,omitempty"`
 	// SlowedJobs counts those whose members were apart, and SlowedSeconds is the sum of the time that this added.

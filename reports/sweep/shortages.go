@@ -7,7 +7,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
@@ -167,18 +166,18 @@ func controlPlaneShortages(r *reports.Report) (all []shortage) {
 }
 
 // jobResources has the causes of waiting that are shortages. The others depend on the scheduler.
-var jobResources = map[comparison.WaitingCause]shortage{
-	comparison.WaitedForGPUs:     {name: "the GPUs of the cluster", advice: "more nodes with GPUs"},
-	comparison.WaitedForCPUs:     {name: "the CPUs of the cluster", advice: "more nodes"},
-	comparison.WaitedForMemory:   {name: "the memory of the cluster", advice: "more nodes"},
-	comparison.WaitedForPodLimit: {name: "the number of pods that a node takes", advice: "more nodes, or more pods in the pool's capacity"},
-	comparison.WaitedForQuota:    {name: "a quota", advice: "a larger quota"},
+var jobResources = map[reports.WaitingCause]shortage{
+	reports.WaitedForGPUs:     {name: "the GPUs of the cluster", advice: "more nodes with GPUs"},
+	reports.WaitedForCPUs:     {name: "the CPUs of the cluster", advice: "more nodes"},
+	reports.WaitedForMemory:   {name: "the memory of the cluster", advice: "more nodes"},
+	reports.WaitedForPodLimit: {name: "the number of pods that a node takes", advice: "more nodes, or more pods in the pool's capacity"},
+	reports.WaitedForQuota:    {name: "a quota", advice: "a larger quota"},
 }
 
 // jobShortages returns the resource for which jobs have waited most of the time, if there is one.
 func jobShortages(j reports.ReplayedJobs) []shortage {
 	for _, w := range j.Waiting {
-		s, isResource := jobResources[comparison.WaitingCause(w.Cause)]
+		s, isResource := jobResources[reports.WaitingCause(w.Cause)]
 		if isResource && w.Seconds > j.Metrics[meanWait]/2 {
 			s.evidence = fmt.Sprintf("jobs waited %s on average, and %s of that for this reason",
 				units.Seconds(j.Metrics[meanWait]), units.Seconds(w.Seconds))

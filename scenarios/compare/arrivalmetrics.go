@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 	"github.com/fauxkube/fauxkube/scenarios/compare/alone"
@@ -129,23 +130,23 @@ func finishedWaits(result *alone.Result, warmUp time.Duration) *arrivals.Result 
 	return &r
 }
 
-func arrivalMeasures(result *alone.Result, warmUp time.Duration) (all []comparison.Measure) {
+func arrivalMeasures(result *alone.Result, warmUp time.Duration) (all []catalogue.Measure) {
 	r := finishedWaits(result, warmUp)
 	for i := range pendingMetrics {
 		m := &pendingMetrics[i]
-		all = append(all, comparison.Measure{Metric: m.Name, Value: m.value(r)})
+		all = append(all, catalogue.Measure{Metric: m.Name, Value: m.value(r)})
 	}
 	if result.Gauges == nil {
 		return all
 	}
 	for i := range gaugeMetrics {
 		m := &gaugeMetrics[i]
-		all = append(all, comparison.Measure{Metric: m.Name, Value: m.value(r)})
+		all = append(all, catalogue.Measure{Metric: m.Name, Value: m.value(r)})
 	}
 	for _, c := range arrivalCurves {
 		for i := range r.Curves {
 			at := float64(i)
-			all = append(all, comparison.Measure{Metric: c.name, At: &at, Value: c.value(&r.Curves[i])})
+			all = append(all, catalogue.Measure{Metric: c.name, At: &at, Value: c.value(&r.Curves[i])})
 		}
 	}
 	return all

@@ -279,7 +279,7 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 	a, u := report.Autoscaling, used.Finish(e.Simulation().Now())
 	lost, others := separate(reported(report, figures.Autoscalers), catalogue.LostRequests)
 	cost, others := separate(others, catalogue.NodeCost)
-	unschedulable := []comparison.Measure{{Metric: "unschedulable", Value: float64(u.Unscheduled)}}
+	unschedulable := []catalogue.Measure{{Metric: "unschedulable", Value: float64(u.Unscheduled)}}
 	meanLatency := schedulingLatency(e.Pods())[:1]
 	run.Measures = slices.Concat(nodes, lost, run.Measures, cost, unschedulable, others, meanLatency, placed.undone(e.Pods()))
 	addJobs(&run, outcome())
@@ -296,7 +296,7 @@ func (s *autoscalers) measure(ctx context.Context, c Cell, scenario *scenarios.S
 }
 
 // countNodes runs an execution for some time, and samples the number of its nodes.
-func countNodes(ctx context.Context, e *scenarios.Execution, length time.Duration) (all []comparison.Measure, err error) {
+func countNodes(ctx context.Context, e *scenarios.Execution, length time.Duration) (all []catalogue.Measure, err error) {
 	const samples = 60
 	for i := range time.Duration(samples + 1) {
 		at := length * i / samples
@@ -304,7 +304,7 @@ func countNodes(ctx context.Context, e *scenarios.Execution, length time.Duratio
 			return nil, err
 		}
 		nodes, _ := e.Cluster().Fleet().Bill.Machines()
-		all = append(all, comparison.Measure{Metric: "nodes", At: new(at.Seconds()), Value: float64(nodes)})
+		all = append(all, catalogue.Measure{Metric: "nodes", At: new(at.Seconds()), Value: float64(nodes)})
 	}
 	return all, nil
 }

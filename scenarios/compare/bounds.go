@@ -7,7 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/bound"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/judges/placement"
@@ -44,16 +44,16 @@ func tellWaits(f *bound.Follower, all []format.Step, r *reports.Report) {
 }
 
 // lowerBounds returns the bounds of a run that has ended, or nil. f may be nil.
-func (s *Clusters) lowerBounds(f *bound.Follower, u *usage.Usage, end sim.Time) []comparison.Measure {
+func (s *Clusters) lowerBounds(f *bound.Follower, u *usage.Usage, end sim.Time) []catalogue.Measure {
 	if f == nil {
 		return nil
 	}
 	if s.onOwnPods() {
 		if b, found := f.AtEnd(u); found {
-			return []comparison.Measure{{Metric: costPerHour, Value: b.DollarsPerHour}, {Metric: nodesUsed, Value: b.NodesInUse}}
+			return []catalogue.Measure{{Metric: costPerHour, Value: b.DollarsPerHour}, {Metric: nodesUsed, Value: b.NodesInUse}}
 		}
 	} else if b, found := f.Mean(u, end); found {
-		return []comparison.Measure{{Metric: costPerHour, Value: b.DollarsPerHour}, {Metric: nodesUsed, Value: b.NodesInUse}}
+		return []catalogue.Measure{{Metric: costPerHour, Value: b.DollarsPerHour}, {Metric: nodesUsed, Value: b.NodesInUse}}
 	}
 	return nil
 }

@@ -73,7 +73,7 @@ func TestTheLimitOfPodsIsACauseOfWaiting(t *testing.T) {
 	table := "submit,duration,cpus\n" + strings.Repeat("0,3600,1\n", 192)
 	d := replayed(t, table, "{name: cpu, count: 1, capacity: {cpu: 256, memory: 768Gi}}", Options{Schedulers: []string{"fcfs", "default"}})
 	for _, f := range d.JobFigures {
-		if want := []comparison.WaitingPart{{Cause: comparison.WaitedForPodLimit, Seconds: 1537.5}}; !slices.Equal(f.Waiting, want) {
+		if want := []reports.WaitingPart{{Cause: reports.WaitedForPodLimit, Seconds: 1537.5}}; !slices.Equal(f.Waiting, want) {
 			t.Errorf("%s: got %v, want %v", f.Scheduler, f.Waiting, want)
 		}
 	}

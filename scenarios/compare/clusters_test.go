@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -117,7 +118,7 @@ func TestDeclaredCosts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		i := slices.IndexFunc(r.Measures, func(m comparison.Measure) bool { return m.Metric == attempts && *m.At == 50 })
+		i := slices.IndexFunc(r.Measures, func(m catalogue.Measure) bool { return m.Metric == attempts && *m.At == 50 })
 		return r.Measures[i].Value
 	}
 	before := latency()

@@ -13,6 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
@@ -262,7 +263,7 @@ func TestMeasuresOfARun(t *testing.T) {
 		t.Errorf("end state %v", ends)
 	}
 	for _, m := range s.Metrics() {
-		if !slices.ContainsFunc(r.Measures, func(x comparison.Measure) bool { return x.Metric == m.Name }) {
+		if !slices.ContainsFunc(r.Measures, func(x catalogue.Measure) bool { return x.Metric == m.Name }) {
 			t.Errorf("no %s", m.Name)
 		}
 	}

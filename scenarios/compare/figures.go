@@ -203,7 +203,7 @@ func (f *scenarioFigures) read(run *comparison.Run, r *reports.Report) {
 			text := "the cluster had not converged when the run ended, so " + x.of.Title() + " is not compared"
 			addRemark(run, "convergence-not-compared", x.metric.Name, text)
 		case row != nil && row.Value != nil:
-			run.Measures = append(run.Measures, comparison.Measure{Metric: x.metric.Name, Value: *row.Value, AtLeast: row.AtLeast})
+			run.Measures = append(run.Measures, catalogue.Measure{Metric: x.metric.Name, Value: *row.Value, AtLeast: row.AtLeast})
 		case !x.asked && x.metric.Name == catalogue.Convergence:
 			run.Notes = slices.DeleteFunc(run.Notes, func(n reports.Note) bool {
 				return n.Code == reports.CodeNotMeasured && n.Subject == x.of.String()

@@ -83,7 +83,7 @@ func (s *Clusters) measureRecording(ctx context.Context, c Cell) (comparison.Run
 
 // addReplay gives a run the figures of its replay, and keeps of its other measures those of historyMetrics.
 func (s *Clusters) addReplay(run *comparison.Run, c Cell, r *reports.Report) {
-	run.Measures = slices.DeleteFunc(run.Measures, func(m comparison.Measure) bool {
+	run.Measures = slices.DeleteFunc(run.Measures, func(m catalogue.Measure) bool {
 		return m.Metric != costPerHour && m.Metric != unplaced && !slices.Contains(failedChecks(r), m)
 	})
 	run.Measures = append(replayedMeasures(r.Replay), run.Measures...)
@@ -97,17 +97,17 @@ func (s *Clusters) addReplay(run *comparison.Run, c Cell, r *reports.Report) {
 }
 
 // replayedMeasures returns none for a run that has ended before its recording, because its means cannot be compared.
-func replayedMeasures(r *reports.Replay) (all []comparison.Measure) {
+func replayedMeasures(r *reports.Replay) (all []catalogue.Measure) {
 	if !r.IsWhole() {
 		return nil
 	}
 	for _, f := range r.Figures {
 		if f.Replayed != nil {
-			all = append(all, comparison.Measure{Metric: f.Metric, Value: *f.Replayed})
+			all = append(all, catalogue.Measure{Metric: f.Metric, Value: *f.Replayed})
 		}
 		for i, value := range f.ReplayedCurve {
 			at := (float64(i) + .5) * r.ComparedSeconds / float64(len(f.ReplayedCurve))
-			all = append(all, comparison.Measure{Metric: f.Metric, At: &at, Value: value})
+			all = append(all, catalogue.Measure{Metric: f.Metric, At: &at, Value: value})
 		}
 	}
 	return all
@@ -130,8 +130,8 @@ func (s *autoscalers) measureReplay(ctx context.Context, c Cell, with *scenarios
 		return run, nil, nil
 	}
 	run.Measures = append(run.Measures,
-		comparison.Measure{Metric: costPerHour, Value: used.Finish(e.Simulation().Now()).CostPerHour},
-		comparison.Measure{Metric: catalogue.NodeCost, Value: a.CostDollars})
+		catalogue.Measure{Metric: costPerHour, Value: used.Finish(e.Simulation().Now()).CostPerHour},
+		catalogue.Measure{Metric: catalogue.NodeCost, Value: a.CostDollars})
 	s.addFigures(&run, report)
 	return run, a, nil
 }

@@ -3,6 +3,7 @@ package compare
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -46,7 +47,7 @@ func addJobs(run *comparison.Run, o *jobs.Outcome) {
 }
 
 func hasMeasure(run *comparison.Run, metric string) bool {
-	return slices.ContainsFunc(run.Measures, func(m comparison.Measure) bool { return m.Metric == metric })
+	return slices.ContainsFunc(run.Measures, func(m catalogue.Measure) bool { return m.Metric == metric })
 }
 
 // scenarioOfTable returns a scenario that replays a table. base is a result of compose.FromCluster, or nil for the table's own nodes.

@@ -112,12 +112,12 @@ func latency(name string) comparison.Metric {
 }
 
 // clusterMeasures are a run's values.
-func clusterMeasures(r *reports.Report, u usage.UsageSummary) []comparison.Measure {
+func clusterMeasures(r *reports.Report, u usage.UsageSummary) []catalogue.Measure {
 	unavailability, others := separate(reported(r, figures.Schedulers), catalogue.Unavailability)
-	failed := []comparison.Measure{{Metric: "failed", Value: float64(u.Unscheduled)}}
+	failed := []catalogue.Measure{{Metric: "failed", Value: float64(u.Unscheduled)}}
 	all := slices.Concat(placement.Measures(&u), failedChecks(r), unavailability, failed, others)
 	addAt := func(metric string, at, value float64) {
-		all = append(all, comparison.Measure{Metric: metric, At: &at, Value: value})
+		all = append(all, catalogue.Measure{Metric: metric, At: &at, Value: value})
 	}
 	for _, s := range u.Samples {
 		addAt("nodes_used", s.After.Seconds(), float64(s.NodesInUse))
@@ -139,15 +139,15 @@ func withTable(metrics []comparison.Metric, in figures.Commands) []comparison.Me
 }
 
 // reported returns a run's values of the table of figures.
-func reported(r *reports.Report, in figures.Commands) (all []comparison.Measure) {
+func reported(r *reports.Report, in figures.Commands) (all []catalogue.Measure) {
 	for _, m := range figures.Read(r, in) {
-		all = append(all, comparison.Measure{Metric: m.Name, At: m.At, Value: m.Value, AtLeast: m.AtLeast})
+		all = append(all, catalogue.Measure{Metric: m.Name, At: m.At, Value: m.Value, AtLeast: m.AtLeast})
 	}
 	return all
 }
 
 // separate takes a metric out of some measures. Callers use it to keep the order of a document's rows, on which its outcome depends.
-func separate(all []comparison.Measure, metric string) (named, others []comparison.Measure) {
+func separate(all []catalogue.Measure, metric string) (named, others []catalogue.Measure) {
 	for _, m := range all {
 		if m.Metric == metric {
 			named = append(named, m)
@@ -159,10 +159,10 @@ func separate(all []comparison.Measure, metric string) (named, others []comparis
 }
 
 // schedulingLatency returns the mean and the percentiles. They are 0 if no pod was to be scheduled.
-func schedulingLatency(q pods.Query) (all []comparison.Measure) {
+func schedulingLatency(q pods.Query) (all []catalogue.Measure) {
 	sample := q.Sample(pods.Scheduling)
 	for _, name := range slices.Sorted(maps.Keys(verdict.SchedulingStatistics)) {
-		m := comparison.Measure{Metric: name}
+		m := catalogue.Measure{Metric: name}
 		switch percentile := verdict.SchedulingStatistics[name]; {
 		case sample.Count() == 0:
 		case percentile == 0:
@@ -201,7 +201,7 @@ func guarded(metrics []comparison.Metric) []comparison.Metric {
 }
 
 // failedChecks names the rows of a report that did not hold. It counts them and the kinds of all other findings.
-func failedChecks(r *reports.Report) (all []comparison.Measure) {
+func failedChecks(r *reports.Report) (all []catalogue.Measure) {
 	others := map[reports.Key]bool{}
 	for _, f := range r.Findings() {
 		if f.Source == reports.SourceObject || f.Source == reports.SourcePromise || f.Source == reports.SourceController || f.Source == reports.SourceRun {
@@ -227,5 +227,5 @@ func failedChecks(r *reports.Report) (all []comparison.Measure) {
 	for i := range r.Measures {
 		add(r.Measures[i].Verdict, r.Measures[i].Metric+", "+r.Measures[i].Bound)
 	}
-	return append(all, comparison.Measure{Metric: "failed_checks", Value: float64(count)})
+	return append(all, catalogue.Measure{Metric: "failed_checks", Value: float64(count)})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )
@@ -210,7 +211,7 @@ func (s *Openb) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 	}
 	if c.Scheduler == Bound {
 		most := openb.UpperBound(s.traces[i], int64(c.Seed), int(judgedAt))
-		run.Measures = []comparison.Measure{{Metric: allocation, At: &judgedAt, Value: most}}
+		run.Measures = []catalogue.Measure{{Metric: allocation, At: &judgedAt, Value: most}}
 		return run, nil
 	}
 	if s.options.WholeCluster {
@@ -225,8 +226,8 @@ func (s *Openb) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 }
 
 // measures are the curves and the end state.
-func measures(r *openb.Result) []comparison.Measure {
-	var all []comparison.Measure
+func measures(r *openb.Result) []catalogue.Measure {
+	var all []catalogue.Measure
 	for _, curve := range []struct {
 		metric string
 		values *openb.Curve
@@ -236,7 +237,7 @@ func measures(r *openb.Result) []comparison.Measure {
 	} {
 		for percent, value := range curve.values {
 			if at := float64(percent); !math.IsNaN(value) {
-				all = append(all, comparison.Measure{Metric: curve.metric, At: &at, Value: value})
+				all = append(all, catalogue.Measure{Metric: curve.metric, At: &at, Value: value})
 			}
 		}
 	}
@@ -247,7 +248,7 @@ func measures(r *openb.Result) []comparison.Measure {
 		{"pods", int64(r.Pods)}, {"failed", int64(r.Failed)}, {"used_gpu_milli", r.UsedGPUMilli},
 		{"used_cpu_milli", r.UsedCPUMilli}, {"used_mem_bytes", r.UsedMemoryBytes},
 	} {
-		all = append(all, comparison.Measure{Metric: end.metric, Value: float64(end.value)})
+		all = append(all, catalogue.Measure{Metric: end.metric, Value: float64(end.value)})
 	}
 	return all
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 )
@@ -48,7 +49,7 @@ func protocolRuns(t *testing.T, o Options) map[string]comparison.Run {
 	}
 	runs := map[string]comparison.Run{}
 	for _, r := range d.Runs() {
-		r.Measures = slices.DeleteFunc(r.Measures, func(m comparison.Measure) bool { return find(wholeMetrics, m.Metric) != nil })
+		r.Measures = slices.DeleteFunc(r.Measures, func(m catalogue.Measure) bool { return find(wholeMetrics, m.Metric) != nil })
 		runs[r.Scheduler] = r
 	}
 	return runs

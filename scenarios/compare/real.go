@@ -229,5 +229,5 @@ func (o *Options) addComputation(run *comparison.Run, candidate *resolved, r *re
 			seconds += float64(l.Count) * l.P90 / 1000
 		}
 	}
-	run.Measures = append(run.Measures, comparison.Measure{Metric: comparison.MetricDeciding, Value: seconds})
+	run.Measures = append(run.Measures, catalogue.Measure{Metric: comparison.MetricDeciding, Value: seconds})
 }

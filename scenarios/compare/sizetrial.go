@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
@@ -112,7 +113,7 @@ func (s *sizer) judge(t *SizeTrial, r *comparison.Run) {
 	t.Seeds++
 	t.runs = append(t.runs, comparison.Run{Scheduler: r.Scheduler, Seed: r.Seed, Measures: r.Measures, Findings: r.Findings})
 	t.notes = append(t.notes, r.Notes...)
-	var waiting []comparison.WaitingPart
+	var waiting []reports.WaitingPart
 	if r.Jobs != nil {
 		waiting = r.Jobs.Account().Waiting
 		t.growing += r.Jobs.Account().QueueGrows
@@ -165,10 +166,10 @@ func valueOf(r *comparison.Run, metric string) (value float64, measured bool) {
 }
 
 // lacksRoom reports whether some job has waited for room.
-func (s *sizer) lacksRoom(parts []comparison.WaitingPart) bool {
-	regardless := []comparison.WaitingCause{comparison.WaitedForOrder, comparison.WaitedForQuota, comparison.WaitedOtherwise}
+func (s *sizer) lacksRoom(parts []reports.WaitingPart) bool {
+	regardless := []reports.WaitingCause{reports.WaitedForOrder, reports.WaitedForQuota, reports.WaitedOtherwise}
 	if s.options.WholeCluster { // There, an interrupted job waits for the control plane even if it has room.
-		regardless = append(regardless, comparison.WaitedAfterPreemption, comparison.WaitedAfterFailure)
+		regardless = append(regardless, reports.WaitedAfterPreemption, reports.WaitedAfterFailure)
 	}
-	return slices.ContainsFunc(parts, func(p comparison.WaitingPart) bool { return !slices.Contains(regardless, p.Cause) })
+	return slices.ContainsFunc(parts, func(p reports.WaitingPart) bool { return !slices.Contains(regardless, p.Cause) })
 }

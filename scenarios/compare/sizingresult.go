@@ -66,7 +66,7 @@ type SizeTrial struct {
 	Seeds int        `json:"seeds"`
 	Worst []*float64 `json:"worst"`
 	// Waiting is that of the first run that failed, or else of the last.
-	Waiting []comparison.WaitingPart `json:"waiting,omitempty"`
+	Waiting []reports.WaitingPart `json:"waiting,omitempty"`
 	// DollarsPerHour is the price of all nodes that take jobs, whether or not they are in use.
 	DollarsPerHour float64 `json:"dollars_per_hour"`
 	// UsePercent is the mean use of the GPUs, or of the CPUs if the jobs have none.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/examples"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
@@ -46,7 +47,7 @@ func runsOfTable(t *testing.T, text string, nodes int, o Options) []comparison.R
 }
 
 func valueInRun(r comparison.Run, metric string) float64 {
-	return r.Measures[slices.IndexFunc(r.Measures, func(m comparison.Measure) bool { return m.Metric == metric })].Value
+	return r.Measures[slices.IndexFunc(r.Measures, func(m catalogue.Measure) bool { return m.Metric == metric })].Value
 }
 
 const threeJobs = "submit,duration,gpus\n0,100,16\n0,100,16\n0,100,16\n"

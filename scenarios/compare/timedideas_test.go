@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 )
 
@@ -54,7 +55,7 @@ func TestPreemptedJobsResumeAtBothLevels(t *testing.T) {
 			if took < 280 || took > 280+slack || lost < 29.99 || lost > 30.01+slack {
 				t.Errorf("%s, whole cluster %v: the jobs took %v s, and lost %v s", r.Scheduler, whole, took, lost)
 			}
-			if len(r.Findings) > 0 || cause != comparison.WaitedAfterPreemption {
+			if len(r.Findings) > 0 || cause != reports.WaitedAfterPreemption {
 				t.Errorf("%s, whole cluster %v: the cause of waiting is %v, and the findings are %v", r.Scheduler, whole, cause, r.Findings)
 			}
 		}

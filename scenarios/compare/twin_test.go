@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -88,7 +89,7 @@ func TestSchedulerThatPlacesNothingOnATwinCannotWin(t *testing.T) {
 	})
 	expectValues(t, d, map[string]values{AsImported: nil, "default": {unplaced: 0}, file: {unplaced: 5, nodesUsed: 0}})
 	for _, run := range d.Runs() {
-		isShort := func(m comparison.Measure) bool { return m.Metric == "pending_seconds_p99" && m.Value < 60 }
+		isShort := func(m catalogue.Measure) bool { return m.Metric == "pending_seconds_p99" && m.Value < 60 }
 		if run.Scheduler == file && slices.ContainsFunc(run.Measures, isShort) {
 			t.Errorf("pods wait for the whole minute, but the figures are %+v", run.Measures)
 		}

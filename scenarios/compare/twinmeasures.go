@@ -46,7 +46,7 @@ func metricsOfTwins(ownPods bool) []comparison.Metric {
 }
 
 // measures converts the measures of a run on the cluster to those of metricsOfTwins.
-func (c *imported) measures(all []comparison.Measure, ended *cluster.Cluster, r *reports.Report, placed *placements) []comparison.Measure {
+func (c *imported) measures(all []catalogue.Measure, ended *cluster.Cluster, r *reports.Report, placed *placements) []catalogue.Measure {
 	for i := range all {
 		if all[i].Metric == "unschedulable" {
 			all[i].Metric = unplaced
@@ -54,13 +54,13 @@ func (c *imported) measures(all []comparison.Measure, ended *cluster.Cluster, r 
 	}
 	if c.ownPods {
 		final, metrics := c.packing(ended), metricsOfTwins(true)
-		all = append(final, slices.DeleteFunc(all, func(m comparison.Measure) bool {
-			replaced := slices.ContainsFunc(final, func(other comparison.Measure) bool { return other.Metric == m.Metric })
+		all = append(final, slices.DeleteFunc(all, func(m catalogue.Measure) bool {
+			replaced := slices.ContainsFunc(final, func(other catalogue.Measure) bool { return other.Metric == m.Metric })
 			return replaced || find(metrics, m.Metric) == nil && !slices.Contains(failedChecks(r), m)
 		})...)
 	}
 	all = append(all, placement.Concentration(ended.Store())...)
-	all = append(all, comparison.Measure{Metric: "evicted_pods", Value: float64(placed.evicted)})
+	all = append(all, catalogue.Measure{Metric: "evicted_pods", Value: float64(placed.evicted)})
 	if c.placement == OneByOne {
 		left := 0
 		for _, n := range r.AllNotes() {
@@ -68,18 +68,18 @@ func (c *imported) measures(all []comparison.Measure, ended *cluster.Cluster, r 
 				left += len(n.Objects)
 			}
 		}
-		all = append(all, comparison.Measure{Metric: "not_replaced", Value: float64(left)})
+		all = append(all, catalogue.Measure{Metric: "not_replaced", Value: float64(left)})
 	}
 	return all
 }
 
 // packing measures how the pods fill the nodes now.
-func (c *imported) packing(now *cluster.Cluster) []comparison.Measure {
+func (c *imported) packing(now *cluster.Cluster) []catalogue.Measure {
 	state := usage.NewUsage()
 	state.Commit(c.prices.Label(now, placement.Everything(now)))
 	state.Begin(0)
 	u := state.Finish(sim.Time(time.Second))
-	return []comparison.Measure{
+	return []catalogue.Measure{
 		{Metric: costPerHour, Value: u.CostPerHour}, {Metric: nodesUsed, Value: u.NodesInUse}, {Metric: unplaced, Value: float64(u.Unscheduled)},
 		{Metric: "allocation", Value: u.Allocation}, {Metric: "packing_density", Value: u.PackingDensity},
 		{Metric: "fragmentation", Value: u.Fragmentation}, {Metric: "imbalance", Value: u.Imbalance},

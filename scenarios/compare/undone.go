@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
@@ -95,12 +96,12 @@ func neverPlaced(q pods.Query) (n int) {
 }
 
 // undone returns the values of neverPlacedMetric and undoneMetric.
-func (p *placements) undone(q pods.Query) []comparison.Measure {
+func (p *placements) undone(q pods.Query) []catalogue.Measure {
 	unplaced, lost := neverPlaced(q), p.lost.pods
 	for _, n := range p.lost.owed { //sim:unordered a sum of whole numbers
 		lost += n
 	}
-	return []comparison.Measure{
+	return []catalogue.Measure{
 		{Metric: neverPlacedMetric.Name, Value: float64(unplaced)}, {Metric: undoneMetric.Name, Value: float64(unplaced + lost)},
 	}
 }

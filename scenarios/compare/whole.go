@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/sim"
@@ -34,7 +35,7 @@ func (s *Openb) runWhole(ctx context.Context, t *openb.Trace, run comparison.Run
 		return comparison.Run{}, err
 	}
 	all := measures(openb.Replay(t, int64(run.Seed), placements))
-	all = append(all, comparison.Measure{Metric: "placed_otherwise", Value: float64(otherwise)})
+	all = append(all, catalogue.Measure{Metric: "placed_otherwise", Value: float64(otherwise)})
 	run.Measures = append(all, run.Measures...)
 	return run, nil
 }
@@ -72,6 +73,6 @@ func (s *Openb) placeWhole(ctx context.Context, t *openb.Trace, run *comparison.
 	if watch != nil {
 		run.Host, run.Decisions = watch.Spent, watch.Decisions
 	}
-	run.Measures = []comparison.Measure{{Metric: "simulated_seconds", Value: w.Simulated.Seconds()}}
+	run.Measures = []catalogue.Measure{{Metric: "simulated_seconds", Value: w.Simulated.Seconds()}}
 	return w.Placements, nil
 }

@@ -3,7 +3,7 @@ package compare
 import (
 	"testing"
 
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // The protocol through a whole cluster measures what the protocol does, and that no pod was placed otherwise.
@@ -20,7 +20,7 @@ func TestWholeClusterMeasuresAsTheProtocol(t *testing.T) {
 	}
 	for i, got := range runAll(t, whole, Cells(whole.Header())) {
 		extra := map[string]float64{}
-		var same []comparison.Measure
+		var same []catalogue.Measure
 		for _, m := range got.Measures {
 			if m.Metric == "placed_otherwise" || m.Metric == "simulated_seconds" {
 				extra[m.Metric] = m.Value

@@ -84,7 +84,7 @@ func findMetric(name string, metrics []comparison.Metric) (comparison.Metric, er
 // valuesOf returns a metric's value in each run, or nil if a run lacks it.
 func valuesOf(runs []comparison.Run, m *comparison.Metric) (values []float64) {
 	for _, r := range runs {
-		i := slices.IndexFunc(r.Measures, func(x comparison.Measure) bool {
+		i := slices.IndexFunc(r.Measures, func(x catalogue.Measure) bool {
 			return x.Metric == m.Name && (x.At == nil) == (m.JudgedAt == nil) && (x.At == nil || *x.At == *m.JudgedAt)
 		})
 		if i < 0 {

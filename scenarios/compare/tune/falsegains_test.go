@@ -9,7 +9,11 @@ import (
 
 func TestFalseGainsAreNotFeasible(t *testing.T) {
 	measured := func(rate, minutes, undone float64) *candidate {
-		r := comparison.Run{Measures: []comparison.Measure{{Metric: "rate", Value: rate}, {Metric: "length", Value: minutes}, {Metric: "undone", Value: undone}}}
+		r := comparison.Run{
+			Measures: []catalogue.Measure{
+				{Metric: "rate", Value: rate}, {Metric: "length", Value: minutes}, {Metric: "undone", Value: undone},
+			},
+		}
 		return &candidate{runs: []comparison.Run{r, r, r}}
 	}
 	s := &search{goal: comparison.Metric{Name: "rate", Better: catalogue.Lower, Over: "length", Guard: "undone"}, today: measured(8, 10, 0)}

@@ -11,6 +11,7 @@ import (
 	configv1 "k8s.io/kube-scheduler/config/v1"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/scenarios"
@@ -44,7 +45,7 @@ func (f fakeSubject) Run(_ context.Context, c compare.Cell) (comparison.Run, err
 		return comparison.Run{}, err
 	}
 	o := f.world(read.scoring, c.Seed)
-	r := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Measures: []comparison.Measure{
+	r := comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Measures: []catalogue.Measure{
 		{Metric: "nodes_used", Value: o.nodes}, {Metric: "imbalance", Value: o.imbalance}, {Metric: neverPlaced, Value: o.unplaced},
 		{Metric: "single_node_workloads", Value: o.single},
 	}}
@@ -212,7 +213,7 @@ func TestConstraints(t *testing.T) {
 	metrics := []comparison.Metric{{Name: "m", Digits: 1}}
 	runs := func(values ...float64) (all []comparison.Run) {
 		for _, v := range values {
-			all = append(all, comparison.Run{Measures: []comparison.Measure{{Metric: "m", Value: v}}})
+			all = append(all, comparison.Run{Measures: []catalogue.Measure{{Metric: "m", Value: v}}})
 		}
 		return all
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/jobinfo"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 // Cause is why a job waited at a moment.
@@ -32,11 +32,11 @@ const (
 )
 
 // causeNames are those of the causes in reports.
-var causeNames = [causeCount]comparison.WaitingCause{
-	TooFewGPUs: comparison.WaitedForGPUs, TooFewCPUs: comparison.WaitedForCPUs, TooLittleMemory: comparison.WaitedForMemory,
-	Fragmented: comparison.WaitedFragmented, TooManyPods: comparison.WaitedForPodLimit, OtherCause: comparison.WaitedOtherwise,
-	QueueOrder: comparison.WaitedForOrder, Quota: comparison.WaitedForQuota,
-	Preempted: comparison.WaitedAfterPreemption, LostNode: comparison.WaitedAfterFailure,
+var causeNames = [causeCount]reports.WaitingCause{
+	TooFewGPUs: reports.WaitedForGPUs, TooFewCPUs: reports.WaitedForCPUs, TooLittleMemory: reports.WaitedForMemory,
+	Fragmented: reports.WaitedFragmented, TooManyPods: reports.WaitedForPodLimit, OtherCause: reports.WaitedOtherwise,
+	QueueOrder: reports.WaitedForOrder, Quota: reports.WaitedForQuota,
+	Preempted: reports.WaitedAfterPreemption, LostNode: reports.WaitedAfterFailure,
 }
 
 // CauseOf returns the cause that applies while the nodes have room for a job, and a queue holds it or not.

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -145,21 +146,21 @@ func (g *group) figures(o *Outcome, splits []Split) comparison.JobGroup {
 }
 
 // meanSplit returns the seconds that some records have waited on average, for the causes that occur.
-func meanSplit(splits []Split, records []int) (parts []comparison.WaitingPart) {
+func meanSplit(splits []Split, records []int) (parts []reports.WaitingPart) {
 	for cause, name := range causeNames {
 		var sum float64
 		for _, record := range records {
 			sum += splits[record][cause].Seconds()
 		}
 		if sum != 0 {
-			parts = append(parts, comparison.WaitingPart{Cause: name, Seconds: sum / float64(len(records))})
+			parts = append(parts, reports.WaitingPart{Cause: name, Seconds: sum / float64(len(records))})
 		}
 	}
 	return parts
 }
 
 // Waiting returns the mean waiting time of the jobs that fit, divided among its causes.
-func Waiting(o *Outcome) []comparison.WaitingPart { return meanSplit(Explain(o), fitting(o)) }
+func Waiting(o *Outcome) []reports.WaitingPart { return meanSplit(Explain(o), fitting(o)) }
 
 func fitting(o *Outcome) (records []int) {
 	for i := range o.Records {

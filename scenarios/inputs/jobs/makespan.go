@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // widestShare says which jobs MakespanBound counts whole: those that need more than a half, a third, and up to this part of a resource.
@@ -18,7 +18,7 @@ const widestShare = 4
 //
 // A job ends no sooner than its duration after its submission. The jobs that come from some time on need their resources after that time,
 // even if they can be split over nodes and interrupted at no cost. That linear relaxation has a closed form, so it needs no solver.
-func MakespanBound(records []Record, nodes []*corev1.Node) []comparison.Measure {
+func MakespanBound(records []Record, nodes []*corev1.Node) []catalogue.Measure {
 	var all []*Job
 	for i := range records {
 		if records[i].State != NeverFits {
@@ -55,5 +55,5 @@ func MakespanBound(records []Record, nodes []*corev1.Node) []comparison.Measure 
 			}
 		}
 	}
-	return []comparison.Measure{{Metric: "makespan_seconds", Value: (end - all[0].Submit).Seconds()}}
+	return []catalogue.Measure{{Metric: "makespan_seconds", Value: (end - all[0].Submit).Seconds()}}
 }

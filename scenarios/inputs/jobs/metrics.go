@@ -41,15 +41,15 @@ func metricsOf(names ...string) (all []comparison.Metric) {
 // mostDigits is enough for the cost and energy of jobs, which run for hours.
 const mostDigits = 2
 
-type measures []comparison.Measure
+type measures []catalogue.Measure
 
 func (m *measures) add(metric string, value float64) {
-	*m = append(*m, comparison.Measure{Metric: metric, Value: value})
+	*m = append(*m, catalogue.Measure{Metric: metric, Value: value})
 }
 
 // Measure returns the values of Metrics. Jobs that never fit are only counted, and those that did not finish count with their time so far.
 // The metrics of GPUs are left out if no job wants one.
-func Measure(o *Outcome) []comparison.Measure {
+func Measure(o *Outcome) []catalogue.Measure {
 	var m measures
 	var neverFit, unfinished, preemptions, restarts int
 	span, gpus := period{from: 1<<63 - 1}, false

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -108,7 +109,7 @@ func (s *Statistic) CheckSelection(t *Table) error {
 }
 
 // Measure returns the value for the jobs of a run. ok is false if it has no such job.
-func (s *Statistic) Measure(run *comparison.Jobs) (_ comparison.Measure, ok bool) {
+func (s *Statistic) Measure(run *comparison.Jobs) (_ catalogue.Measure, ok bool) {
 	var values []float64
 	for r := range run.Rows {
 		if r.State == string(NeverFits) || !s.selects(&r) {
@@ -121,13 +122,13 @@ func (s *Statistic) Measure(run *comparison.Jobs) (_ comparison.Measure, ok bool
 		values = append(values, value)
 	}
 	if len(values) == 0 {
-		return comparison.Measure{}, false
+		return catalogue.Measure{}, false
 	}
 	slices.Sort(values)
 	if s.percentile == 0 {
-		return comparison.Measure{Metric: s.Name, Value: mean(values)}, true
+		return catalogue.Measure{Metric: s.Name, Value: mean(values)}, true
 	}
-	return comparison.Measure{Metric: s.Name, Value: statistics.Percentile(values, s.percentile)}, true
+	return catalogue.Measure{Metric: s.Name, Value: statistics.Percentile(values, s.percentile)}, true
 }
 
 func mean(values []float64) float64 {

@@ -7,13 +7,13 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/observe/health"
 )
 
 // Concentration measures how close together the replicas of workloads are: the price of packing. Only workloads with several pods on nodes
 // count. There are no values for zones unless the nodes are in several.
-func Concentration(store *cluster.Store) []comparison.Measure {
+func Concentration(store *cluster.Store) []catalogue.Measure {
 	zones, distinct := map[string]string{}, map[string]bool{}
 	for _, node := range store.List(api.Nodes, "", nil) {
 		if zone := node.GetLabels()[corev1.LabelTopologyZone]; zone != "" {
@@ -29,7 +29,7 @@ func Concentration(store *cluster.Store) []comparison.Measure {
 			}
 		}
 	}
-	measure := func(domain string, of func(node string) string) []comparison.Measure {
+	measure := func(domain string, of func(node string) string) []catalogue.Measure {
 		var workloads, single, shares float64
 		for _, workload := range api.SortedKeys(nodesOf) {
 			nodes, counts, most := nodesOf[workload], map[string]int{}, 0
@@ -45,7 +45,7 @@ func Concentration(store *cluster.Store) []comparison.Measure {
 				single++
 			}
 		}
-		return []comparison.Measure{
+		return []catalogue.Measure{
 			{Metric: domain + "_concentration", Value: shares / max(workloads, 1)},
 			{Metric: "single_" + domain + "_workloads", Value: single},
 		}

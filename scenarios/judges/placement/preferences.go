@@ -12,7 +12,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/nodefit"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
@@ -20,7 +19,7 @@ import (
 //
 // A pod has a share for each of the plugins NodeAffinity, InterPodAffinity and PodTopologySpread that it has terms for. The result is the
 // mean of all shares, because upstream normalises each plugin's scores, and gives these three the same weight (default_plugins.go).
-func Preferences(objects nodefit.Objects) []comparison.Measure {
+func Preferences(objects nodefit.Objects) []catalogue.Measure {
 	c := &census{
 		objects: objects, nodes: map[string]*corev1.Node{}, pods: map[string][]*corev1.Pod{},
 		matches: map[string]*matches{}, spreads: map[string]*spread{},
@@ -45,7 +44,7 @@ func Preferences(objects nodefit.Objects) []comparison.Measure {
 	if all.weight == 0 {
 		return nil
 	}
-	return []comparison.Measure{{Metric: catalogue.PreferencesMet, Value: 100 * all.met / all.weight}}
+	return []catalogue.Measure{{Metric: catalogue.PreferencesMet, Value: 100 * all.met / all.weight}}
 }
 
 // share is a weighted mean of how far terms are met.

@@ -5,7 +5,7 @@ package placement
 import (
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/observe/usage"
 )
 
@@ -32,9 +32,9 @@ func Everything(c *cluster.Cluster) (commit cluster.Commit) {
 }
 
 // Measures returns the values that a summary has.
-func Measures(u *usage.UsageSummary) (all []comparison.Measure) {
+func Measures(u *usage.UsageSummary) (all []catalogue.Measure) {
 	add := func(metric string, value float64) {
-		all = append(all, comparison.Measure{Metric: metric, Value: value})
+		all = append(all, catalogue.Measure{Metric: metric, Value: value})
 	}
 	add("cost_dollars_per_hour", u.CostPerHour)
 	add("unschedulable", float64(u.Unscheduled))
@@ -57,7 +57,7 @@ func Measures(u *usage.UsageSummary) (all []comparison.Measure) {
 
 // Observed returns Measures, Preferences and Concentration. It leaves out the values for which the run had no pods, so that no bound
 // holds for lack of them.
-func Observed(u *usage.UsageSummary, store *cluster.Store) []comparison.Measure {
+func Observed(u *usage.UsageSummary, store *cluster.Store) []catalogue.Measure {
 	all := append(Measures(u), Preferences(store)...)
 	if shares := Concentration(store); shares[0].Value > 0 { // Every replicated workload has some share on its fullest node.
 		all = append(all, shares...)

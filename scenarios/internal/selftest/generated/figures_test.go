@@ -15,7 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
-	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
@@ -231,7 +231,7 @@ func checkComparison(t rapid.TB, r recorded, text string) {
 	all["pending_seconds_p99"] = &format.Measure{Metric: "pending_seconds_p99"}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		var got figure
-		if i := slices.IndexFunc(row.Measures, func(m comparison.Measure) bool { return m.Metric == name }); i >= 0 {
+		if i := slices.IndexFunc(row.Measures, func(m catalogue.Measure) bool { return m.Metric == name }); i >= 0 {
 			got = figure{true, row.Measures[i].AtLeast, row.Measures[i].Value}
 		}
 		// A row lacks a convergence that is not complete.
