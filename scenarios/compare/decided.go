@@ -8,6 +8,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/compare/jobfigures"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
@@ -16,7 +17,7 @@ type decided struct {
 	Subject
 	metric string
 	// statistic is nil if the subject has the metric itself.
-	statistic *jobs.Statistic
+	statistic *jobfigures.Statistic
 }
 
 // otherMetrics describes what comparisons of scenarios measure on request.
@@ -35,12 +36,12 @@ func decidedBy(s Subject, metric string, further ...string) (Subject, error) {
 		return decided{Subject: s, metric: metric}, nil
 	}
 	hasJobs := find(s.Metrics(), jobs.MetricUnfinished) != nil
-	statistic := jobs.ParseStatistic(metric)
+	statistic := jobfigures.ParseStatistic(metric)
 	if hasJobs {
-		further = append(further, jobs.StatisticHelp)
+		further = append(further, jobfigures.StatisticHelp)
 	}
 	if statistic == nil && hasJobs && len(further) == 1 && strings.Contains(metric, "{") {
-		return nil, fmt.Errorf("%q is not a metric that can decide: want %s", metric, jobs.StatisticHelp)
+		return nil, fmt.Errorf("%q is not a metric that can decide: want %s", metric, jobfigures.StatisticHelp)
 	}
 	if statistic == nil || !hasJobs {
 		return nil, cannotDecide(metric, s.Metrics(), further...)
@@ -80,7 +81,7 @@ func (d decided) Run(ctx context.Context, c Cell) (comparison.Run, error) {
 }
 
 // addStatistic gives a run a further measure, if it has such jobs.
-func addStatistic(r *comparison.Run, s *jobs.Statistic) {
+func addStatistic(r *comparison.Run, s *jobfigures.Statistic) {
 	if r.Jobs == nil || r.Jobs.Rows == nil || hasMeasure(r, s.Name) {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/compare/jobfigures"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
@@ -14,7 +15,7 @@ import (
 // withJobMetrics adds those metrics of finished work that a list lacks.
 func withJobMetrics(metrics []comparison.Metric) []comparison.Metric {
 	metrics = slices.Clip(metrics)
-	for _, m := range jobs.Metrics {
+	for _, m := range jobfigures.Metrics {
 		if find(metrics, m.Name) == nil {
 			metrics = append(metrics, m)
 		}
@@ -36,7 +37,7 @@ func (s *Clusters) followJobs(e *scenarios.Execution, c Cell) func() *jobs.Outco
 
 // addJobs gives a run the rows of its jobs, if it had any, and those measures of them that it lacks.
 func addJobs(run *comparison.Run, o *jobs.Outcome) {
-	if run.Jobs = jobs.Report(o); run.Jobs == nil {
+	if run.Jobs = jobfigures.Report(o); run.Jobs == nil {
 		return
 	}
 	for _, m := range jobs.Measure(o) {

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/compare/jobfigures"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
@@ -27,7 +28,7 @@ func (fixedRecords) Metrics() []comparison.Metric { return []comparison.Metric{{
 
 func (f fixedRecords) Run(_ context.Context, c Cell) (comparison.Run, error) {
 	o := &jobs.Outcome{Records: f, Nodes: []*corev1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "n"}}}}
-	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Jobs: jobs.Report(o)}, nil
+	return comparison.Run{Scheduler: c.Scheduler, Scenario: c.Scenario, Seed: c.Seed, Jobs: jobfigures.Report(o)}, nil
 }
 
 func TestJobsCSVHasEveryJobEvenAfterResuming(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/compare/jobfigures"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
@@ -115,7 +116,7 @@ func (s *queuePolicies) Metrics() []comparison.Metric {
 
 // policyMetrics need no guard, because a run fails unless all its Jobs complete.
 func policyMetrics() []comparison.Metric {
-	metrics := append(slices.Clone(jobs.Metrics), *find(clusterMetrics, "failed_checks"))
+	metrics := append(slices.Clone(jobfigures.Metrics), *find(clusterMetrics, "failed_checks"))
 	for i := range metrics {
 		metrics[i].Guard = ""
 	}

@@ -9,20 +9,20 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/units"
-	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
+	"github.com/fauxkube/fauxkube/scenarios/compare/jobfigures"
 )
 
 // requirement is an upper bound of a metric that more nodes can improve.
 type requirement struct {
 	comparison.Metric
 	// statistic is nil for a metric that every run has.
-	statistic *jobs.Statistic
+	statistic *jobfigures.Statistic
 	limit     float64
 	// strict is true if the limit itself is too much.
 	strict bool
 }
 
-// boundedMetrics are those of jobs.Metrics that a requirement can name, besides the statistics.
+// boundedMetrics are those of jobfigures.Metrics that a requirement can name, besides the statistics.
 var boundedMetrics = []string{"worst_queue_waiting_seconds", "bounded_slowdown_mean", "makespan_seconds"}
 
 func parseRequirement(text string, w *workload) (r requirement, err error) {
@@ -32,14 +32,14 @@ func parseRequirement(text string, w *workload) (r requirement, err error) {
 	}
 	name := strings.TrimSpace(text[:at])
 	limit, includes := strings.CutPrefix(text[at+1:], "=")
-	r.strict, r.statistic = !includes, jobs.ParseStatistic(name)
+	r.strict, r.statistic = !includes, jobfigures.ParseStatistic(name)
 	switch {
 	case r.statistic != nil:
 		r.Metric, err = r.statistic.Metric, r.statistic.CheckSelection(w.table)
 	case slices.Contains(boundedMetrics, name):
-		r.Metric = *find(jobs.Metrics, name)
+		r.Metric = *find(jobfigures.Metrics, name)
 	default:
-		err = fmt.Errorf("want waiting_seconds_mean, %s, or %s", strings.Join(boundedMetrics, ", "), jobs.StatisticHelp)
+		err = fmt.Errorf("want waiting_seconds_mean, %s, or %s", strings.Join(boundedMetrics, ", "), jobfigures.StatisticHelp)
 	}
 	if err == nil {
 		r.limit, err = parseLimit(strings.TrimSpace(limit), r.Unit)

@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// What queueGrows asks of the queue's mean length in the last quarter of the arrivals. With steady overload, it is 2.3 times that of the
+// What QueueGrows asks of the queue's mean length in the last quarter of the arrivals. With steady overload, it is 2.3 times that of the
 // second quarter.
 const (
 	leastGrowth = 1.5
 	leastLength = 4
 )
 
-// queueGrows reports whether more and more jobs waited until the last ones came. Their waiting then depends on the length of the table.
+// QueueGrows reports whether more and more jobs waited until the last ones came. Their waiting then depends on the length of the table.
 // It looks at the queue when jobs arrive, so that a pause of the arrivals hides nothing.
-func queueGrows(o *Outcome) bool {
+func QueueGrows(o *Outcome) bool {
 	lengths := lengthsAtArrivals(o)
 	var means [4]float64
 	if len(lengths) < len(means) {
@@ -33,7 +33,7 @@ func queueGrows(o *Outcome) bool {
 // lengthsAtArrivals returns, for each job that fits, how many jobs wait for their first start when it has come.
 func lengthsAtArrivals(o *Outcome) (lengths []float64) {
 	var submits, starts []time.Duration
-	for _, i := range fitting(o) {
+	for _, i := range Fitting(o) {
 		r := &o.Records[i]
 		start := r.Job.Submit + r.Waited
 		if len(r.Earlier) > 0 {

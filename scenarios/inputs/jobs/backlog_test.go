@@ -12,7 +12,7 @@ func TestABurstIsNoGrowingQueue(t *testing.T) {
 			start := max(i*time.Minute, i*gap) + time.Second
 			o.Records = append(o.Records, Record{Job: &Job{Submit: i * gap}, Waited: start - i*gap})
 		}
-		if got := queueGrows(&o); got != want {
+		if got := QueueGrows(&o); got != want {
 			t.Errorf("with a job every %v, the queue grows: %t", gap, got)
 		}
 	}

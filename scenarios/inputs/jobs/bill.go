@@ -112,3 +112,9 @@ func DollarsPerHour(nodes []*corev1.Node) float64 {
 	}
 	return all.DollarsPerHour()
 }
+
+// MostGPUs returns the most thousandths of GPUs that each node had.
+func MostGPUs(o *Outcome) []int64 {
+	_, most := gpuCapacity(o, period{})
+	return most
+}

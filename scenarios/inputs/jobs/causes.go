@@ -123,3 +123,30 @@ func replayWaits(o *Outcome, edges []waitEdge, splits []Split) {
 		}
 	}
 }
+
+// MeanSplit returns the seconds that some records have waited on average, for the causes that occur.
+func MeanSplit(splits []Split, records []int) (parts []reports.WaitingPart) {
+	for cause, name := range causeNames {
+		var sum float64
+		for _, record := range records {
+			sum += splits[record][cause].Seconds()
+		}
+		if sum != 0 {
+			parts = append(parts, reports.WaitingPart{Cause: name, Seconds: sum / float64(len(records))})
+		}
+	}
+	return parts
+}
+
+// Waiting returns the mean waiting time of the jobs that fit, divided among its causes.
+func Waiting(o *Outcome) []reports.WaitingPart { return MeanSplit(Explain(o), Fitting(o)) }
+
+// Fitting returns the indexes of the records of the jobs that fit.
+func Fitting(o *Outcome) (records []int) {
+	for i := range o.Records {
+		if o.Records[i].State != NeverFits {
+			records = append(records, i)
+		}
+	}
+	return records
+}

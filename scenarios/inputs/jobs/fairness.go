@@ -102,7 +102,7 @@ type queueChange struct {
 
 // scarceOf returns the function that picks GPUs if a job wants one, and otherwise CPUs.
 func scarceOf(o *Outcome) func(Amounts) int64 {
-	if wantsGPUs(o) {
+	if WantsGPUs(o) {
 		return func(a Amounts) int64 { return a.GPU }
 	}
 	return func(a Amounts) int64 { return a.CPU }
@@ -213,4 +213,25 @@ func (p prefixTotals) upTo(i int) (t total) {
 		t.add(p[i])
 	}
 	return t
+}
+
+// WantsGPUs reports whether a job that fits asks for a GPU.
+func WantsGPUs(o *Outcome) bool {
+	return slices.ContainsFunc(o.Records, func(r Record) bool { return r.State != NeverFits && r.Job.Each.GPUs > 0 })
+}
+
+// QueueShare is the part of its equal share that a queue got, from 0 to 1. Weight is below 1 if the queue asks for little.
+type QueueShare struct{ Fraction, Weight float64 }
+
+// QueueShares returns the share of each queue, by its name.
+func QueueShares(o *Outcome) map[string]QueueShare {
+	queueOf, count := queueIndexes(o)
+	shares, byName := queueShares(o, queueOf, count), map[string]QueueShare{}
+	for i := range o.Records {
+		if r := &o.Records[i]; r.State != NeverFits {
+			share := &shares[queueOf[i]]
+			byName[r.Job.Queue] = QueueShare{Fraction: share.fraction(), Weight: share.weight}
+		}
+	}
+	return byName
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
-	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -18,36 +17,14 @@ const MetricUnfinished = "jobs_unfinished"
 // slowdownThreshold is the least duration by which a completion time is divided, so that the shortest jobs do not decide the mean.
 const slowdownThreshold = 10 * time.Second
 
-// Metrics are about the time from the submission of the first job to the end of the last. The first decides unless another is named.
-var Metrics = metricsOf(
-	"waiting_seconds_mean", "waiting_seconds_p90", "waiting_seconds_max", "worst_queue_waiting_seconds", "fairness", "gpu_use", "cpu_use",
-	"lost_gpu_hours", "preempted_jobs", "makespan_seconds", "completion_seconds_mean", "completion_seconds_p90", "bounded_slowdown_mean",
-	"lost_cpu_hours", "cost_dollars", "energy_kilowatt_hours", "restarts", MetricUnfinished, "jobs_never_fit", "jobs",
-)
-
-// metricsOf returns rows of the catalogue with their guard.
-func metricsOf(names ...string) (all []comparison.Metric) {
-	for _, name := range names {
-		m := comparison.MetricOf(name)
-		m.Digits = min(m.Digits, mostDigits)
-		if m.Better != catalogue.Neither && name != MetricUnfinished {
-			m.Guard = MetricUnfinished
-		}
-		all = append(all, m)
-	}
-	return all
-}
-
-// mostDigits is enough for the cost and energy of jobs, which run for hours.
-const mostDigits = 2
-
 type measures []catalogue.Measure
 
 func (m *measures) add(metric string, value float64) {
 	*m = append(*m, catalogue.Measure{Metric: metric, Value: value})
 }
 
-// Measure returns the values of Metrics. Jobs that never fit are only counted, and those that did not finish count with their time so far.
+// Measure returns the values of the metrics of jobs. Jobs that never fit are only counted, and those that did not finish count with their
+// time so far.
 // The metrics of GPUs are left out if no job wants one.
 func Measure(o *Outcome) []catalogue.Measure {
 	var m measures
@@ -216,4 +193,12 @@ func (m *measures) addWork(o *Outcome, span period, gpus bool) {
 		m.add("gpu_use", 100*useful/offered)
 		m.add("lost_gpu_hours", lostGPU)
 	}
+}
+
+func mean(values []float64) float64 {
+	var sum float64
+	for _, v := range values {
+		sum += v
+	}
+	return sum / float64(len(values))
 }

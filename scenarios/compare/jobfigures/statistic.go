@@ -1,4 +1,4 @@
-package jobs
+package jobfigures
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // Statistic is a metric that a user can name although Metrics lacks it: the mean, the maximum or any percentile of the waiting or
@@ -92,10 +93,10 @@ func selector(field, operator, value string) func(*comparison.JobRow) bool {
 }
 
 // CheckSelection refuses a condition that selects no job of a table, or that is meant to leave some out and does not.
-func (s *Statistic) CheckSelection(t *Table) error {
+func (s *Statistic) CheckSelection(t *jobs.Table) error {
 	selected := 0
 	for i := range t.Jobs {
-		if s.selects(new(reportRow(&Outcome{}, &Record{Job: &t.Jobs[i]}))) {
+		if s.selects(new(reportRow(&jobs.Outcome{}, &jobs.Record{Job: &t.Jobs[i]}))) {
 			selected++
 		}
 	}
@@ -112,7 +113,7 @@ func (s *Statistic) CheckSelection(t *Table) error {
 func (s *Statistic) Measure(run *comparison.Jobs) (_ catalogue.Measure, ok bool) {
 	var values []float64
 	for r := range run.Rows {
-		if r.State == string(NeverFits) || !s.selects(&r) {
+		if r.State == string(jobs.NeverFits) || !s.selects(&r) {
 			continue
 		}
 		value := r.Waited
@@ -126,15 +127,7 @@ func (s *Statistic) Measure(run *comparison.Jobs) (_ catalogue.Measure, ok bool)
 	}
 	slices.Sort(values)
 	if s.percentile == 0 {
-		return catalogue.Measure{Metric: s.Name, Value: mean(values)}, true
+		return catalogue.Measure{Metric: s.Name, Value: statistics.Mean(values)}, true
 	}
 	return catalogue.Measure{Metric: s.Name, Value: statistics.Percentile(values, s.percentile)}, true
-}
-
-func mean(values []float64) float64 {
-	var sum float64
-	for _, v := range values {
-		sum += v
-	}
-	return sum / float64(len(values))
 }

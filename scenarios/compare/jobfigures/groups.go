@@ -1,4 +1,4 @@
-package jobs
+package jobfigures
 
 import (
 	"cmp"
@@ -8,16 +8,16 @@ import (
 	"strconv"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/statistics"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // grouping is a way to divide jobs.
 type grouping struct {
 	by comparison.Grouping
 	// of returns a job's group. Groups are listed by their rank, and then by name.
-	of func(j *Job) groupKey
+	of func(j *jobs.Job) groupKey
 }
 
 type groupKey struct {
@@ -26,25 +26,23 @@ type groupKey struct {
 }
 
 // groupings returns the ways to divide the jobs of an outcome. Sizes are in GPUs if a job wants one, and otherwise in cores.
-func groupings(o *Outcome) []grouping {
-	ofGPUs, sizes := wantsGPUs(o), map[int]groupKey{}
-	size := func(j *Job) groupKey {
+func groupings(o *jobs.Outcome) []grouping {
+	ofGPUs, sizes := jobs.WantsGPUs(o), map[int]groupKey{}
+	size := func(j *jobs.Job) groupKey {
 		class := sizeClass(j, ofGPUs)
 		if sizes[class].name == "" {
 			sizes[class] = groupKey{rank: int64(class), name: sizeName(class, ofGPUs)}
 		}
 		return sizes[class]
 	}
-	priority := func(j *Job) groupKey { return groupKey{rank: -int64(j.Priority), name: strconv.Itoa(int(j.Priority))} }
+	priority := func(j *jobs.Job) groupKey {
+		return groupKey{rank: -int64(j.Priority), name: strconv.Itoa(int(j.Priority))}
+	}
 	return []grouping{
-		{by: comparison.ByQueue, of: func(j *Job) groupKey { return groupKey{name: j.Queue} }},
+		{by: comparison.ByQueue, of: func(j *jobs.Job) groupKey { return groupKey{name: j.Queue} }},
 		{by: comparison.ByPriority, of: priority},
 		{by: comparison.BySize, of: size},
 	}
-}
-
-func wantsGPUs(o *Outcome) bool {
-	return slices.ContainsFunc(o.Records, func(r Record) bool { return r.State != NeverFits && r.Job.Each.GPUs > 0 })
 }
 
 // The classes of size below those of the powers of two.
@@ -54,7 +52,7 @@ const (
 )
 
 // sizeClass returns n if all members together ask for more than 2^(n-1) and at most 2^n.
-func sizeClass(j *Job, ofGPUs bool) int {
+func sizeClass(j *jobs.Job, ofGPUs bool) int {
 	milli := j.Each.MilliCPU
 	if ofGPUs {
 		milli = j.Each.Amounts().GPU
@@ -93,10 +91,10 @@ type group struct {
 	records []int
 }
 
-func (g grouping) divide(o *Outcome) (all []*group) {
+func (g grouping) divide(o *jobs.Outcome) (all []*group) {
 	byKey := map[groupKey]*group{}
 	for i := range o.Records {
-		if o.Records[i].State == NeverFits {
+		if o.Records[i].State == jobs.NeverFits {
 			continue
 		}
 		key := g.of(o.Records[i].Job)
@@ -111,17 +109,16 @@ func (g grouping) divide(o *Outcome) (all []*group) {
 }
 
 // groupFigures returns the figures of each group, for the groupings that give several.
-func groupFigures(o *Outcome, splits []Split) (all []comparison.JobGroup) {
-	queueOf, count := queueIndexes(o)
-	shares := queueShares(o, queueOf, count)
+func groupFigures(o *jobs.Outcome, splits []jobs.Split) (all []comparison.JobGroup) {
+	shares := jobs.QueueShares(o)
 	for _, g := range groupings(o) {
 		groups := g.divide(o)
 		for i := 0; len(groups) > 1 && i < len(groups); i++ {
 			f := groups[i].figures(o, splits)
 			f.By, f.Rank = g.by, groups[i].rank
 			if g.by == comparison.ByQueue {
-				share := &shares[queueOf[groups[i].records[0]]]
-				f.Share, f.Weight = new(100*share.fraction()), share.weight
+				share := shares[groups[i].name]
+				f.Share, f.Weight = new(100*share.Fraction), share.Weight
 			}
 			all = append(all, f)
 		}
@@ -129,7 +126,7 @@ func groupFigures(o *Outcome, splits []Split) (all []comparison.JobGroup) {
 	return all
 }
 
-func (g *group) figures(o *Outcome, splits []Split) comparison.JobGroup {
+func (g *group) figures(o *jobs.Outcome, splits []jobs.Split) comparison.JobGroup {
 	waits := make([]float64, len(g.records))
 	var completion float64
 	for i, record := range g.records {
@@ -139,34 +136,8 @@ func (g *group) figures(o *Outcome, splits []Split) comparison.JobGroup {
 	}
 	slices.Sort(waits)
 	return comparison.JobGroup{
-		Name: g.name, Jobs: len(waits), WaitingMean: mean(waits), WaitingP95: statistics.Percentile(waits, 95),
+		Name: g.name, Jobs: len(waits), WaitingMean: statistics.Mean(waits), WaitingP95: statistics.Percentile(waits, 95),
 		WaitingMax: waits[len(waits)-1],
-		Waiting:    meanSplit(splits, g.records), CompletionMean: completion / float64(len(waits)),
+		Waiting:    jobs.MeanSplit(splits, g.records), CompletionMean: completion / float64(len(waits)),
 	}
-}
-
-// meanSplit returns the seconds that some records have waited on average, for the causes that occur.
-func meanSplit(splits []Split, records []int) (parts []reports.WaitingPart) {
-	for cause, name := range causeNames {
-		var sum float64
-		for _, record := range records {
-			sum += splits[record][cause].Seconds()
-		}
-		if sum != 0 {
-			parts = append(parts, reports.WaitingPart{Cause: name, Seconds: sum / float64(len(records))})
-		}
-	}
-	return parts
-}
-
-// Waiting returns the mean waiting time of the jobs that fit, divided among its causes.
-func Waiting(o *Outcome) []reports.WaitingPart { return meanSplit(Explain(o), fitting(o)) }
-
-func fitting(o *Outcome) (records []int) {
-	for i := range o.Records {
-		if o.Records[i].State != NeverFits {
-			records = append(records, i)
-		}
-	}
-	return records
 }

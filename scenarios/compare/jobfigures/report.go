@@ -1,27 +1,29 @@
-package jobs
+package jobfigures
 
 import (
 	"cmp"
 
 	"github.com/fauxkube/fauxkube/cluster/api/gpu"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs"
 )
 
 // Report returns the value for comparison.Run.Jobs, or nil if there are no jobs. The outcome must not change afterwards.
-func Report(o *Outcome) *comparison.Jobs {
+func Report(o *jobs.Outcome) *comparison.Jobs {
 	if o == nil || len(o.Records) == 0 {
 		return nil
 	}
 	var nodes []comparison.JobNode
-	_, gpus := gpuCapacity(o, period{})
+	gpus := jobs.MostGPUs(o)
 	for i, n := range o.Nodes {
 		has := n.Status.Allocatable
-		nodes = append(nodes, comparison.JobNode{Name: n.Name, Has: reportResources(Amounts{has.Cpu().MilliValue(), gpus[i]}, has.Memory().Value())})
+		amounts := jobs.Amounts{CPU: has.Cpu().MilliValue(), GPU: gpus[i]}
+		nodes = append(nodes, comparison.JobNode{Name: n.Name, Has: reportResources(amounts, has.Memory().Value())})
 	}
 	account := func() *comparison.JobAccount {
-		splits := Explain(o)
-		a := &comparison.JobAccount{Waiting: meanSplit(splits, fitting(o)), Groups: groupFigures(o, splits)}
-		if queueGrows(o) {
+		splits := jobs.Explain(o)
+		a := &comparison.JobAccount{Waiting: jobs.MeanSplit(splits, jobs.Fitting(o)), Groups: groupFigures(o, splits)}
+		if jobs.QueueGrows(o) {
 			a.QueueGrows = 1
 		}
 		for i := range o.Records {
@@ -41,9 +43,9 @@ func Report(o *Outcome) *comparison.Jobs {
 	}}
 }
 
-func reportRow(o *Outcome, r *Record) comparison.JobRow {
+func reportRow(o *jobs.Outcome, r *jobs.Record) comparison.JobRow {
 	row := comparison.JobRow{
-		Name: r.Job.Name, Queue: r.Job.Queue, State: string(r.State), Finished: r.State == Finished,
+		Name: r.Job.Name, Queue: r.Job.Queue, State: string(r.State), Finished: r.State == jobs.Finished,
 		Members: int(r.Job.Members), Preemptions: int(r.Preemptions), Priority: int(r.Job.Priority),
 		Submit: r.Job.Submit.Seconds(), Start: r.Start.Seconds(), End: r.End.Seconds(),
 		Duration: r.Job.Duration.Seconds(), Waited: r.Waited.Seconds(), Lost: r.Lost.Seconds(),
@@ -59,7 +61,7 @@ func reportRow(o *Outcome, r *Record) comparison.JobRow {
 	return row
 }
 
-func nodeNames(o *Outcome, nodes []int32) (names []string) {
+func nodeNames(o *jobs.Outcome, nodes []int32) (names []string) {
 	for _, node := range nodes {
 		if node >= 0 { // A member may have no node.
 			names = append(names, o.Nodes[node].Name)
@@ -68,6 +70,6 @@ func nodeNames(o *Outcome, nodes []int32) (names []string) {
 	return names
 }
 
-func reportResources(a Amounts, memoryBytes int64) comparison.Resources {
+func reportResources(a jobs.Amounts, memoryBytes int64) comparison.Resources {
 	return comparison.Resources{CPUs: float64(a.CPU) / 1000, GPUs: float64(a.GPU) / gpu.Whole, Memory: float64(memoryBytes) / (1 << 30)}
 }
