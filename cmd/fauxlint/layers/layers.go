@@ -144,6 +144,9 @@ func outsideVerdict(from, to string, test bool) string {
 // verdict says why from may not import to, or nothing. Tests may reach for any part of their own layer, since
 // they put several together.
 func verdict(from, to string, test bool) string {
+	if why := wordingVerdict(from, to, test); why != "" {
+		return why
+	}
 	fromTop, toTop := top(from), top(to)
 	if fromTop != toTop {
 		for _, allowed := range below[fromTop] {
