@@ -1,13 +1,6 @@
 package reports
 
-import (
-	"fmt"
-	"net/http"
-	"slices"
-	"strings"
-
-	"github.com/fauxkube/fauxkube/reports/units"
-)
+import "slices"
 
 // Controller sums up all starts of a real controller: a built program, see package cluster/foreign.
 type Controller struct {
@@ -77,32 +70,4 @@ func (c *Controller) Name() string {
 // HasPlain reports whether one of them is no controller.
 func HasPlain(all []Controller) bool {
 	return slices.ContainsFunc(all, func(c Controller) bool { return c.Plain })
-}
-
-// String names the controller and its figures.
-func (c *Controller) String() string {
-	text := c.Name() + ": " + units.Count(c.Starts, "start")
-	if len(c.Assertions) > 0 {
-		text += ", " + units.Count(len(c.Assertions), "assertion")
-	}
-	if !c.Plain || c.Refused > 0 {
-		text += ", " + units.Count(int(c.Requests), "request")
-	}
-	if c.Refused > 0 {
-		text += fmt.Sprintf(", %d refused", c.Refused)
-	}
-	var statuses []string
-	for _, status := range c.RefusedWith {
-		statuses = append(statuses, fmt.Sprint(status, " ", http.StatusText(status)))
-	}
-	if len(statuses) > 0 {
-		text += " (" + strings.Join(statuses, ", ") + ")"
-	}
-	if c.Work.IsMetered() {
-		text += ", metered: " + c.Work.String()
-	}
-	if len(c.Exits) > 0 {
-		text += "; log --controller-output shows why it exited"
-	}
-	return text
 }

@@ -150,11 +150,10 @@ func TestWhatRoundsToNothingIsNotBetter(t *testing.T) {
 		for i, seed := range h.Seeds {
 			runs = append(runs, Run{
 				Scheduler: "a", Scenario: "small", Seed: seed, Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i)}},
-			},
-				Run{
-					Scheduler: "b", Scenario: "small", Seed: seed,
-					Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i) + x.lead}},
-				})
+			}, Run{
+				Scheduler: "b", Scenario: "small", Seed: seed,
+				Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i) + x.lead}},
+			})
 		}
 		d := New(h, []Metric{{Name: "cost", Title: "cost", Unit: "$", Difference: "$", Better: catalogue.Lower, Digits: 2}}, runs)
 		if v := d.Verdicts[0]; v.Decision != x.want {

@@ -21,7 +21,7 @@ func cheapAndDear(t *testing.T, guard Metric, edit func(*Run)) *Document {
 	for _, seed := range h.Seeds {
 		for i, name := range h.Schedulers {
 			r := Run{Scheduler: name, Scenario: "shop", Seed: seed,
-				Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i + 1)}, {guard.Name, nil, 0, false}}}
+				Measures: []catalogue.Measure{{Metric: "cost", Value: float64(i + 1)}, {Metric: guard.Name, Value: 0}}}
 			edit(&r)
 			runs = append(runs, r)
 		}

@@ -46,10 +46,13 @@ func TestFreeComputationWinsNothing(t *testing.T) {
 		var runs []Run
 		for _, seed := range h.Seeds {
 			noise := float64(seed)
-			ofModel := []catalogue.Measure{{m.Name, nil, c.model + noise, false}, {Metric: MetricDeciding, Value: 2}}
+			ofModel := []catalogue.Measure{{Metric: m.Name, Value: c.model + noise}, {Metric: MetricDeciding, Value: 2}}
 			runs = append(runs,
 				Run{Scheduler: "default", Scenario: "shop", Seed: seed, Measures: ofModel},
-				Run{Scheduler: "fork", Scenario: "shop", Seed: seed, Measures: []catalogue.Measure{{m.Name, nil, c.fork + noise, false}}})
+				Run{
+					Scheduler: "fork", Scenario: "shop", Seed: seed,
+					Measures: []catalogue.Measure{{Metric: m.Name, Value: c.fork + noise}},
+				})
 		}
 		d, err := Decode(bytes.NewReader(New(h, []Metric{m, {Name: MetricDeciding}}, runs).JSON()))
 		if err != nil {

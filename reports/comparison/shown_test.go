@@ -24,7 +24,7 @@ func tradeOff(change func(*Header, []Metric)) *Document {
 				r := Run{Scheduler: name, Scenario: x.Name, Seed: seed,
 					Measures: []catalogue.Measure{{Metric: "cost", Value: float64(seed) + float64(100*i)}}}
 				for _, m := range described[1:] {
-					r.Measures = append(r.Measures, catalogue.Measure{m.Name, nil, float64(20 - 10*i), false})
+					r.Measures = append(r.Measures, catalogue.Measure{Metric: m.Name, Value: float64(20 - 10*i)})
 				}
 				runs = append(runs, r)
 			}

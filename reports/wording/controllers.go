@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -40,9 +41,37 @@ func controllerTime(r *reports.Report) string {
 	return text
 }
 
+// describeController names the controller and its figures.
+func describeController(c *reports.Controller) string {
+	text := c.Name() + ": " + units.Count(c.Starts, "start")
+	if len(c.Assertions) > 0 {
+		text += ", " + units.Count(len(c.Assertions), "assertion")
+	}
+	if !c.Plain || c.Refused > 0 {
+		text += ", " + units.Count(int(c.Requests), "request")
+	}
+	if c.Refused > 0 {
+		text += fmt.Sprintf(", %d refused", c.Refused)
+	}
+	var statuses []string
+	for _, status := range c.RefusedWith {
+		statuses = append(statuses, fmt.Sprint(status, " ", http.StatusText(status)))
+	}
+	if len(statuses) > 0 {
+		text += " (" + strings.Join(statuses, ", ") + ")"
+	}
+	if c.Work.IsMetered() {
+		text += ", metered: " + c.Work.String()
+	}
+	if len(c.Exits) > 0 {
+		text += "; log --controller-output shows why it exited"
+	}
+	return text
+}
+
 func controllerSentences(all []reports.Controller) (texts []string) {
 	for i := range all {
-		texts = append(texts, all[i].String())
+		texts = append(texts, describeController(&all[i]))
 	}
 	return texts
 }
