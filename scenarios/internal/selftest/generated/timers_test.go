@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/settings"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	table "github.com/fauxkube/fauxkube/scenarios/inputs/settings"
 )
 
@@ -94,8 +95,11 @@ cluster: {controlPlane: {apiservers: 1, etcd: 1}, %s}, steps: [%s, %s], expect: 
 				t.Skip(err) // The scenario does not run the component.
 			}
 			r, err := scenarios.Run(context.Background(), s, scenarios.Options{Seed: 1, Duration: duration, NoExperiments: true})
-			if err != nil {
+			if _, refused := errors.AsType[*format.Error](err); refused {
 				t.Skip(err) // Some timers are bounded, or must fit others.
+			}
+			if err != nil {
+				t.Fatal(err)
 			}
 			return r
 		}
