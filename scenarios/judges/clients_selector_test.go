@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/manifests"
 )
@@ -36,8 +38,10 @@ spec: {selector: {matchLabels: {part: %[1]s}}, template: {metadata: {labels: {ap
 		must(t, err)
 		report, err := scenarios.Run(t.Context(), s, scenarios.Options{Seed: 1, NoExperiments: true})
 		must(t, err)
-		if text := fmt.Sprint(report.Notes); strings.Contains(text, "also selects deployment default/worker,") != c.warns {
-			t.Errorf("%+v: got %s", c, text)
+		notes := report.AllNotes()
+		i := slices.IndexFunc(notes, func(n reports.Note) bool { return n.Code == "selects-other-pods" })
+		if (i >= 0) != c.warns || c.warns && !strings.Contains(notes[i].Message, "deployment default/worker") {
+			t.Errorf("%+v: got %v", c, report.Notes)
 		}
 	}
 }

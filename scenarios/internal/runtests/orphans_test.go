@@ -29,6 +29,10 @@ func everyMinute(policy string, pods int, command string) string {
 `, policy, pods, command)
 }
 
+func hasNoteOfCode(r *reports.Report, code reports.Code) bool {
+	return slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == code })
+}
+
 func hasOrphans(r *reports.Report) bool {
 	return slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Code == reports.CodeOrphaned })
 }
@@ -116,7 +120,7 @@ func TestACronJobFailsIfItsContainerIsKilledBeforeItCanExit(t *testing.T) {
 	steps := strings.NewReplacer("Never", "OnFailure", "command: []", "resources: {limits: {memory: 200Mi}}").Replace(everyMinute("concurrencyPolicy: Forbid", 1, ""))
 	for runFor, want := range map[string]reports.Verdict{"5m": reports.Failed, "80s": reports.Held} {
 		r := runHeartbeats(t, "  cluster: {images: {a: {runFor: "+runFor+", usage: {memory: {0s: 100Mi, 3m: 300Mi}}}}}"+steps, scenarios.Options{})
-		if r.Verdict() != want || strings.Contains(fmt.Sprint(r.Notes), "ended before") {
+		if r.Verdict() != want || hasNoteOfCode(r, "ended-before") {
 			t.Errorf("%s: %s: %q, notes %v", runFor, r.Verdict(), messages(r), r.Notes)
 		}
 	}
@@ -134,8 +138,7 @@ func TestACronJobHoldsAfterKillsThatWereInjected(t *testing.T) {
 func TestACronJobWithoutACompletedJobGetsANote(t *testing.T) {
 	for command, want := range map[string]bool{`sleep, "25200"`: true, `sleep, "3600"`: false, `sleep, "100"`: false} {
 		r := runHeartbeats(t, small+everyMinute("concurrencyPolicy: Forbid", 1, command), scenarios.Options{})
-		noted := slices.ContainsFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code == "never-completed" })
-		if r.Verdict() != reports.Held || noted != want {
+		if r.Verdict() != reports.Held || hasNoteOfCode(r, "never-completed") != want {
 			t.Errorf("%s: %s, notes %v", command, r.Verdict(), r.Notes)
 		}
 	}
@@ -156,7 +159,9 @@ func TestACronJobIsNotExpectedToFailAProbeAfterItsExit(t *testing.T) {
 	const fault = `  - {at: 30s, chaos: {kind: RuntimeChaos, spec: {action: crash-loop, mode: all, duration: 45s, selector: {nodes: ["node-*"]}}}}`
 	for seconds := 60; seconds < 75; seconds++ {
 		r := runHeartbeats(t, fmt.Sprintf("  cluster: {images: {a: {readyAfter: 60s}}}%s%s\n  timeout: %ds", steps, fault, seconds), scenarios.Options{Seed: 1})
-		if strings.Contains(fmt.Sprint(messages(r), r.Notes), "livenessProbe") {
+		// The fault makes the container crash, which may be a finding. A kill by the probe would be one of these.
+		foreseen := slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool { return f.Code != reports.CodeNotReady || f.Undecided })
+		if foreseen || hasNoteOfCode(r, "restarts-not-judged") || hasNoteOfCode(r, "restarts-ceased") {
 			t.Errorf("timeout %d s: %q, notes %v", seconds, messages(r), r.Notes)
 		}
 	}

@@ -336,7 +336,10 @@ func TestAClassThatComesAfterItsClaimIsNoCause(t *testing.T) {
 		app += object("v1", "ConfigMap", fmt.Sprint("name: c", i), "")
 	}
 	r := runSpec(t, app+class, "", options{})
-	if causes := wording.SheetFindings(r, r.Findings()); len(causes) != 1 || strings.Contains(fmt.Sprint(r.Findings()), "not found") {
+	missing := slices.ContainsFunc(r.Findings(), func(f reports.Finding) bool {
+		return f.Cause != nil && f.Cause.Kind == reports.CauseMissing
+	})
+	if causes := wording.SheetFindings(r, r.Findings()); len(causes) != 1 || missing {
 		t.Errorf("%d causes, want only the label: %+v", len(causes), causes)
 	}
 }
