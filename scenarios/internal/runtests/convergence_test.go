@@ -150,7 +150,7 @@ func TestAMissedConvergenceNamesItsLastEpisode(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			m := runHeartbeats(t, "  "+c.spec+bound, scenarios.Options{Seed: 1, NoExperiments: true}).Measures[0]
+			m := runHeartbeats(t, "  "+c.spec+bound, scenarios.Options{Seed: 1}).Measures[0]
 			e := m.LastEpisode
 			if m.Verdict != reports.Failed || e == nil || !strings.HasPrefix(e.Object(), c.subject) || e.Trigger != c.trigger ||
 				!slices.Equal(e.ProlongedBy, c.prolongedBy) || !strings.Contains(m.Message, e.Object()) {

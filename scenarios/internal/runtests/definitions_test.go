@@ -35,7 +35,7 @@ func checkFigures(t *testing.T, cases []figureCase) {
 			for _, f := range c.figures {
 				spec += "  - {" + f.measure + "}\n"
 			}
-			r := runHeartbeats(t, spec, scenarios.Options{Seed: 1, Duration: c.duration, NoExperiments: true})
+			r := runHeartbeats(t, spec, scenarios.Options{Seed: 1, Duration: c.duration})
 			for i, want := range c.figures {
 				m, value := r.Measures[i], 0.0
 				if m.Value != nil {
@@ -229,7 +229,7 @@ func TestAMissedBoundNamesTheSlowestPodsWithTheirSteps(t *testing.T) {
 	r := runHeartbeats(t, "  cluster: {images: {slow: {startup: 30s}}}\n  steps:\n"+
 		"  - {name: first, kubectl: create deployment slow --image=slow:1 --replicas=2}\n"+
 		"  - {name: second, kubectl: create deployment fast --image=fast:1 --replicas=2}\n"+
-		"  measure: [{metric: pod_startup, percentile: 99, max: 20s}]\n", scenarios.Options{Seed: 1, Pods: true, NoExperiments: true})
+		"  measure: [{metric: pod_startup, percentile: 99, max: 20s}]\n", scenarios.Options{Seed: 1, Pods: true})
 	slowest := r.Measures[0].Slowest
 	isOther := func(p reports.SlowPod) bool { return p.Workload.Name != "slow" || p.Step != "first" }
 	if len(slowest) != 2 || slices.ContainsFunc(slowest, isOther) {

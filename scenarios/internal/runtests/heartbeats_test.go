@@ -25,8 +25,10 @@ import (
 
 const idleSteps = "  steps: [{name: end, at: 5m, wait: 'true'}]\n"
 
+// runHeartbeats runs a scenario without the experiments that would confirm the causes of a failure.
 func runHeartbeats(t *testing.T, spec string, o scenarios.Options) *reports.Report {
 	t.Helper()
+	o.NoExperiments = true
 	report, err := scenarios.Run(context.Background(), decode(t, spec), o)
 	if err != nil {
 		t.Fatal(err)
