@@ -113,7 +113,7 @@ func TestAnyEditHasARow(t *testing.T) {
 		t.Fatal(err)
 	}
 	cases := 4
-	if slowSamples {
+	if longScripts {
 		cases = 150
 	}
 	for seed := range cases {

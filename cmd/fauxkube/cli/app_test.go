@@ -153,11 +153,15 @@ func labelWithProcessors(c *cluster.Cluster) {
 	})
 }
 
-// longScripts is the condition [long] of scripts. The build tag long sets it.
+// longScripts is the condition [long] of scripts, and makes other tests do more. The build tag long sets it.
 var longScripts bool
 
+// generating is true under `make generate`. Tests then rewrite golden files, and the generated parts and samples of the manual.
+var generating = os.Getenv("UPDATE_SCRIPTS") != ""
+
 // The scripts are the specification of the command line: every verb, every kind of bad input, with exit status and
-// message. `exits N command...` runs a command and wants that status.
+// message. `exits N command...` runs a command and wants that status. `json FILE EXPRESSION` wants a jq expression to be true.
+// Check the result of a simulation by its codes and numbers. Package screens checks the wording, with stored results.
 //
 // The condition [built:NAME] builds a program of cluster/foreign/testdata/operators as $PROGRAMS/NAME, and is false where that is not
 // supported. The command widgets is fauxkube with the program widgets for the image example.com/widgets.
@@ -197,6 +201,7 @@ func scriptsIn(folder string, variables ...string) testscript.Params {
 					ts.Fatalf("exit status %s, want %d", got, wanted)
 				}
 			},
+			"json": checkJSON,
 		},
 		Condition: func(name string) (bool, error) {
 			if name != "long" {
@@ -213,7 +218,7 @@ func scriptsIn(folder string, variables ...string) testscript.Params {
 			e.Setenv("TESTDATA", testdata)
 			return err
 		},
-		UpdateScripts: os.Getenv("UPDATE_SCRIPTS") != "",
+		UpdateScripts: generating,
 	}
 }
 

@@ -243,7 +243,7 @@ func anchors(text string) []string {
 }
 
 // Commands in the documentation print what it shows, except for the time that they take. A line "..." stands for any number of lines.
-// With UPDATE_SCRIPTS=1 the samples are brought up to date.
+// sampledPage.compare says how closely each sample is compared.
 func TestDocumentedOutputIsPrinted(t *testing.T) {
 	terminal := newTerminal(t, repository)
 	followed := []string{tutorial, huntGuide, drillGuide, compareGuide, autoscalingGuide, projectGuide, operatorTutorial, controlPlaneGuide}
@@ -262,7 +262,7 @@ func (p *sampledPage) compareAll(t *testing.T, terminal *sampleTerminal, printed
 	for _, block := range blocks(p.text, "console") {
 		for _, sample := range strings.Split("\n"+block, "\n$ ")[1:] {
 			line, shown := command(sample)
-			if shown == "" || !slowSamples && strings.HasPrefix(line, slowSample) {
+			if shown == "" {
 				continue
 			}
 			if _, ran := printed[line]; !ran {
@@ -397,52 +397,6 @@ func (s *sampleTerminal) run(line string) (output string, err error) {
 	return string(bytes.TrimRight(printed, "\n")), err
 }
 
-// A sampledPage is a document whose samples are being brought up to date.
-type sampledPage struct {
-	path, text string
-	changed    bool
-}
-
-// compare checks what the page shows for a command, and replaces it with what was printed.
-func (p *sampledPage) compare(t *testing.T, line, shown, output string) {
-	t.Helper()
-	if shellError.MatchString(output) {
-		t.Errorf("%s: the shell cannot run `%s`: %s", p.path, line, output)
-		return
-	}
-	if _, same := samples(shown, output, hostTime); same {
-		return
-	}
-	printed, onlyFigures := samples(shown, output, figure)
-	if !onlyFigures || os.Getenv("UPDATE_SCRIPTS") == "" {
-		t.Errorf("%s shows for `%s`:\n%s\nbut it prints:\n%s", p.path, line, shown, printed)
-	}
-	printed = regexp.MustCompile(`(?m)^digest: .*`).ReplaceAllString(printed, "...")
-	p.text, p.changed = strings.Replace(p.text, line+"\n"+shown, line+"\n"+printed, 1), true
-}
-
-var (
-	// hostTime matches the time that a command took on this machine.
-	hostTime = regexp.MustCompile(`(simulated|runs) in \d[\d.hmµs]*`)
-	// figure matches a word with a digit. An update ignores these to find the lines that a sample shows.
-	figure = regexp.MustCompile(`\S*\d\S*`)
-)
-
-func TestSamplesDifferOnlyInHostTime(t *testing.T) {
-	const output = "held\n  9.41s  ready\n11m10s simulated in 1.2s, 6 nodes"
-	for shown, want := range map[string]bool{
-		"held\n...\n11m10s simulated in 415ms, 6 nodes": true,
-		"held\n...\n11m11s simulated in 1.2s, 6 nodes":  false,
-		"held\n...\n11m10s simulated in 1.2s, 5 nodes":  false,
-		"held\n  9.42s  ready\n...":                     false,
-		"held\n  9.41s  ready":                          false,
-	} {
-		if _, same := samples(shown, output, hostTime); same != want {
-			t.Errorf("%q is accepted: %v, want %v", shown, same, want)
-		}
-	}
-}
-
 // A digest changes with nearly every build.
 func TestDocumentsShowNoDigest(t *testing.T) {
 	for path, text := range documents(t) {
@@ -450,55 +404,4 @@ func TestDocumentsShowNoDigest(t *testing.T) {
 			t.Errorf(`%s shows %q: replace the line with "..."`, path, line)
 		}
 	}
-}
-
-func (p *sampledPage) save(t *testing.T) {
-	t.Helper()
-	if os.Getenv("UPDATE_SCRIPTS") != "" && p.changed {
-		if err := os.WriteFile(filepath.Join(repository, p.path), []byte(p.text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-// slowSample begins the samples that take many seconds. They are run only if slowSamples is true, as it is with the build tag long.
-const slowSample = "fauxkube drill --cluster scenarios/examples/cluster.json.gz"
-
-var slowSamples bool
-
-// shellError matches a message of the shell itself, such as "sh: 1: Syntax error" or "sh: 1: kubectl: not found".
-var shellError = regexp.MustCompile(`(?m)^(/\S*/)?sh: `)
-
-// command splits a sample into the command, which continues after a line that ends in | or \, and the output.
-func command(sample string) (line, shown string) {
-	line, shown, _ = strings.Cut(sample, "\n")
-	for shown != "" && (strings.HasSuffix(line, "|") || strings.HasSuffix(line, `\`)) {
-		next, rest, _ := strings.Cut(shown, "\n")
-		line, shown = line+"\n"+next, rest
-	}
-	return line, strings.TrimRight(shown, "\n")
-}
-
-// samples returns the lines of output that a document shows, and whether it is right. If not, it returns the whole output.
-func samples(shown, output string, ignored *regexp.Regexp) (string, bool) {
-	words := func(line string) string {
-		return strings.Join(strings.Fields(ignored.ReplaceAllString(line, "#")), " ")
-	}
-	var found []string
-	rest, skip := strings.Split(output, "\n"), false
-	for _, line := range strings.Split(shown, "\n") {
-		if line == "..." {
-			found, skip = append(found, line), true
-			continue
-		}
-		i := slices.IndexFunc(rest, func(printed string) bool { return words(printed) == words(line) })
-		if i < 0 || i > 0 && !skip {
-			return output, false
-		}
-		found, rest, skip = append(found, rest[i]), rest[i+1:], false
-	}
-	if len(rest) > 0 && !skip {
-		return output, false
-	}
-	return strings.Join(found, "\n"), true
 }

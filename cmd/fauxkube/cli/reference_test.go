@@ -23,9 +23,7 @@ import (
 )
 
 // This file writes docs/fields.md from the schema of scenarios, and docs/flags.md from the flags of the commands. After you
-// have added or changed a field or a flag, run
-//
-//	UPDATE_SCRIPTS=1 go test ./cmd/fauxkube/cli -run Reference
+// have added or changed a field or a flag, run `make generate`.
 
 // The manual describes every field of a scenario.
 func TestReferenceOfFields(t *testing.T) {

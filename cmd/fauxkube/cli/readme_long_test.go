@@ -1,5 +1,0 @@
-//go:build long
-
-package cli
-
-func init() { slowSamples = true }
