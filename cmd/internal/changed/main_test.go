@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"os/exec"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -14,20 +15,24 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 		"go.mod": {}, "a/a.go": {}, "a/a_test.go": {}, "a/untested/u.go": {}, "a/b/b.go": {}, "a/b/b_test.go": {},
 		"a/b/testdata/p/go.mod": {}, "a/b/testdata/p/p.go": {}, "a/nested/go.mod": {}, "a/nested/n/n.go": {},
 		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/compare/fit/f_test.go": {},
+		"scenarios/judges/j_test.go": {}, "scenarios/judges/measures/m.go": {}, "reports/sheet/s_test.go": {},
 	}}
 	for file, want := range map[string]string{
-		"a/b/b.go":                      "./a/b",
-		"a/b/pages/page.html":           "./a/b",
-		"a/b/testdata/p/p.go":           "./a/b",
-		"a/untested/u.go":               "./a ./a/untested",
-		"a/deleted/d.go":                "./a",
-		"scenarios/manifests/lint/l.go": "./scenarios ./scenarios/manifests/lint ./scenarios/drill/project",
-		"scenarios/steps/s.go":          "./scenarios ./scenarios/internal/runtests ./scenarios/steps",
-		"scenarios/compare/fit/f.go":    "./scenarios/compare/fit",
-		"README.md":                     documentTests,
-		"go.mod":                        "./...",
-		"a/nested/n/n.go":               "",
-		"Makefile":                      "",
+		"a/b/b.go":                       "./a/b",
+		"a/b/pages/page.html":            "./a/b",
+		"a/b/testdata/p/p.go":            "./a/b",
+		"a/untested/u.go":                "./a ./a/untested",
+		"a/deleted/d.go":                 "./a",
+		"scenarios/manifests/lint/l.go":  "./scenarios ./scenarios/drill/project ./scenarios/manifests/lint",
+		"scenarios/steps/s.go":           "./scenarios ./scenarios/internal/runtests ./scenarios/steps",
+		"scenarios/compare/fit/f.go":     screenTests + " ./scenarios/compare/fit",
+		"scenarios/judges/measures/m.go": "./scenarios/internal/runtests ./scenarios/judges ./scenarios/judges/measures",
+		"reports/sheet/page.css":         screenTests + " ./reports/sheet",
+		"reports/sheet/s_test.go":        "./reports/sheet",
+		"README.md":                      documentTests,
+		"go.mod":                         "./...",
+		"a/nested/n/n.go":                "",
+		"Makefile":                       "",
 	} {
 		packages, others := m.packagesOf([]string{file})
 		if got := strings.Join(packages, " "); got != want {
@@ -35,6 +40,21 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 		}
 		if named := slices.Contains(others, file); named != (want == "") {
 			t.Errorf("%s is named as not tested: %v", file, named)
+		}
+	}
+}
+
+func TestTheTablesNamePackagesThatExist(t *testing.T) {
+	m := module{os.DirFS("../../..")}
+	folders, tested := slices.Clone(wordingFolders), []string{path.Clean(documentTests), path.Clean(screenTests)}
+	for folder, others := range testsElsewhere {
+		folders, tested = append(folders, folder), append(tested, others...)
+	}
+	for suffix, all := range map[string][]string{".go": folders, "_test.go": tested} {
+		for _, folder := range all {
+			if found, _ := m.nearest(folder, suffix); found != folder {
+				t.Errorf("%s has no file *%s", folder, suffix)
+			}
 		}
 	}
 }

@@ -10,15 +10,32 @@ import (
 // documentTests is the package whose tests check every Markdown file.
 const documentTests = "./cmd/fauxkube/cli"
 
-// testsElsewhere has, for a folder, a package that has tests of it and is not above it.
-var testsElsewhere = map[string]string{
-	"cluster/client/rest":      "cluster",
-	"scenarios":                "scenarios/internal/runtests",
-	"scenarios/format":         "scenarios/internal/runtests",
-	"scenarios/manifests/lint": "scenarios/drill/project",
-	"scenarios/manifests":      "scenarios/manifests/change",
-	"workloads/store":          "workloads",
+// screenTests is the package whose tests render stored results.
+const screenTests = "./cmd/fauxkube/internal/screens"
+
+// wordingFolders have the code that those tests run, in themselves and in the folders below.
+var wordingFolders = []string{"reports", "scenarios/compare/fit", "scenarios/compare/tune", "scenarios/drill"}
+
+// testsElsewhere has, for a folder, the packages that have tests of it and are not the nearest with tests.
+// An entry also counts for the packages below the folder that have no tests.
+var testsElsewhere = map[string][]string{
+	"cluster/client/rest":         {"cluster"},
+	"scenarios":                   {runTests},
+	"scenarios/benchmark":         {"scenarios/benchmark/clusterloader", "scenarios/benchmark/kubeburner"},
+	"scenarios/format":            {runTests},
+	"scenarios/inputs/benchmark":  {"scenarios/benchmark/clusterloader", "scenarios/benchmark/kubeburner"},
+	"scenarios/judges":            {runTests},
+	"scenarios/manifests":         {"scenarios/manifests/change", runTests},
+	"scenarios/manifests/lint":    {"scenarios/drill/project"},
+	"scenarios/observe":           {runTests},
+	"scenarios/observe/knownbugs": {"scenarios/hunt"},
+	"scenarios/dump/twin":         {runTests},
+	"scenarios/serve/session":     {runTests},
+	"workloads/store":             {"workloads"},
 }
+
+// runTests has the tests of whole runs.
+const runTests = "scenarios/internal/runtests"
 
 // module has the files of the main module.
 type module struct{ files fs.FS }
@@ -37,7 +54,7 @@ func (m module) packagesOf(files []string) (packages, others []string) {
 }
 
 // packagesFor returns a file's package. If that has no tests, it adds the next package above that has some.
-// It also adds the package of testsElsewhere.
+// It also adds the packages of testsElsewhere, and screenTests for code that words a result.
 func (m module) packagesFor(file string) []string {
 	if file == "go.mod" || file == "go.sum" {
 		return []string{"./..."}
@@ -59,10 +76,17 @@ func (m module) packagesFor(file string) []string {
 			packages = append(packages, "./"+found)
 		}
 	}
+	isCode := !isTestdata && path.Ext(file) != ".md" && !strings.HasSuffix(file, "_test.go")
+	if isCode && slices.ContainsFunc(wordingFolders, func(f string) bool { return strings.HasPrefix(file, f+"/") }) {
+		packages = append(packages, screenTests)
+	}
 	tested, _ := m.nearest(folder, "_test.go")
 	for ; strings.HasPrefix(folder, tested) && folder != "."; folder = path.Dir(folder) {
-		if other, ok := testsElsewhere[folder]; ok {
-			return append(packages, "./"+other)
+		if others, ok := testsElsewhere[folder]; ok {
+			for _, other := range others {
+				packages = append(packages, "./"+other)
+			}
+			break
 		}
 	}
 	return packages
