@@ -91,13 +91,30 @@ test-more: ## the slow tests in .ci/more-tests.txt, which other tests overlap
 	$(SUBMAKE) test-packages PACKAGES='$(MORE_PACKAGES)' || status=1; \
 	exit $$status
 
-# All tests and linters for the packages that differ from BASE. It does not test the packages that import them.
+# All tests and linters for the packages that differ from BASE. Of the packages that import them, it tests only the one
+# that renders stored results.
 BASE ?= $(if $(shell git rev-parse -q --verify origin/main),origin/main,main)
 test-changed: ## tests and linters for what differs from origin/main, or from BASE
 	@rm -f $(SKIPPED)
 	@packages=$$($(GO) run ./cmd/internal/changed '$(BASE)') || exit 2; \
 	if [ -z "$$packages" ]; then echo "No package differs from $(BASE)."; exit 0; fi; \
 	$(SUBMAKE) --keep-going test-packages lint-packages PACKAGES="$$packages"
+
+# Writes all generated files anew: tables, the manual's reference pages and samples, golden files, and what is taken from Kubernetes' code.
+# Read the diff afterwards. Files that the program embeds come first. The last two lines take minutes when they first build Kubernetes.
+# The guides that need other programs are rewritten by their own tests, as in `UPDATE_SCRIPTS=1 make long-meter`.
+GENERATE = UPDATE_SCRIPTS=1 $(TEST) -count 1
+SCRIPTS_WITH_GOLDENS = $(shell cd cmd/fauxkube/cli/testdata/script && grep -l '^cmp ' *.txtar | sed 's/.txtar$$//' | paste -s -d '|' -)
+.PHONY: generate
+generate: tools ## all generated files anew: golden files, samples and lists of the manual, schemas
+	$(GENERATE) ./sim ./scenarios/dump/twin/synthetic/write -run '^(TestNormalTable|TestTheExampleClusterIsCurrent)$$'
+	$(GENERATE) ./reports/... ./cmd/fauxkube/internal/screens
+	$(GENERATE) ./cmd/fauxkube/cli -run '^(TestReferenceOf.*|TestTableOfWhatIsSimulated)$$'
+	$(GENERATE) ./cluster ./scenarios/inputs/kubectl ./scenarios/observe/runlog ./cmd/fauxkube/internal/importer \
+	  -run '^(TestConversations|TestLook|TestGolden|TestTheFieldsInWhichAMarkerSurvives)$$'
+	$(GENERATE) ./cmd/fauxkube/cli -run '^TestDocumented(.*Works|OutputIsPrinted)$$|^TestScripts$$/^($(SCRIPTS_WITH_GOLDENS))$$'
+	cd cluster/oracle && $(GENERATE) ./validation -run '^TestManifests$$'
+	cd cluster/oracle && $(GENERATE) ./schemas -run '^TestSchemasMatchUpstream$$'
 
 # The processor time in which `make test` compiles, links and runs each package. Packages in Go's build cache are not compiled again.
 TIMES = $(CURDIR)/bin/tools/times.txt

@@ -2,7 +2,6 @@ package cluster_test
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"strings"
@@ -15,7 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 // The files have a request on each line, as METHOD PATH BODY, and its answer on the indented lines below. The answers in apply.txt and custom.txt were
 // compared by hand with those of kube-apiserver v1.34.
@@ -38,7 +38,7 @@ func TestConversations(t *testing.T) {
 				got.WriteString(line + w.summarize(w.converse(line), versions))
 			}
 		}
-		if *rewrite {
+		if rewrite {
 			if err := os.WriteFile(file, []byte(got.String()), 0o644); err != nil {
 				t.Fatal(err)
 			}

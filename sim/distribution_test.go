@@ -8,7 +8,7 @@ import (
 	"github.com/fauxkube/fauxkube/sim/exact"
 )
 
-// The stored quantiles are the computed ones, to the bit. UPDATE_NORMAL=1 writes them.
+// The stored quantiles are the computed ones, to the bit. `make generate` writes them.
 func TestNormalTable(t *testing.T) {
 	var quantiles, tail [tableSteps + 1]float64
 	var text []byte
@@ -16,7 +16,7 @@ func TestNormalTable(t *testing.T) {
 		quantiles[i], tail[i] = exact.NormalQuantile(tablePoint(i)), exact.NormalQuantile(tailPoint(i))
 		text = fmt.Appendln(text, quantiles[i], tail[i])
 	}
-	if os.Getenv("UPDATE_NORMAL") != "" {
+	if os.Getenv("UPDATE_SCRIPTS") != "" {
 		if err := os.WriteFile("normal.txt", text, 0o644); err != nil {
 			t.Fatal(err)
 		}

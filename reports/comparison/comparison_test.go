@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
-	"flag"
 	"fmt"
 	"html"
 	"io"
@@ -22,7 +21,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 var (
 	half    = 50.0
@@ -280,14 +280,14 @@ func TestTerminalAndMarkdown(t *testing.T) {
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
-	if *rewrite {
+	if rewrite {
 		if err := os.WriteFile(path, got, 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
 	want, err := os.ReadFile(path)
 	if err != nil || !bytes.Equal(got, want) {
-		t.Errorf("%s (go test -rewrite writes it): %v\n%s", path, err, got)
+		t.Errorf("%s (make generate writes it): %v\n%s", path, err, got)
 	}
 }
 

@@ -3,7 +3,6 @@ package wording
 import (
 	"bytes"
 	"encoding/xml"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,7 +14,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the goldens anew")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 func sample(seed uint64, v reports.Verdict) *reports.Report {
 	f := func(x float64) *float64 { return &x }
@@ -52,7 +52,7 @@ func sample(seed uint64, v reports.Verdict) *reports.Report {
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	file := filepath.Join("testdata", name)
-	if *rewrite {
+	if rewrite {
 		if err := os.WriteFile(file, got, 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -34,7 +34,7 @@ var builtIn = sync.OnceValue(func() *typed.Parser {
 func BuiltIn(obj api.Object) typed.ParseableType {
 	t := builtIn().Type(obj.(util.OpenAPIModelNamer).OpenAPIModelName())
 	if !t.IsValid() {
-		panic(fmt.Sprintf("ownership: builtin.yaml lacks %T: run the test in cluster/oracle/schemas with -rewrite", obj))
+		panic(fmt.Sprintf("ownership: builtin.yaml lacks %T: run make generate", obj))
 	}
 	return t
 }

@@ -1,5 +1,3 @@
 // Package schemas checks the schemas of server-side apply, cluster/apiserver/ownership/builtin.yaml, against upstream's
-// OpenAPI documents, and discovery against its discovery documents. After adding a kind or upgrading Kubernetes, generate the file with
-//
-//	go test ./schemas -rewrite
+// OpenAPI documents, and discovery against its discovery documents. After adding a kind or upgrading Kubernetes, run `make generate`.
 package schemas

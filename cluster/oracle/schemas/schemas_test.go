@@ -2,7 +2,6 @@ package schemas
 
 import (
 	"encoding/json"
-	"flag"
 	"maps"
 	"os"
 	"os/exec"
@@ -21,7 +20,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-var rewrite = flag.Bool("rewrite", false, "generate builtin.yaml")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 const file = "../../apiserver/ownership/builtin.yaml"
 
@@ -41,13 +41,13 @@ func TestSchemasMatchUpstream(t *testing.T) {
 		check(t, err)
 		want = append(want, line...)
 	}
-	if *rewrite {
+	if rewrite {
 		check(t, os.WriteFile(file, want, 0o644))
 	}
 	got, err := os.ReadFile(file)
 	check(t, err)
 	if !slices.Equal(got, want) {
-		t.Errorf("%s is out of date: run this test with -rewrite", file)
+		t.Errorf("%s is out of date: run make generate", file)
 	}
 }
 

@@ -6,7 +6,8 @@
 //	go test .                              everything, with samples of pod templates, of pairs, and of mutations that seeds share
 //	go test . -run TestKinds/^services$    one kind
 //	go test . -tags long                   all mutations, and many more pairs
-//	go test . -run TestManifests -rewrite  writes upstream's errors into cluster/internal/manifests/cases.txt
+//
+// `make generate` writes upstream's errors into cluster/internal/manifests/cases.txt.
 //
 // # Mutations
 //

@@ -1,7 +1,6 @@
 package validation
 
 import (
-	"flag"
 	"os"
 	"slices"
 	"strings"
@@ -37,7 +36,8 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/internal/manifests"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write upstream's errors into cases.txt")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 // TestManifests compares each case's errors with those of upstream's validation.
 func TestManifests(t *testing.T) {
@@ -53,7 +53,7 @@ func TestManifests(t *testing.T) {
 			continue
 		}
 		errors := validate(t, cases[0])
-		if !*rewrite && !slices.Equal(errors, cases[0].Errors) {
+		if !rewrite && !slices.Equal(errors, cases[0].Errors) {
 			t.Errorf("cases.txt:%d: %s\nupstream %q\nhere     %q", i+1, line, errors, cases[0].Errors)
 		}
 		for _, e := range errors {
@@ -61,7 +61,7 @@ func TestManifests(t *testing.T) {
 		}
 		cases = cases[1:]
 	}
-	if *rewrite {
+	if rewrite {
 		if err := os.WriteFile("../../internal/manifests/cases.txt", []byte(strings.Join(out, "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -120,7 +120,7 @@ func stringOf(e ast.Expr) string {
 	return text
 }
 
-// With UPDATE_SCRIPTS=1, this test writes the tables.
+// Under `make generate`, this test writes the tables.
 func TestManualListsTheCodes(t *testing.T) {
 	const page = repository + "/cmd/fauxkube/docs/codes.md"
 	text, err := os.ReadFile(page)
@@ -134,7 +134,7 @@ func TestManualListsTheCodes(t *testing.T) {
 		t.Errorf("%s has no generated part", page)
 	case slices.Equal(text[part[2]:part[3]], want):
 	case os.Getenv("UPDATE_SCRIPTS") == "":
-		t.Errorf("%s is out of date: run this test with UPDATE_SCRIPTS=1", page)
+		t.Errorf("%s is out of date: run make generate", page)
 	default:
 		err = os.WriteFile(page, slices.Concat(text[:part[2]], want, text[part[3]:]), 0o644)
 	}

@@ -1,7 +1,6 @@
 package kubectl
 
 import (
-	"flag"
 	"os"
 	"slices"
 	"strings"
@@ -14,7 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl/show"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 // objects is a store that holds what a file does.
 type objects []api.Object
@@ -75,7 +75,7 @@ func TestLook(t *testing.T) {
 		}
 		out.WriteString("\n")
 	}
-	if *rewrite {
+	if rewrite {
 		if err := os.WriteFile("testdata/look.txt", []byte(out.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -16,7 +15,8 @@ import (
 	"github.com/fauxkube/fauxkube/sim/trace"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+// rewrite is true under `make generate`.
+var rewrite = os.Getenv("UPDATE_SCRIPTS") != ""
 
 // run runs a scenario of testdata and returns its log and digest.
 func run(t *testing.T, name string, listen bool) (*Recorder, string) {
@@ -97,7 +97,7 @@ func compare(t *testing.T, file, got string) {
 	if got == want {
 		return
 	}
-	if !*rewrite {
+	if !rewrite {
 		t.Errorf("%s: got\n%s\nwant\n%s", file, got, want)
 		return
 	}

@@ -41,7 +41,7 @@ const nginxPrefix = "nginx.ingress.kubernetes.io/"
 
 func marker(field string) string { return "@@@" + field }
 
-// A field that is new in the list must be a name or an enumeration, or be read by the simulation. UPDATE_SCRIPTS=1 rewrites the list.
+// A field that is new in the list must be a name or an enumeration, or be read by the simulation. `make generate` rewrites the list.
 func TestTheFieldsInWhichAMarkerSurvives(t *testing.T) {
 	const golden = "testdata/survivors.txt"
 	d := &dump.Dump{}

@@ -30,7 +30,7 @@ func TestTheExampleClusterIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(decompress(t, got), decompress(t, want.Bytes())) { // Compression differs between versions of Go.
-		t.Error("scenarios/examples/cluster.json.gz is out of date: run this test with UPDATE_SCRIPTS=1")
+		t.Error("scenarios/examples/cluster.json.gz is out of date: run make generate")
 	}
 }
 
