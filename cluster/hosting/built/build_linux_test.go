@@ -14,6 +14,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/hosting/traceback"
@@ -183,6 +184,16 @@ func TestTrimmedPathsTellWhoseCodeItIs(t *testing.T) {
 	}
 }
 
+// buildAlone is Build while the tests of package child do not build. With an empty cache, both would compile the standard library.
+func buildAlone(t *testing.T, r Request) error {
+	t.Helper()
+	lock, err := os.Open(".")
+	must(t, err)
+	defer lock.Close()
+	_ = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) // The lock only saves time.
+	return Build(t.Context(), r)
+}
+
 // buildAndRun returns the error of the build.
 func buildAndRun(t *testing.T, main string, files map[string]string) error {
 	t.Helper()
@@ -192,7 +203,7 @@ func buildAndRun(t *testing.T, main string, files map[string]string) error {
 		must(t, os.MkdirAll(filepath.Dir(path), 0o700))
 		must(t, os.WriteFile(path, []byte(text), 0o600))
 	}
-	if err := Build(t.Context(), r); err != nil {
+	if err := buildAlone(t, r); err != nil {
 		return err
 	}
 	must(t, Check(r.Output))

@@ -21,7 +21,8 @@ type program string
 func TestABuiltProgram(t *testing.T) {
 	installedGo(t)
 	p := program(filepath.Join(t.TempDir(), "program"))
-	must(t, Build(t.Context(), Request{Folder: "testdata/program", Package: ".", Output: string(p), Flags: []string{"-ldflags", "-X main.version=v7"}}))
+	flags := []string{"-ldflags", "-X main.version=v7"}
+	must(t, buildAlone(t, Request{Folder: "testdata/program", Package: ".", Output: string(p), Flags: flags}))
 	t.Run("shows the behaviour of each edit", p.testEdits)
 	t.Run("ends as a process does", p.testEnds)
 	t.Run("is heard up to its end, and no longer", p.testLastOutputs)

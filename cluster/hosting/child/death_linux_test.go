@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	if folder, err = os.MkdirTemp("", "faulty"); err != nil {
 		panic(err)
 	}
-	errBuild = built.Build(context.Background(), built.Request{Folder: "testdata/faulty", Package: ".", Output: folder + "/faulty"})
+	errBuild = buildFaulty()
 	m.Run()
 	if err := os.RemoveAll(folder); err != nil {
 		panic(err)
@@ -36,6 +36,17 @@ func TestMain(m *testing.M) {
 }
 
 var errBuild error
+
+// buildFaulty waits while the tests of package built build. With an empty cache, both would compile the standard library.
+func buildFaulty() error {
+	lock, err := os.Open("../built")
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	_ = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX) // The lock only saves time.
+	return built.Build(context.Background(), built.Request{Folder: "testdata/faulty", Package: ".", Output: folder + "/faulty"})
+}
 
 func start(t testing.TB, fault string, o child.Options) *child.Process {
 	t.Helper()
