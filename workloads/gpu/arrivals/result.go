@@ -34,7 +34,9 @@ type Result struct {
 	Pending Pending
 	// Mean is the average over time after the warm-up, and End the state at the end.
 	Mean, End State
-	Curves    [samples + 1]State
+	// KilowattHours and Dollars are the nodes' energy consumption and cost after the warm-up.
+	KilowattHours, Dollars float64
+	Curves                 [samples + 1]State
 }
 
 // Meter collects the measurements of a run. Call Pass before every change of the gauges or of the waiting pods.
@@ -128,6 +130,7 @@ func (m *Meter) Waited(arrived time.Duration) {
 func (m *Meter) Result() *Result {
 	r := &Result{Arrived: m.arrived, Placed: m.decided, Unschedulable: m.waiting, Curves: m.curves, End: m.state(), Mean: m.sum}
 	hours := (m.end - m.measuredFrom).Hours()
+	r.KilowattHours, r.Dollars = m.sum.Kilowatts/3600, m.sum.DollarsPerHour/3600
 	for _, part := range r.Mean.parts() {
 		*part /= hours * 3600
 	}
