@@ -31,6 +31,7 @@ var testsElsewhere = map[string][]string{
 	"scenarios/observe/knownbugs": {"scenarios/hunt"},
 	"scenarios/dump/twin":         {runTests},
 	"scenarios/serve/session":     {runTests},
+	"scenarios/steps/replay":      {runTests},
 	"workloads/store":             {"workloads"},
 }
 

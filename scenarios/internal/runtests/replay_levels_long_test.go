@@ -1,6 +1,6 @@
 //go:build long
 
-package replay_test
+package runtests_test
 
 import "testing"
 

@@ -1,4 +1,4 @@
-package judges_test
+package runtests_test
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package judges_test
+package runtests_test
 
 import (
 	"cmp"
@@ -65,7 +65,7 @@ func advance(t *testing.T, run *scenarios.Execution, d time.Duration) {
 }
 
 // start runs the first minute of a scenario.
-func start(t *testing.T, s *scenarios.Scenario) *scenarios.Execution {
+func startServing(t *testing.T, s *scenarios.Scenario) *scenarios.Execution {
 	t.Helper()
 	run, err := scenarios.Start(s, scenarios.Options{Seed: 1, Duration: time.Hour})
 	must(t, err)
@@ -78,7 +78,7 @@ func startShop(t *testing.T, cluster, container, service, steps string) (*scenar
 	t.Helper()
 	all, err := scenarios.Decode("shop.yaml", fmt.Appendf(nil, shop, cluster, container, service, steps))
 	must(t, err)
-	run := start(t, all[0])
+	run := startServing(t, all[0])
 	return run, clients.Survey(run.Cluster()).Watch(run.Cluster())
 }
 
@@ -100,7 +100,7 @@ func drain(t *testing.T, run *scenarios.Execution) {
 	must(t, err)
 }
 
-func crash(_ *testing.T, run *scenarios.Execution) { run.Cluster().Node(victim(run)).Crash() }
+func crashNode(_ *testing.T, run *scenarios.Execution) { run.Cluster().Node(victim(run)).Crash() }
 
 // lost sums the losses of an entry, for some reasons or for all.
 func lost(m *clients.Meter, entry string, reasons ...clients.Reason) (sum int) {
@@ -130,8 +130,8 @@ func TestAgreesWithExactRequests(t *testing.T) {
 		{"local with a short hook", "", sleep(5), local, drain, clients.Balancer},
 		{"local with a long hook", "", sleep(15), local, drain, ""},
 		{"local roll-out with a long hook", "", sleep(15), local, rollOut, ""},
-		{"crash", "", sleep(5), internal, crash, clients.DeadNode},
-		{"crash behind a load balancer", "", sleep(5), balanced, crash, clients.DeadNode},
+		{"crash", "", sleep(5), internal, crashNode, clients.DeadNode},
+		{"crash behind a load balancer", "", sleep(5), balanced, crashNode, clients.DeadNode},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			entry, url := "service/default/web", `"http://web.default/"`
@@ -207,7 +207,7 @@ func TestAnUndeclaredPortIsOpenAfterInitContainers(t *testing.T) {
 		`initContainers: [{name: init, image: "init:1"}], containers: [{name: main, image: "web:1",`, 1)
 	all, err := scenarios.Decode("shop.yaml", []byte(text))
 	must(t, err)
-	run := start(t, all[0])
+	run := startServing(t, all[0])
 	surveyed := clients.Survey(run.Cluster())
 	meter := surveyed.Watch(run.Cluster())
 	rollOut(t, run)
@@ -226,7 +226,7 @@ func TestARouteLosesRequestsByItsWeights(t *testing.T) {
       {apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: web}, spec: {parentRefs: [{name: main}],
         rules: [{backendRefs: [{name: web, port: 80, weight: 9}, {name: other, port: 80}]}]}}
 `)
-	crash(t, run)
+	crashNode(t, run)
 	advance(t, run, 20*time.Second)
 	direct, routed := lost(m, "service/default/web"), lost(m, "httproute/default/web")
 	if direct == 0 || math.Abs(float64(routed)-.9*float64(direct)) > 1 {

@@ -1,4 +1,4 @@
-package judges_test
+package runtests_test
 
 import (
 	"fmt"
@@ -13,8 +13,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
-// dump returns a twin in which each server has a node of the same name.
-func dump(t *testing.T) *scenarios.Execution {
+// twinOfServers returns a twin in which each server has a node of the same name.
+func twinOfServers(t *testing.T) *scenarios.Execution {
 	var objects []string
 	add := func(version, kind, format string, args ...any) {
 		objects = append(objects, fmt.Sprintf("apiVersion: %s\nkind: %s\n", version, kind)+fmt.Sprintf(format, args...))
@@ -47,11 +47,11 @@ webhooks: [{name: %[1]s.example.com, failurePolicy: %[2]s, sideEffects: None, ad
 	must(t, os.WriteFile(file, []byte(strings.Join(objects, "\n---\n")), 0o600))
 	s, err := compose.FromCluster(file, compose.ClusterOptions{})
 	must(t, err)
-	return start(t, s)
+	return startServing(t, s)
 }
 
 func TestLostDependencyHarmsItsDependents(t *testing.T) {
-	first := dump(t)
+	first := twinOfServers(t)
 	must(t, first.Close())
 	m := clients.Survey(first.Cluster())
 	if len(m.Dependencies) != 4 || m.Entries != 8 {
@@ -63,7 +63,7 @@ func TestLostDependencyHarmsItsDependents(t *testing.T) {
 		"the webhook closed.example.com: [pod/tools/policy] for [pod/default/web], down [0s 0s 10s 0s], lost 0 0 0",
 		"the volume server tools/nfs: [pod/tools/nfs] for [pod/default/web], down [0s 0s 0s 10s], lost 1000 1000 1000",
 	} {
-		run, d := dump(t), m.Dependencies[i]
+		run, d := twinOfServers(t), m.Dependencies[i]
 		meter := m.Watch(run.Cluster())
 		run.Cluster().Node(d.Servers[0].Name).Crash()
 		advance(t, run, 10*time.Second)

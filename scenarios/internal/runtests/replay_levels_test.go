@@ -1,4 +1,4 @@
-package replay_test
+package runtests_test
 
 import (
 	"fmt"

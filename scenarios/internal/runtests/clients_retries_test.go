@@ -1,4 +1,4 @@
-package judges_test
+package runtests_test
 
 import (
 	"fmt"
@@ -25,7 +25,7 @@ func TestIngressControllersTryOtherEndpoints(t *testing.T) {
 			steps += fmt.Sprintf(step, class)
 		}
 		run, meter := startShop(t, "", "", internal, steps)
-		crash(t, run)
+		crashNode(t, run)
 		advance(t, run, 20*time.Second)
 		for class, retries := range c.retries {
 			if n := lost(meter, "ingress/default/"+class); (n == 0) != retries {
