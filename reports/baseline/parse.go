@@ -29,7 +29,8 @@ func complete(r *reports.Report) error {
 		return nil
 	case r.Scenario.Name == "":
 		return errors.New("it does not name its scenario, so it is not the report of a run")
-	case len(figures.Read(r, figures.Baselines)) == 0:
+	case len(figures.Read(r, figures.Baselines)) <= len(figures.Read(&reports.Report{}, figures.Baselines)):
+		// An empty report may have figures too, such as a count of 0.
 		return errors.New("it has no metrics, so it is not the report of a run")
 	}
 	return nil
