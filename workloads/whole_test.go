@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/policies"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb"
 	"github.com/fauxkube/fauxkube/workloads/gpu/openb/whole"
 	"github.com/fauxkube/fauxkube/workloads/gpu/synthetic"
@@ -40,7 +41,7 @@ func samePlacements(t *testing.T, trace *openb.Trace, o whole.Options) *whole.Re
 // A complete cluster with API servers, store, scheduler and kubelets places the pods as in protocol mode.
 func TestPlacementsAreTheProtocols(t *testing.T) {
 	trace := synthetic.Trace(12)
-	for _, policy := range []string{"fgd", "bestfit", "dotprod", "gpuclustering", "gpupacking", "firstfit"} {
+	for _, policy := range slices.DeleteFunc(policies.Names(), func(name string) bool { return name == "random" }) {
 		samePlacements(t, trace, whole.Options{
 			Policy: policy, Seed: 42, Topology: func(top *cluster.Topology) { top.DetectMutations = policy == "fgd" },
 		})

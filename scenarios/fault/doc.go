@@ -50,15 +50,17 @@
 //
 //  1. actions.go: add a row, which says whether the action is permanent, loses data, or works on a store alone. Take the action out of
 //     otherActions in kinds.go if it is there.
-//  2. The file of the kind, such as nodechaos.go: inject it. Call i.hit with a description of each victim and a function that ends the
-//     fault (nil if it ends by itself). An action of EtcdChaos on the disk or clock of a member goes into diskActions in disks.go.
+//  2. The file of the kind, such as nodechaos.go: inject it. Call i.hit with a description of each victim, the evidence that tells whether
+//     the fault has had an effect (evidence.go), and a function that ends the fault (nil if it ends by itself). An action of EtcdChaos on
+//     the disk or clock of a member goes into diskActions in disks.go.
 //  3. harms.go: add a row to aspects if the action disturbs something else than its kind does. A failure is traced to a fault by these.
-//  4. inject_test.go: add a row to TestFaultsOnACluster, which checks that the fault has an effect and that it ends. The tests of EtcdChaos
-//     are in etcdchaos_test.go.
+//  4. Test that the fault has an effect and that it ends: in the test file of its kind, such as volumechaos_test.go, or else with a row of
+//     TestFaultsOnACluster in inject_test.go.
 //  5. scenarios/hunt/plans/extrafaults.go: add a row, so that hunts draw it: what it takes from the fault limit, what it hits, and how long
-//     it lasts. TestEachActionIsHuntedOrSaysWhyNot fails without the row, unless Action.NotHunted gives a reason. If the fault is common in
-//     real clusters, also give it a weight in scenarios/hunt/internal/search/repertoire.go.
-//  6. The manual: add it to the table of kinds in faults.md, and explain it in faults-reference.md.
+//     it lasts. TestEachActionIsHuntedOrSaysWhyNot fails without the row, unless Action.NotHunted gives a reason.
+//  6. Optionally give it weights in scenarios/hunt/internal/search: in repertoire.go if it is common in real clusters, and in uses.go if it
+//     takes away something that workloads use.
+//  7. The manual: add it to the table of kinds in faults.md, and explain it in faults-reference.md.
 //
 // Random scenarios draw the new action by themselves. If it requires a field of its own, set that in faults.go or machines.go of
 // scenarios/internal/selftest/generated. If it can cost the store its quorum or its data, count that in machines.go; harm.go explains what
@@ -72,5 +74,7 @@
 //  3. harms.go: add a row to aspects. If the spec has a delay for each pull or attachment, return it from Fault.delay.
 //  4. scenarios/hunt/plans/effects.go: add a case to addFault if the effect outlasts the fault, for example because of a back-off.
 //  5. scenarios/internal/selftest/generated/faults.go: add a row to specs, with a function that draws the spec.
-//  6. Add each of its actions as above.
+//  6. cmd/fauxkube/cli/reference_test.go: add the type to TestFieldsAreExplainedInTheirTopic, which checks that the manual explains its
+//     fields.
+//  7. Add each of its actions as above.
 package fault

@@ -57,7 +57,7 @@ func TestEachActionIsHuntedOrSaysWhyNot(t *testing.T) {
 	drawnChaos(t, New(serviceField(t), Options{}), 200, note)
 	for _, a := range fault.Actions() {
 		if is := drawn[[2]string{a.Kind, a.Name}]; is == (a.NotHunted() != "") {
-			t.Errorf("%v: drawn is %t, and the reason against it is %q; see extraFaultKinds", a, is, a.NotHunted())
+			t.Errorf("%v: drawn is %t, and the reason against it is %q; see plans.ExtraFaultKinds", a, is, a.NotHunted())
 		}
 	}
 	for _, k := range fault.Kinds() {

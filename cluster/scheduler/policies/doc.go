@@ -23,11 +23,13 @@
 //
 // A policy decides where a pod runs. To decide which job starts next, add a discipline to package jobqueue.
 //
-//  1. Write a type that implements [Policy], as in simple.go, and add it to builders in policy.go.
+//  1. Write a type that implements [Policy], as in simple.go, and add it to builders in policy.go. Its scores must be from 0 to 100.
+//     Otherwise give it a method normalise, so that they are scaled to that range.
 //  2. cluster/scheduler/plugins/gpushare/plugin.go: give it the name of a plugin, for a KubeSchedulerConfiguration.
 //  3. cluster/costs.go: add a row scheduler.policy.NAME, the simulated CPU time for each node that it scores.
 //  4. scenarios/format/scenario.go: add the name to the values of the field Policy, and run make generate.
 //  5. policies_test.go: add rows to the table of scores that are worked out by hand.
 //
-// fauxkube compare, its help and random scenarios then know it.
+// fauxkube compare, its help and random scenarios then know it, and compare openb runs it by default. Tests of other packages check that it
+// places pods in a whole cluster as it does here.
 package policies

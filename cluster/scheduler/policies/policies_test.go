@@ -311,7 +311,7 @@ func TestTiesGoToTheFirstName(t *testing.T) {
 	for i := range 5 {
 		nodes = append(nodes, &Node{Name: fmt.Sprint(i), CPULeft: 1000, GPULeft: []int64{1000}})
 	}
-	for _, name := range []string{"firstfit", "dotprod", "gpuclustering", "gpupacking", "bestfit", "fgd"} {
+	for _, name := range slices.DeleteFunc(Names(), func(name string) bool { return name == "random" }) {
 		p, err := New(name, Env{Workload: NewWorkload([]TypicalPod{{Pod{CPUMilli: 1, GPUs: 1, GPUMilli: 1}, 1}})})
 		if err != nil {
 			t.Fatal(err)

@@ -9,7 +9,8 @@ import (
 
 // Policy selects one of the nodes on which a pod fits.
 type Policy interface {
-	// Score returns the score of a node on which the pod fits. Higher is better.
+	// Score returns the score of a node on which the pod fits. Higher is better. It must be from 0 to 100, unless the policy is a
+	// normaliser: the scheduler's plugin limits scores to that range.
 	Score(n *Node, p *Pod) int64
 	// GPUs returns the indices of the GPUs to assign to the pod.
 	GPUs(n *Node, p *Pod) []int

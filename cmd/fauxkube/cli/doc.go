@@ -26,6 +26,6 @@
 //  5. For any other file, add its flag and its kind of content to writes in the row, and open it with create. Never write a path yourself:
 //     package scenarios/batch/outfile refuses to replace an input or a file of another kind, distrusts a repository's links, and removes
 //     older outputs after an interrupt. A new format needs a Kind in its kind.go.
-//  6. Add notes with reports.AddNotes, and give each new code a row, as package reports describes.
+//  6. Add notes with wording.AddNotes, and give each new code a row, as package reports describes.
 //  7. Write a script in testdata/script with a passing and a failing input, and update the manual as package docs describes.
 package cli
