@@ -60,7 +60,7 @@ func (j ReplayedJobs) Sentences() []string {
 		count,
 		fmt.Sprintf("mean waiting time %s, completion time %s, bounded slowdown %.2f; fairness %.0f %%",
 			seconds("waiting_seconds_mean"), seconds("completion_seconds_mean"), m["bounded_slowdown_mean"], m["fairness"]),
-		fmt.Sprintf("%s, %s lost; nodes in use: an estimated $%.2f",
-			units.Count(int(m["preempted_jobs"]), "preemption"), lost, m["cost_dollars"]),
+		fmt.Sprintf("%s, %s lost; nodes in use: an estimated %s",
+			units.Count(int(m["preempted_jobs"]), "preemption"), lost, units.Dollars(m["cost_dollars"])),
 	}, j.causes()...)
 }

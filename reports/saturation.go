@@ -149,13 +149,13 @@ func (s *Saturation) use() string {
 	const named, least = 3, .1
 	text := "of its " + units.Count(int(s.Limit), "core")
 	if s.SlowedBy > 0 {
-		text += fmt.Sprintf(", which a fault slowed by %.0f %%", 100*s.SlowedBy)
+		text += ", which a fault slowed by " + units.RoundedPercent(s.SlowedBy)
 	}
 	for i, u := range s.Users[:min(len(s.Users), named)] {
 		if i == 0 {
-			text += fmt.Sprintf(", %s used %.0f %%", u.Program, 100*u.Share)
+			text += fmt.Sprintf(", %s used %s", u.Program, units.RoundedPercent(u.Share))
 		} else if u.Share >= least {
-			text += fmt.Sprintf(", %s %.0f %%", u.Program, 100*u.Share)
+			text += fmt.Sprintf(", %s %s", u.Program, units.RoundedPercent(u.Share))
 		}
 	}
 	return text

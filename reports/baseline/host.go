@@ -29,5 +29,6 @@ func host(pairs []pair) string {
 	if median < 0 {
 		median, low, high, word = -median, -high, -low, "less"
 	}
-	return fmt.Sprintf("host time: %s %s (%d runs, from %s to %s); it depends on the machine and never fails the comparison", percent(median), word, len(changes), percent(low), percent(high))
+	return fmt.Sprintf("host time: %s %s (%d runs, from %s to %s); it depends on the machine and never fails the comparison",
+		units.RoundedPercent(median), word, len(changes), units.RoundedPercent(low), units.RoundedPercent(high))
 }

@@ -40,12 +40,12 @@ func (r *Result) overall() []string {
 	case changed == 0:
 		return []string{"all simulated metrics of " + runs + " are equal"}
 	case len(r.collect((*Scenario).cleared, largestFirst)) > 0:
-		return []string{fmt.Sprintf("no metric is worse by more than %s with every seed", percent(r.Threshold))}
+		return []string{fmt.Sprintf("no metric is worse by more than %s with every seed", units.RoundedPercent(r.Threshold))}
 	case work != "":
 		return []string{"there is no regression in " + runs, "some metrics grew, because the new input asks for " + work}
 	}
 	return []string{
-		fmt.Sprintf("nothing is worse by more than %s in %s", percent(r.Threshold), runs),
+		fmt.Sprintf("nothing is worse by more than %s in %s", units.RoundedPercent(r.Threshold), runs),
 		fmt.Sprintf("%d of %d metrics changed, %d of them for the better", changed, changed+equal, r.improvements()),
 	}
 }

@@ -53,9 +53,9 @@ func (c *Change) sentence() string {
 	case share >= manyTimes:
 		text = fmt.Sprintf("%s is %.0f times what it was in the baseline", c.ShownName(), share+1)
 	case c.Awaited != "":
-		text = fmt.Sprintf("“%s” took %s longer than in the baseline", c.Awaited, percent(share))
+		text = fmt.Sprintf("“%s” took %s longer than in the baseline", c.Awaited, units.RoundedPercent(share))
 	default:
-		text = fmt.Sprintf("%s is %s worse than in the baseline", c.ShownName(), percent(share))
+		text = fmt.Sprintf("%s is %s worse than in the baseline", c.ShownName(), units.RoundedPercent(share))
 	}
 	was, is := c.amounts()
 	return text + fmt.Sprintf(": %s, was %s", is, was) + c.circumstances()
@@ -93,7 +93,7 @@ func (c *Change) circumstances() string {
 // brief is a short form of sentence, for a heading.
 func (c *Change) brief() string {
 	if c.isBriefWithoutAmounts() {
-		return fmt.Sprintf("“%s” took %s longer", c.Awaited, percent(c.share(c.Difference)))
+		return fmt.Sprintf("“%s” took %s longer", c.Awaited, units.RoundedPercent(c.share(c.Difference)))
 	}
 	was, is := c.amounts()
 	verb := "rose"
@@ -138,10 +138,10 @@ func (c *Change) evidence() string {
 	if low > high {
 		low, high = high, low
 	}
-	if c.Seeds == 1 || high >= manyTimes || math.IsNaN(high) || math.IsNaN(low) || percent(low) == percent(high) {
+	if c.Seeds == 1 || high >= manyTimes || math.IsNaN(high) || math.IsNaN(low) || units.RoundedPercent(low) == units.RoundedPercent(high) {
 		return text
 	}
-	return fmt.Sprintf("%s, from %s to %s", text, percent(low), percent(high))
+	return fmt.Sprintf("%s, from %s to %s", text, units.RoundedPercent(low), units.RoundedPercent(high))
 }
 
 // text says in a few words how a metric has changed, for beside its value.
@@ -161,7 +161,7 @@ func (c *Change) relative() string {
 	case share >= manyTimes:
 		return fmt.Sprintf("%.0f times", share+1)
 	}
-	return percent(share) + " " + c.direction()
+	return units.RoundedPercent(share) + " " + c.direction()
 }
 
 func (c *Change) direction() string {
@@ -186,14 +186,6 @@ func (m *Metric) amount(value float64, bounds ...float64) string {
 		return units.Number(value, bounds...)
 	}
 	return units.Number(value, bounds...) + " " + m.Unit
-}
-
-// percent formats a share.
-func percent(share float64) string {
-	if share != 0 && math.Abs(share) < .01 {
-		return fmt.Sprintf("%.1g %%", 100*share)
-	}
-	return fmt.Sprintf("%.0f %%", 100*share)
 }
 
 // shownNames is the length of a list of names in a note.

@@ -212,7 +212,7 @@ func (v jobsView) allGroups() section {
 			share = fmt.Sprintf("%.0f", *g.Share)
 		}
 		if cause, part := MainCause(g.Waiting); part > 0 {
-			why = fmt.Sprintf("%s, %.0f %%", cause.Title(), 100*part)
+			why = cause.Title() + ", " + units.RoundedPercent(part)
 		}
 		times := []string{seconds.Figure(g.WaitingMean), seconds.Figure(g.WaitingP95), seconds.Figure(g.WaitingMax)}
 		times = append(times, seconds.Figure(g.CompletionMean))

@@ -45,12 +45,6 @@ func (d *Document) Winner(scenario string) string {
 	return eligible[0]
 }
 
-// Deciding returns the metric that determines the ranking in a scenario.
-func (d *Document) Deciding(scenario string) *Metric { return d.first(scenario) }
-
-// Failures returns the findings of a run, also if a file of an older release records them only as measures.
-func (r *Run) Failures() []reports.Finding { return r.allFindings() }
-
 // Where continues a metric's title with a point of its axis, as in " at the 99th percentile".
 func (m *Metric) Where(point float64) string { return " at " + m.at(point) }
 
@@ -62,7 +56,7 @@ func (d prose) challengers(scenario string) []string {
 
 // standings returns a sentence for each candidate other than the baseline.
 func (d prose) standings(scenario string) (all []string) {
-	baseline, m := d.baseline(scenario), d.first(scenario)
+	baseline, m := d.baseline(scenario), d.Deciding(scenario)
 	if baseline == "" {
 		return nil
 	}
@@ -81,11 +75,11 @@ func (d prose) standings(scenario string) (all []string) {
 }
 
 func (d prose) standingOf(scenario, candidate, baseline string) string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	v := d.pair(scenario, m.Name, candidate, baseline)
 	amount := layout.OneLine(m.amount(v.Difference))
 	if v.MedianB != 0 && m.Difference != "points" {
-		amount += " (" + percent(100*math.Abs(v.Difference/v.MedianB)) + ")"
+		amount += " (" + units.RoundedPercent(math.Abs(v.Difference/v.MedianB)) + ")"
 	}
 	if v.Decision == Equal {
 		amount = "no difference"

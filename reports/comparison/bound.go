@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // BoundRow is the name under which summaries and the ranking have the lower bound of a metric.
@@ -66,7 +67,7 @@ func (d prose) aboveBound(scenario string, m *Metric) []string {
 	leader := d.eligible(scenario)[0]
 	distance := "reaches"
 	if gap := d.Summary(scenario, leader, m.Name, nil).Median/bound.Median - 1; gap > boundError {
-		distance = "is " + percent(100*gap) + " above"
+		distance = "is " + units.RoundedPercent(gap) + " above"
 	}
 	return []string{fmt.Sprintf("%s %s the bound of %s for this work at these times", leader, distance, m.Amount(bound.Median))}
 }
@@ -74,7 +75,7 @@ func (d prose) aboveBound(scenario string, m *Metric) []string {
 // otherBounds is aboveBound for the metrics that do not decide.
 func (d prose) otherBounds(scenario string) (lines []string) {
 	for _, m := range d.judged(scenario) {
-		if text := d.aboveBound(scenario, m); text != nil && m != d.first(scenario) {
+		if text := d.aboveBound(scenario, m); text != nil && m != d.Deciding(scenario) {
 			lines = append(lines, capital(m.Title)+": "+text[0]+".")
 		}
 	}

@@ -52,7 +52,7 @@ func (d plots) color(scheduler string) chart.Color {
 
 // intervalChart shows each scheduler's values, their median, and its confidence interval.
 func (d plots) intervalChart(scenario string, order []string) template.HTML {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	c := chart.Rows{Caption: fmt.Sprintf("%s%s: %s is better. Small dots are seeds, large ones medians%s.",
 		capital(m.Title), m.where(), m.Better, d.samples[scenario].ifInterval(", bars their 95 % intervals"))}
 	var all []float64
@@ -77,7 +77,7 @@ func (d plots) intervalChart(scenario string, order []string) template.HTML {
 
 // differenceChart shows the differences between each candidate and the baseline for the same seed.
 func (d plots) differenceChart(scenario string) template.HTML {
-	m, baseline := d.first(scenario), d.baseline(scenario)
+	m, baseline := d.Deciding(scenario), d.baseline(scenario)
 	c := chart.Rows{
 		Caption: fmt.Sprintf("%s on the same seed: each minus %s.", capital(m.Title), baseline) +
 			d.samples[scenario].ifInterval(" A difference counts only if its bar misses the line at zero and the tests agree."),

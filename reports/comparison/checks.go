@@ -61,7 +61,7 @@ func (d *Document) fails(scenario, scheduler string) string {
 // failingSeeds returns the seeds with which a scheduler's run has a finding, whether or not the others have run with them.
 func (d *Document) failingSeeds(scenario, scheduler string) (seeds []uint64) {
 	for _, r := range d.runsOf(scenario, scheduler) {
-		if len(r.allFindings()) > 0 {
+		if len(r.Failures()) > 0 {
 			seeds = append(seeds, r.Seed)
 		}
 	}

@@ -44,7 +44,7 @@ func (t *RunTable) WriteCSV(w io.Writer) error {
 		run := []string{layout.TextCell(r.Scenario), layout.TextCell(r.Scheduler), strconv.FormatUint(r.Seed, 10)}
 		why, settings := t.WhyExcluded(r), make([]string, len(header))
 		copy(settings, varied[r.Scenario])
-		result := []string{strconv.FormatBool(len(r.allFindings()) > 0), strconv.FormatBool(why != ""), why}
+		result := []string{strconv.FormatBool(len(r.Failures()) > 0), strconv.FormatBool(why != ""), why}
 		for _, m := range r.Measures {
 			write(run, valueCells(m, metrics[m.Metric]), result, settings)
 		}
@@ -104,7 +104,7 @@ func (d *Document) WriteCSV(w io.Writer) error {
 
 // whyRunExcluded returns the code of the Exclusion of a run's candidate, or another reason why the run has no part in the ranking.
 func (d *Document) whyRunExcluded(r *Run) string {
-	switch code := d.exclusion(r.Scenario, r.Scheduler, d.first(r.Scenario)).Code; {
+	switch code := d.exclusion(r.Scenario, r.Scheduler, d.Deciding(r.Scenario)).Code; {
 	case code != "":
 		return string(code)
 	case !slices.Contains(d.candidates(), r.Scheduler):

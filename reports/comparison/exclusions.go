@@ -48,7 +48,7 @@ func (d *Document) exclude(scenario string, m *Metric) {
 		}
 		found, d.excluded[contender{scenario, s, m.Name}] = append(found, e), e
 	}
-	if m == d.first(scenario) {
+	if m == d.Deciding(scenario) {
 		d.Excluded = append(d.Excluded, found...)
 	}
 }
@@ -118,7 +118,7 @@ func (d *Document) ranked(scenario string, m *Metric) []string {
 
 // eligible returns the schedulers that can win in the deciding metric, best first.
 func (d *Document) eligible(scenario string) []string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	return slices.DeleteFunc(d.ranked(scenario, m), func(s string) bool { return d.exclusion(scenario, s, m).Code != "" })
 }
 
@@ -133,11 +133,11 @@ func (d *Document) Decided() bool {
 
 // whyExcluded continues a sentence about a scheduler with the reason why it cannot win in the deciding metric. It returns "" if it can.
 func (d *Document) whyExcluded(scenario, scheduler string) string {
-	switch e := d.exclusion(scenario, scheduler, d.first(scenario)); e.Code {
+	switch e := d.exclusion(scenario, scheduler, d.Deciding(scenario)); e.Code {
 	case CodeRunsFail:
 		return d.fails(scenario, scheduler)
 	case CodePlacesLess:
-		return d.shortfall(scenario, d.first(scenario), scheduler, e.Than) + " than " + e.Than + d.rarely(scenario, scheduler)
+		return d.shortfall(scenario, d.Deciding(scenario), scheduler, e.Than) + " than " + e.Than + d.rarely(scenario, scheduler)
 	case CodeTakesLonger:
 		return "is ahead of " + e.Than + " only because its runs take longer"
 	}
@@ -146,7 +146,7 @@ func (d *Document) whyExcluded(scenario, scheduler string) string {
 
 // rarely counts the seeds with which a scheduler has left work undone, if they are too few to show in the median. Otherwise it is empty.
 func (d *Document) rarely(scenario, scheduler string) string {
-	values := d.values(scenario, scheduler, d.first(scenario).Guard, nil)
+	values := d.values(scenario, scheduler, d.Deciding(scenario).Guard, nil)
 	some := slices.DeleteFunc(slices.Clone(values), func(x float64) bool { return x == 0 })
 	if len(some) == 0 || statistics.Median(values) > 0 {
 		return ""

@@ -56,7 +56,7 @@ func (d prose) handicaps(scenario string) (all []sheet.Harm) {
 	}
 	for _, name := range d.candidates() {
 		h := sheet.Harm{Text: d.where(scenario) + name + " " + d.whyExcluded(scenario, name), InReason: len(d.Scenarios) == 1}
-		switch d.exclusion(scenario, name, d.first(scenario)).Code {
+		switch d.exclusion(scenario, name, d.Deciding(scenario)).Code {
 		case CodeRunsFail:
 			h.Severity, h.Size = sheet.FailedRuns, float64(len(d.failingSeeds(scenario, name)))
 			all = append(all, h)
@@ -75,7 +75,7 @@ func (d prose) price(scenario string) []sheet.Harm {
 		return nil
 	}
 	winner, other := eligible[0], d.opponent(scenario, eligible)
-	if lead := d.pair(scenario, d.first(scenario).Name, winner, other); lead.word() != "better" {
+	if lead := d.pair(scenario, d.Deciding(scenario).Name, winner, other); lead.word() != "better" {
 		return nil
 	}
 	worse := d.worseIn(scenario, winner, other)
@@ -111,7 +111,7 @@ func (d prose) where(scenario string) string {
 // worseIn returns the metrics, other than the deciding one, in which a is worse than b.
 func (d prose) worseIn(scenario, a, b string) (all []*Metric) {
 	for _, m := range d.judged(scenario) {
-		if v := d.pair(scenario, m.Name, a, b); m != d.first(scenario) && v.word() == "worse" {
+		if v := d.pair(scenario, m.Name, a, b); m != d.Deciding(scenario) && v.word() == "worse" {
 			all = append(all, m)
 		}
 	}

@@ -59,7 +59,7 @@ func (d *Document) MedianRow(scenario string, m *Metric, schedulers []string) []
 func (m *Metric) margin(v *Verdict) string {
 	text := m.withUnit(math.Abs(v.Difference), m.Difference)
 	if v.MedianB != 0 && m.Difference != "points" && !m.nothing(v.Difference) {
-		text += " (" + percent(100*math.Abs(v.Difference/v.MedianB)) + ")"
+		text += " (" + units.RoundedPercent(math.Abs(v.Difference/v.MedianB)) + ")"
 	}
 	return text
 }
@@ -68,7 +68,7 @@ func (m *Metric) margin(v *Verdict) string {
 func (d prose) rivals(scenario string) (all []string) {
 	eligible := d.eligible(scenario)
 	for i := 1; i < len(eligible); i++ {
-		if v := d.pair(scenario, d.first(scenario).Name, eligible[0], eligible[i]); v.word() != "better" {
+		if v := d.pair(scenario, d.Deciding(scenario).Name, eligible[0], eligible[i]); v.word() != "better" {
 			all = append(all, eligible[i])
 		}
 	}
@@ -80,7 +80,7 @@ func (d prose) headline(scenario string) string { return strings.Join(d.summary(
 
 // summary names the winner of a scenario and its margin, or says why there is none. Further sentences qualify that.
 func (d prose) summary(scenario string) []string {
-	eligible, bound := d.eligible(scenario), d.aboveBound(scenario, d.first(scenario))
+	eligible, bound := d.eligible(scenario), d.aboveBound(scenario, d.Deciding(scenario))
 	if len(d.complete(scenario)) == 0 || len(eligible) < 2 {
 		return append([]string{d.withoutContest(scenario, eligible)}, bound...)
 	}
@@ -93,7 +93,7 @@ func (d prose) summary(scenario string) []string {
 
 // withoutContest is the summary if at most one candidate can win.
 func (d prose) withoutContest(scenario string, eligible []string) string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	passing := slices.DeleteFunc(d.candidates(), func(s string) bool { return d.exclusion(scenario, s, m).Code == CodeRunsFail })
 	switch {
 	case len(d.complete(scenario)) == 0:
@@ -131,7 +131,7 @@ func (m *Metric) Advantage(winner, other string, better, worse float64) string {
 	margin := ""
 	const almostNothing = .01 // The margin would be rounded to 100 %.
 	if worse != 0 && better/worse >= almostNothing && m.Difference != "points" && m.Amount(better) != m.Amount(worse) {
-		margin = percent(100*math.Abs(better/worse-1)) + " "
+		margin = units.RoundedPercent(math.Abs(better/worse-1)) + " "
 	}
 	if strings.HasPrefix(m.Unit, "$") && m.Better == catalogue.Lower {
 		const format = "%s is %scheaper than %s: %s against %s"
@@ -153,7 +153,7 @@ func (m *Metric) against(a, b float64) string {
 
 // spread says that the value of a single candidate is a median, if its seeds differ. No table shows that.
 func (d prose) spread(scenario, name string) string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	values := d.values(scenario, name, m.Name, m.JudgedAt)
 	shown := d.cellsOf(m, scenario)
 	if low, high := shown.value(slices.Min(values)), shown.value(slices.Max(values)); low != high {
@@ -172,7 +172,7 @@ func (d prose) opponent(scenario string, eligible []string) string {
 
 // contest is the summary if several candidates can win.
 func (d prose) contest(scenario string, eligible []string) []string {
-	m, leader, other, rivals := d.first(scenario), eligible[0], d.opponent(scenario, eligible), d.rivals(scenario)
+	m, leader, other, rivals := d.Deciding(scenario), eligible[0], d.opponent(scenario, eligible), d.rivals(scenario)
 	v, title := d.pair(scenario, m.Name, leader, other), m.Title+m.point()
 	lead := m.Advantage(leader, other, v.MedianA, v.MedianB)
 	switch {

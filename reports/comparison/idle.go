@@ -16,7 +16,7 @@ const nearlyIdle = 5
 // idleNotes warns if the times of jobs decide, and no job waited in any run or the cluster was hardly used.
 // A whole cluster takes a moment even to place a job that fits.
 func (d prose) idleNotes(scenario string) []reports.Note {
-	decides := func(part string) bool { return strings.Contains(d.first(scenario).Name, part) }
+	decides := func(part string) bool { return strings.Contains(d.Deciding(scenario).Name, part) }
 	if !slices.ContainsFunc([]string{"waiting_seconds", "pending_seconds", "completion_seconds", "bounded_slowdown"}, decides) {
 		return nil
 	}

@@ -83,7 +83,7 @@ func pointsOf(d *Document) pointsView {
 	return v
 }
 
-func (v pointsView) deciding() *Metric { return v.first(v.Scenarios[0].Name) }
+func (v pointsView) deciding() *Metric { return v.Deciding(v.Scenarios[0].Name) }
 
 // result says in one sentence who is best where.
 func (v pointsView) result() []string {

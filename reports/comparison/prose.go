@@ -15,7 +15,7 @@ type prose struct{ *Document }
 // conclusion returns the main result: the best scheduler by the deciding metric, and whether the difference is
 // significant.
 func (d prose) conclusion(scenario string) string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	order := d.ranked(scenario, m)
 	switch {
 	case len(d.complete(scenario)) == 0:
@@ -53,7 +53,7 @@ func (d prose) conclusion(scenario string) string {
 
 // reach returns a sentence for each bound that says how close the first scheduler is to it.
 func (d prose) reach(scenario, leader string) []string {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	var lines []string
 	for _, bound := range d.Bounds {
 		best, most := d.Summary(scenario, leader, m.Name, m.JudgedAt), d.Summary(scenario, bound, m.Name, m.JudgedAt)
@@ -80,17 +80,9 @@ func (d prose) lead(scenario string, m *Metric, order []string) string {
 	}
 	text := strings.TrimSpace(least + " " + m.Difference)
 	if len(verdicts) == 1 && verdicts[0].MedianB != 0 && m.Difference != "points" {
-		text += " (" + percent(100*leads[0]/math.Abs(verdicts[0].MedianB)) + ")"
+		text += " (" + units.RoundedPercent(leads[0]/math.Abs(verdicts[0].MedianB)) + ")"
 	}
 	return text
-}
-
-// percent formats a percentage that is not zero.
-func percent(x float64) string {
-	if x != 0 && math.Abs(x) < .5 {
-		return "less than 1 %"
-	}
-	return fmt.Sprintf("%.0f %%", x)
 }
 
 // elsewhere summarises in which other metrics the first scheduler is better or worse than the second. It returns "" if
@@ -151,7 +143,7 @@ func list(names []string) string {
 
 // label returns the name of a scheduler for tables and charts.
 func (d prose) label(scenario, scheduler string) string {
-	if d.exclusion(scenario, scheduler, d.first(scenario)).Code != "" {
+	if d.exclusion(scenario, scheduler, d.Deciding(scenario)).Code != "" {
 		return scheduler + " (cannot win)"
 	}
 	return scheduler
@@ -166,7 +158,7 @@ func (d prose) labels(scenario string, schedulers []string) (all []string) {
 
 // exclusionsDecide reports whether exclusions decide the result: the best median is that of a scheduler that cannot win, or no other was measured.
 func (d prose) exclusionsDecide(scenario string) bool {
-	order := d.byMedian(scenario, d.first(scenario))
+	order := d.byMedian(scenario, d.Deciding(scenario))
 	if len(order) < 2 && slices.ContainsFunc(d.Excluded, func(e Exclusion) bool { return e.Scenario == scenario }) {
 		return true
 	}
@@ -175,7 +167,7 @@ func (d prose) exclusionsDecide(scenario string) bool {
 
 // conclusionWithExclusions is the conclusion if exclusionsDecide is true. It begins with the schedulers that can win.
 func (d prose) conclusionWithExclusions(scenario string) string {
-	eligible, m := d.eligible(scenario), d.first(scenario)
+	eligible, m := d.eligible(scenario), d.Deciding(scenario)
 	var text string
 	switch {
 	case !slices.ContainsFunc(d.candidates(), func(s string) bool { return d.exclusion(scenario, s, m).Code == "" }):

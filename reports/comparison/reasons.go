@@ -15,7 +15,7 @@ import (
 
 // reasons says why the leader is ahead in a time: which parts of it are longer with the other candidate, and which settings differ.
 func (d prose) reasons(scenario string) (lines []string) {
-	order, m := d.Ranked(scenario), d.first(scenario)
+	order, m := d.Ranked(scenario), d.Deciding(scenario)
 	if _, isTime := inSeconds(0, m.Unit); !isTime || len(order) < 2 {
 		return nil
 	}
@@ -143,7 +143,7 @@ func differentSettings(own, other map[string]string) []string {
 
 // differInTime reports whether a time decides, and one of two candidates is shown to be ahead in it, or takes less than half as long.
 func (d *Document) differInTime(scenario, a, b string) bool {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	_, isTime := inSeconds(0, m.Unit)
 	if !isTime {
 		return false

@@ -13,7 +13,7 @@ func (h *Header) named() []string {
 
 // againstReference returns a sentence that compares the best scheduler that can win with the reference, if there are both.
 func (d prose) againstReference(scenario string) []string {
-	m, eligible := d.first(scenario), d.eligible(scenario)
+	m, eligible := d.Deciding(scenario), d.eligible(scenario)
 	before := d.Summary(scenario, d.Reference, m.Name, m.JudgedAt)
 	if before == nil || len(eligible) == 0 || d.Reference == Recording {
 		return nil

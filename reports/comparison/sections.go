@@ -83,7 +83,7 @@ func (d view) sections(scenario string, drawn bool) []sheet.Section {
 
 // ranking has a row for each candidate, with the deciding metric and how it does against the baseline.
 func (d view) ranking(scenario, suffix string) sheet.Section {
-	m, baseline := d.first(scenario), d.baseline(scenario)
+	m, baseline := d.Deciding(scenario), d.baseline(scenario)
 	if baseline == "" || len(d.listed(scenario)) < 2 {
 		return sheet.Section{}
 	}
@@ -184,7 +184,7 @@ func (d view) remarks(scenario string) (lines []sheet.Line) {
 // undecidedIntervals explains the rows of the ranking whose interval seems to contradict their verdict.
 func (d view) undecidedIntervals(scenario string) []string {
 	for _, s := range d.challengers(scenario) {
-		v := d.pair(scenario, d.first(scenario).Name, s, d.baseline(scenario))
+		v := d.pair(scenario, d.Deciding(scenario).Name, s, d.baseline(scenario))
 		if v.Decision != Undecided || v.Excluded != "" || !hasInterval(v.Pairs, v.Exact) || v.Low <= 0 && v.High >= 0 {
 			continue
 		}
@@ -206,7 +206,7 @@ func (d view) evidence(scenario string) (lines []string) {
 	if len(order) < 2 {
 		return nil
 	}
-	told := append([]*Metric{d.first(scenario)}, d.judgedCurves(scenario)...)
+	told := append([]*Metric{d.Deciding(scenario)}, d.judgedCurves(scenario)...)
 	tell := func(a, b string, metrics []*Metric, elsewhere bool) {
 		for _, m := range metrics {
 			lines = append(lines, d.pair(scenario, m.Name, a, b).Sentence)
@@ -240,7 +240,7 @@ func (d *Document) pair(scenario, metric, a, b string) Verdict {
 // curves contains the means of the deciding metric along its axis, and of other metrics at the point to which verdicts
 // refer.
 func (d view) curves(scenario, suffix string) section {
-	m := d.first(scenario)
+	m := d.Deciding(scenario)
 	if len(m.At) == 0 || len(d.complete(scenario)) == 0 {
 		return section{}
 	}
@@ -279,7 +279,7 @@ func (d view) curves(scenario, suffix string) section {
 // listed returns the schedulers by rank, followed by the bounds and the reference.
 func (d prose) listed(scenario string) []string {
 	all := append(d.Ranked(scenario), d.Bounds...)
-	if m := d.first(scenario); d.Summary(scenario, d.Reference, m.Name, m.JudgedAt) != nil {
+	if m := d.Deciding(scenario); d.Summary(scenario, d.Reference, m.Name, m.JudgedAt) != nil {
 		all = append(all, d.Reference)
 	}
 	return all
@@ -288,7 +288,7 @@ func (d prose) listed(scenario string) []string {
 // judgedCurves returns the other metrics whose verdicts refer to the same point of the same axis as the deciding
 // metric.
 func (d view) judgedCurves(scenario string) []*Metric {
-	first := d.first(scenario)
+	first := d.Deciding(scenario)
 	var found []*Metric
 	for _, m := range d.judged(scenario) {
 		if m != first && m.Chart && m.JudgedAt != nil && same(m.JudgedAt, first.JudgedAt) && m.Axis == first.Axis {
@@ -316,7 +316,7 @@ func (d view) medians(scenario, suffix string) section {
 	var equal [][]string
 	for _, m := range d.judged(scenario) {
 		switch row := d.MedianRow(scenario, m, listed); {
-		case !slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "-" }), m == d.first(scenario):
+		case !slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "-" }), m == d.Deciding(scenario):
 		case slices.Contains(d.own(scenario), m): // ownMedians has it.
 		case len(slices.Compact(slices.Clone(row[1:]))) == 1:
 			equal = append(equal, row)

@@ -105,11 +105,11 @@ func (d view) next() (small []sheet.Line) {
 			continue
 		}
 		for _, rival := range d.rivals(x.Name) {
-			v := d.pair(x.Name, d.first(x.Name).Name, d.eligible(x.Name)[0], rival)
+			v := d.pair(x.Name, d.Deciding(x.Name).Name, d.eligible(x.Name)[0], rival)
 			if d.samples[x.Name].exact || v.Decision != Undecided || v.Excluded == reports.CodeRealProgram || v.isBlurred() {
 				continue
 			}
-			if m := d.first(x.Name); m.isNegligible(&v) {
+			if m := d.Deciding(x.Name); m.isNegligible(&v) {
 				small = append(small, sheet.Line{Text: d.prefix(x.Name) + m.tooSmall(&v)})
 				continue
 			}
@@ -126,7 +126,7 @@ func (d view) next() (small []sheet.Line) {
 // leadersAreEqual reports whether the first candidate has a rival with the same value for every seed. More seeds then give no winner.
 func (d view) leadersAreEqual(scenario string) bool {
 	return slices.ContainsFunc(d.rivals(scenario), func(rival string) bool {
-		v := d.pair(scenario, d.first(scenario).Name, d.eligible(scenario)[0], rival)
+		v := d.pair(scenario, d.Deciding(scenario).Name, d.eligible(scenario)[0], rival)
 		return v.Decision == Equal && v.Even == v.Pairs
 	})
 }
@@ -145,7 +145,8 @@ func (d view) findings(scenario string) []sheet.Finding {
 		} else if why := d.whyExcluded(scenario, s); why != "" {
 			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: it " + why})
 		} else if measured := d.Ranked(scenario); len(measured) > 0 && !slices.Contains(measured, s) {
-			others = append(others, sheet.Finding{Text: d.prefix(scenario) + s + " cannot win: not all of its runs have measured " + d.first(scenario).Title})
+			text := d.prefix(scenario) + s + " cannot win: not all of its runs have measured " + d.Deciding(scenario).Title
+			others = append(others, sheet.Finding{Text: text})
 		}
 	}
 	for _, names := range groups {
@@ -208,7 +209,7 @@ func (d view) notes() []reports.Note {
 			}
 		}
 		if order := d.eligible(x.Name); len(order) > 1 {
-			m := d.first(x.Name)
+			m := d.Deciding(x.Name)
 			if v := d.pair(x.Name, m.Name, order[0], d.opponent(x.Name, order)); v.lostByCorrection() && !m.isNegligible(&v) {
 				text := fmt.Sprintf("with %s, the lead of %s may be chance: run at least %d seeds",
 					units.Count(len(d.Ranked(x.Name)), d.noun()), order[0], 2*len(d.Seeds))

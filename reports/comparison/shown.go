@@ -13,7 +13,7 @@ var onRequest = []string{"power_kilowatts", "energy_kilowatt_hours"}
 // Hides reports whether results for people leave out a metric in a scenario, because nobody has asked for it.
 func (d *Document) Hides(scenario, metric string) bool {
 	isNamed := func(m *Metric) bool { return m.Name == metric }
-	if !slices.Contains(onRequest, metric) || isNamed(d.first(scenario)) || slices.ContainsFunc(d.own(scenario), isNamed) {
+	if !slices.Contains(onRequest, metric) || isNamed(d.Deciding(scenario)) || slices.ContainsFunc(d.own(scenario), isNamed) {
 		return false
 	}
 	return !slices.ContainsFunc(d.Metrics, func(m Metric) bool { return m.Asked && isNamed(&m) })
@@ -51,12 +51,12 @@ func (d *Document) judged(scenario string) []*Metric {
 
 // otherOwn returns the scenario's own measures without the one that decides, which has a table of its own.
 func (d *Document) otherOwn(scenario string) []*Metric {
-	return slices.DeleteFunc(d.own(scenario), func(m *Metric) bool { return m == d.first(scenario) })
+	return slices.DeleteFunc(d.own(scenario), func(m *Metric) bool { return m == d.Deciding(scenario) })
 }
 
 // ownDecides reports whether one of the scenario's own measures ranks the candidates.
 func (d *Document) ownDecides(scenario string) bool {
-	return slices.Contains(d.own(scenario), d.first(scenario))
+	return slices.Contains(d.own(scenario), d.Deciding(scenario))
 }
 
 const ownTitle = "Medians of the scenario's measures"

@@ -48,7 +48,7 @@ func (d *Document) tally(scenario, scheduler string) *reports.Tally {
 	t := &reports.Tally{Name: scenario + ": " + scheduler, Findings: []*reports.Tallied{}}
 	for _, r := range d.runsOf(scenario, scheduler) {
 		t.Runs++
-		for _, f := range r.allFindings() {
+		for _, f := range r.Failures() {
 			t.Add(reports.Tallied{Finding: f, Repeat: r.Repeat, Seeds: []uint64{r.Seed}})
 		}
 		for _, n := range r.Notes {
@@ -61,8 +61,8 @@ func (d *Document) tally(scenario, scheduler string) *reports.Tally {
 	return t
 }
 
-// allFindings returns the run's findings, or else the checks that its measures name as failed.
-func (r *Run) allFindings() (all []reports.Finding) {
+// Failures returns the run's findings, or else the checks that its measures name as failed.
+func (r *Run) Failures() (all []reports.Finding) {
 	if len(r.Findings) > 0 {
 		return r.Findings
 	}
@@ -77,7 +77,7 @@ func (r *Run) allFindings() (all []reports.Finding) {
 // comparisonNotes returns what only the comparison with the other schedulers shows about one.
 func (d *Document) comparisonNotes(scenario, scheduler string) (notes []reports.Note) {
 	notes = prose{d}.idleNotes(scenario)
-	if e := d.exclusion(scenario, scheduler, d.first(scenario)); e.Than != "" {
+	if e := d.exclusion(scenario, scheduler, d.Deciding(scenario)); e.Than != "" {
 		notes = append(notes, reports.Note{Kind: reports.Remark, Code: e.Code, Message: scheduler + " cannot win: it " + d.whyExcluded(scenario, scheduler)})
 	}
 	if text := d.sameBehaviorNote(scenario, scheduler); text != "" {
@@ -88,7 +88,7 @@ func (d *Document) comparisonNotes(scenario, scheduler string) (notes []reports.
 
 // sameBehaviorNote says that a scheduler behaved like one that was named before it, or returns "".
 func (d *Document) sameBehaviorNote(scenario, scheduler string) string {
-	measured := d.byMedian(scenario, d.first(scenario))
+	measured := d.byMedian(scenario, d.Deciding(scenario))
 	if !slices.Contains(measured, scheduler) {
 		return ""
 	}

@@ -119,10 +119,10 @@ func (d *Document) byMedian(scenario string, m *Metric) []string {
 }
 
 // Ranked returns the schedulers sorted by the deciding metric, best first. Those that cannot win come last; see Excluded.
-func (d *Document) Ranked(scenario string) []string { return d.ranked(scenario, d.first(scenario)) }
+func (d *Document) Ranked(scenario string) []string { return d.ranked(scenario, d.Deciding(scenario)) }
 
-// first returns the metric that determines the ranking for a scenario.
-func (d *Document) first(scenario string) *Metric {
+// Deciding returns the metric that determines the ranking for a scenario.
+func (d *Document) Deciding(scenario string) *Metric {
 	for i := range d.Scenarios {
 		if d.Scenarios[i].Name != scenario {
 			continue

@@ -97,7 +97,7 @@ func (s *Story) draw() pageData {
 		}
 		data.Bands = append(data.Bands, b)
 	}
-	step := units.TickStep(end)
+	step := tickStep(end)
 	for t := time.Duration(0); t <= end*9/10; t += step {
 		data.Ticks = append(data.Ticks, tick{x(t), units.ShortClock(t)})
 	}
@@ -108,4 +108,17 @@ func (s *Story) draw() pageData {
 		})
 	}
 	return data
+}
+
+// tickStep is a round time of which at most six fit into a duration.
+func tickStep(end time.Duration) time.Duration {
+	for _, step := range []time.Duration{
+		time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 5 * time.Minute, 10 * time.Minute,
+		30 * time.Minute, time.Hour, 3 * time.Hour, 6 * time.Hour,
+	} {
+		if end/step <= 6 {
+			return step
+		}
+	}
+	return (end / 6).Round(time.Hour)
 }

@@ -43,6 +43,14 @@ func Percent(share float64, bounds ...float64) string {
 	return Number(scaled(100, share)[0], append(scaled(100, bounds...), 100)...) + " %"
 }
 
+// RoundedPercent writes a share in whole percent, for a sentence: 18 %. A share below one percent has one digit: 0.3 %.
+func RoundedPercent(share float64) string {
+	if math.Abs(share) < .01 {
+		return strconv.FormatFloat(parse(strconv.FormatFloat(100*share, 'g', 1, 64)), 'f', -1, 64) + " %"
+	}
+	return strconv.FormatFloat(100*share, 'f', 0, 64) + " %"
+}
+
 // Seconds writes a duration like Number: 412 ms, 7.78 s, 5m6s.
 func Seconds(seconds float64, bounds ...float64) string {
 	const long = 120

@@ -23,3 +23,11 @@ func TestAmountsStayOnTheirSideOfABound(t *testing.T) {
 		}
 	}
 }
+
+func TestARoundedPercentageHidesNoSmallShare(t *testing.T) {
+	for share, want := range map[float64]string{0: "0 %", 2e-7: "0.00002 %", .0034: "0.3 %", .0099: "1 %", .184: "18 %", 9.03: "903 %"} {
+		if got := RoundedPercent(share); got != want {
+			t.Errorf("%v: got %s, want %s", share, got, want)
+		}
+	}
+}

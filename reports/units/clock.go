@@ -31,16 +31,3 @@ func ShortClock(d time.Duration) string {
 	}
 	return text
 }
-
-// TickStep is a round time of which at most six fit into a duration.
-func TickStep(end time.Duration) time.Duration {
-	for _, step := range []time.Duration{
-		time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 5 * time.Minute, 10 * time.Minute,
-		30 * time.Minute, time.Hour, 3 * time.Hour, 6 * time.Hour,
-	} {
-		if end/step <= 6 {
-			return step
-		}
-	}
-	return (end / 6).Round(time.Hour)
-}

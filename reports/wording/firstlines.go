@@ -46,7 +46,7 @@ func summarizeFailure(r *reports.Report, s *sheet.Sheet, lead *reports.Finding) 
 	omitReading(r, &s.Findings[0], lead)
 }
 
-// omitReading takes the figures that the first line has out of what a finding has seen. The name of the check and the time remain.
+// omitReading removes from a finding the figures that the first line already shows. The name of the check and the time remain.
 func omitReading(r *reports.Report, shown *sheet.Finding, f *reports.Finding) {
 	reading := r.ReadingOf(f)
 	if reading == nil || f.Undecided {

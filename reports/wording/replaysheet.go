@@ -95,7 +95,7 @@ func relativeError(e *reports.Deviation) string {
 	if e.Relative == nil {
 		return "-"
 	}
-	return fmt.Sprintf("%.0f %%", 100**e.Relative)
+	return units.RoundedPercent(*e.Relative)
 }
 
 // metricNamed also describes a metric that only a later release has.

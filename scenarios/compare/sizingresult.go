@@ -109,7 +109,7 @@ func (t *SizeTrial) allNotes() []reports.Note {
 // why says why a size does not hold.
 func (t *SizeTrial) why() string {
 	if cause, share := comparison.MainCause(t.Waiting); share > 0 {
-		return fmt.Sprintf("%s (%s: %.0f %% of the waiting)", t.Reason, cause.Title(), 100*share)
+		return fmt.Sprintf("%s (%s: %s of the waiting)", t.Reason, cause.Title(), units.RoundedPercent(share))
 	}
 	return t.Reason
 }

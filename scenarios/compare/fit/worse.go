@@ -9,6 +9,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/drill"
 )
 
@@ -133,11 +134,12 @@ func worseOutcome(kind drill.TrialKind, baseline, result *drill.Result) (worse *
 		if worse != nil || onlyMoved || old.lowest() == 0 && now.downSeconds <= old.downSeconds+max(old.downSeconds*longerByShare, longerBySeconds) || now.downSeconds == 0 {
 			continue
 		}
-		duration := fmt.Sprintf("for %.0fs", now.downSeconds)
+		duration := "for " + units.Moment(now.downSeconds)
 		if math.IsInf(now.downSeconds, 1) {
 			duration = "until the trial ends"
 		}
-		worse = objection(codeLongerOutage, name, "%s takes %s down %s, and today for %.0fs", trialNames[kind], name, duration, old.downSeconds)
+		today := units.Moment(old.downSeconds)
+		worse = objection(codeLongerOutage, name, "%s takes %s down %s, and today for %s", trialNames[kind], name, duration, today)
 	}
 	return worse
 }
