@@ -10,7 +10,8 @@ import (
 // The recipes in the files doc.go name the files to change. A path with a placeholder, such as NAME, has capital letters.
 func TestRecipesNameFilesThatExist(t *testing.T) {
 	repository := os.DirFS("../..")
-	named := regexp.MustCompile(`\s((?:cluster|cmd/faux\w+|cmd/internal|reports|scenarios|sim|workloads)/[a-z0-9_/-]+\.(?:go|md|txt|yaml))\b`)
+	const folders = `cluster|cmd/faux\w+|cmd/internal|reports|scenarios|sim|workloads`
+	named := regexp.MustCompile(`\s((?:` + folders + `)/[a-z0-9_/-]+\.(?:go|md|txt|yaml))\b`)
 	count := 0
 	err := fs.WalkDir(repository, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.Name() != "doc.go" {

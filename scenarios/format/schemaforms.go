@@ -33,7 +33,8 @@ func formOf(t reflect.Type) *jsonschema.Schema {
 	case reflect.TypeFor[Bound]():
 		return either(textSchema("a duration", "5s"), numberSchema())
 	case reflect.TypeFor[Seeds]():
-		return either(textSchema(fmt.Sprintf("a range or a list, at most %d in all", maxSeeds), "1-20", "1-3,7"), upTo("integer", math.MaxInt64))
+		list := textSchema(fmt.Sprintf("a range or a list, at most %d in all", maxSeeds), "1-20", "1-3,7")
+		return either(list, upTo("integer", math.MaxInt64))
 	case reflect.TypeFor[After]():
 		return textSchema("a step's name, optionally followed by + and a delay", "ready+15s")
 	case reflect.TypeFor[Commands]():

@@ -1,7 +1,8 @@
 // Package tokens writes and reads the tokens of service accounts.
 //
 // A token has the claims of a real one, and the same fixed text in place of a signature. It is no secret and no credential: nothing in the
-// simulation sends one to authenticate. Package scenarios/serve/session signs the tokens that leave the simulation, and checks those that come in.
+// simulation sends one to authenticate. Package scenarios/serve/session signs the tokens that leave the simulation, and checks those that
+// come in.
 package tokens
 
 import (

@@ -14,8 +14,9 @@ func TestFilesLeadToTheirTests(t *testing.T) {
 	m := module{fstest.MapFS{
 		"go.mod": {}, "a/a.go": {}, "a/a_test.go": {}, "a/untested/u.go": {}, "a/b/b.go": {}, "a/b/b_test.go": {},
 		"a/b/testdata/p/go.mod": {}, "a/b/testdata/p/p.go": {}, "a/nested/go.mod": {}, "a/nested/n/n.go": {},
-		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {}, "scenarios/compare/fit/f_test.go": {},
-		"scenarios/judges/j_test.go": {}, "scenarios/judges/measures/m.go": {}, "reports/sheet/s_test.go": {},
+		"scenarios/example_test.go": {}, "scenarios/manifests/lint/l.go": {}, "scenarios/steps/s.go": {},
+		"scenarios/compare/fit/f_test.go": {},
+		"scenarios/judges/j_test.go":      {}, "scenarios/judges/measures/m.go": {}, "reports/sheet/s_test.go": {},
 	}}
 	for file, want := range map[string]string{
 		"a/b/b.go":                       "./a/b",

@@ -1,4 +1,4 @@
-// Command speed measures the rows that README.md lists. It runs the scenarios in cmd/internal/speed/scenarios with a build of Fauxkube and with
+// Command speed measures the rows that README.md lists. It runs the files in the folder scenarios with a build of Fauxkube and with
 // the release cc1bcd9c, and compares their processor time. `make bench` runs it in the root of the repository.
 // With -growth, it compares the build's time and memory for two sizes of each shape instead.
 //

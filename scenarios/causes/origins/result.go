@@ -54,8 +54,8 @@ func (t *Tracer) result(c *chain) *Result {
 	return r
 }
 
-// stepOfOrigin returns the step with which a chain begins, or nil. That which has set a limit comes before that which has run into it,
-// unless it is the first one, which sets things up.
+// stepOfOrigin returns the step with which a chain begins, or nil. If a step has run into a limit, it returns the step that set the limit.
+// The scenario's first step is an exception, because it only sets things up.
 func (t *Tracer) stepOfOrigin(c *chain) *past.Step {
 	if s := c.beginning(); s.Kind == reports.OriginLimit && s.Step != nil && s.Step != t.Steps[0] {
 		return s.Step

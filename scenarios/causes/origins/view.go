@@ -19,7 +19,7 @@ type reads struct {
 	objects []decision.Object
 	lists   []listRead
 	serving []api.Object
-	// others says that it has read what the record does not have, such as a metric or a file.
+	// others is true if the expression also reads something that is not recorded, such as a metric or a file.
 	others bool
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/judges/clients"
-	"github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
+	poolupgrade "github.com/fauxkube/fauxkube/scenarios/steps/upgrade"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -174,7 +174,7 @@ func TestUpgradeLosesRequestsOnlyWithoutAHook(t *testing.T) {
 		{"lifecycle: {preStop: {exec: {command: [sleep, '2']}}}", local, true},
 	} {
 		run, meter := startShop(t, "", c.container, c.service, "")
-		u, err := &upgrade.Upgrade{Cluster: run.Cluster(), Pool: "node", Surge: 1}, errors.New("the upgrade has not ended")
+		u, err := &poolupgrade.Upgrade{Cluster: run.Cluster(), Pool: "node", Surge: 1}, errors.New("the upgrade has not ended")
 		run.Cluster().Operator().Go("upgrade", func(task *sim.Task) { err = u.Run(task) })
 		advance(t, run, 10*time.Minute)
 		must(t, err)

@@ -19,7 +19,7 @@ func parseSpec(spec string) (*format.Scenario, error) {
 	return all[0], nil
 }
 
-const upgradeSteps = `
+const upgrade = `
     steps:
     - {name: drain, kubectl: drain $node}
     - {name: reboot, after: drain+5s, nodes: {reboot: [$node]}}
@@ -39,7 +39,7 @@ func TestStepsRepeatOverNodes(t *testing.T) {
 		"'*'":  "a-0 a-1 b-0",
 	} {
 		s, err := parseSpec(pools + "  - {name: before, wait: now > now}\n  - name: upgrade\n    after: before+1m\n    forEach: " +
-			choice + upgradeSteps + "  - {name: later, after: upgrade+1m, wait: now > now}\n" +
+			choice + upgrade + "  - {name: later, after: upgrade+1m, wait: now > now}\n" +
 			"  expect: [{always: \"exists('Node', 'a-0')\", from: upgrade, until: drain " + strings.Fields(want)[0] + "}]\n")
 		if err != nil {
 			t.Errorf("%s: %v", choice, err)
@@ -75,7 +75,7 @@ func TestStepsRepeatOverNodes(t *testing.T) {
 
 func TestMistakesInRepetitions(t *testing.T) {
 	for spec, want := range map[string]string{
-		"  - forEach: m-*" + upgradeSteps:                                           "test.yaml:6: spec.steps[0].forEach: matches no node; the nodes are node-0, node-1, node-2",
+		"  - forEach: m-*" + upgrade:                                                "test.yaml:6: spec.steps[0].forEach: matches no node; the nodes are node-0, node-1, node-2",
 		"  - {forEach: node-*}\n":                                                   "test.yaml:6: spec.steps[0]: a repetition needs both forEach and steps, and has no action of its own",
 		"  - {forEach: node-*, wait: x, steps: [{wait: x}]}\n":                      "test.yaml:6: spec.steps[0]: a repetition needs both forEach and steps, and has no action of its own",
 		"  - {steps: [{wait: x}]}\n":                                                "test.yaml:6: spec.steps[0]: a repetition needs both forEach and steps, and has no action of its own",

@@ -90,7 +90,8 @@ func simulateOnce(t *testing.T, w peerWorkload, flags []string) usage {
 	t.Helper()
 	program, err := filepath.Abs(*peerProgram)
 	check(t, err)
-	c := exec.CommandContext(t.Context(), program, append([]string{"run", "cmd/internal/speed/scenarios/peer/" + w.name + ".yaml"}, flags...)...)
+	file := "cmd/internal/speed/scenarios/peer/" + w.name + ".yaml"
+	c := exec.CommandContext(t.Context(), program, append([]string{"run", file}, flags...)...)
 	c.Dir = repository
 	c.Env = []string{"HOME=" + t.TempDir()} // Neither side gets GOGC or GOMAXPROCS.
 	began := time.Now()
