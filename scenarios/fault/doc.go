@@ -48,8 +48,8 @@
 //
 // An action is a value of spec.action, such as crash of NodeChaos.
 //
-//  1. actions.go: add a row, which says whether the action is permanent, loses data, or works on a store alone. Take the action out of
-//     otherActions in kinds.go if it is there.
+//  1. actions.go: add a row, which says whether the action is permanent, loses data, works on a store alone, or needs a real controller.
+//     Take the action out of otherActions in kinds.go if it is there.
 //  2. The file of the kind, such as nodechaos.go: inject it. Call i.hit with a description of each victim, the evidence that tells whether
 //     the fault has had an effect (evidence.go), and a function that ends the fault (nil if it ends by itself). An action of EtcdChaos on
 //     the disk or clock of a member goes into diskActions in disks.go.
@@ -57,7 +57,8 @@
 //  4. Test that the fault has an effect and that it ends: in the test file of its kind, such as volumechaos_test.go, or else with a row of
 //     TestFaultsOnACluster in inject_test.go.
 //  5. scenarios/hunt/plans/extrafaults.go: add a row, so that hunts draw it: what it takes from the fault limit, what it hits, and how long
-//     it lasts. TestEachActionIsHuntedOrSaysWhyNot fails without the row, unless Action.NotHunted gives a reason.
+//     it lasts. Faults of real controllers are in controllerfaults.go beside it. TestEachActionIsHuntedOrSaysWhyNot fails without the row,
+//     unless Action.NotHunted gives a reason.
 //  6. Optionally give it weights in scenarios/hunt/internal/search: in repertoire.go if it is common in real clusters, and in uses.go if it
 //     takes away something that workloads use.
 //  7. The manual: add it to the table of kinds in faults.md, and explain it in faults-reference.md.

@@ -30,6 +30,6 @@
 //  4. scenarios/format/scenario.go: add the name to the values of the field Policy, and run make generate.
 //  5. policies_test.go: add rows to the table of scores that are worked out by hand.
 //
-// fauxkube compare, its help and random scenarios then know it, and compare openb runs it by default. Tests of other packages check that it
-// places pods in a whole cluster as it does here.
+// fauxkube compare, its help and random scenarios then know it, and compare openb runs it by default. The default list for synthetic
+// workloads is in scenarios/compare/arrivalsopenb.go. Tests of other packages check that it places pods in a whole cluster as it does here.
 package policies
