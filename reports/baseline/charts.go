@@ -11,6 +11,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/figures"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
 	"github.com/fauxkube/fauxkube/reports/sheet"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // How many charts are on the first screen and in a page, and how many rows each has. The tables have all changes.
@@ -133,7 +134,7 @@ func (c *Change) note() string {
 	case size >= manyTimes:
 		return fmt.Sprintf("%s → %s (%s)", was, is, c.relative())
 	default:
-		return fmt.Sprintf("%s → %s (%+.0f %%)", was, is, math.Copysign(100*size, c.Difference))
+		return fmt.Sprintf("%s → %s (%s)", was, is, units.SignedPercent(math.Copysign(size, c.Difference)))
 	}
 }
 

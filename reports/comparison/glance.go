@@ -7,6 +7,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/internal/chart"
+	"github.com/fauxkube/fauxkube/reports/units"
 )
 
 // glanceFrom is the minimum number of metrics for the overview chart.
@@ -38,9 +39,7 @@ func glanceRow(m *Metric, v *Verdict) chart.Row {
 	r := chart.Row{Name: m.Title + m.point(), Color: chart.Faint, Tip: v.Sentence, Note: v.word()}
 	if v.MedianB != 0 {
 		scale := 100 / math.Abs(v.MedianB)
-		if r.Note = fmt.Sprintf("%+.0f %%", v.Difference*scale); v.Difference != 0 && math.Abs(v.Difference*scale) < .5 {
-			r.Note = "< 1 %"
-		}
+		r.Note = units.SignedPercent(v.Difference / math.Abs(v.MedianB))
 		if m.Better == catalogue.Lower {
 			scale = -scale
 		}

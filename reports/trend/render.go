@@ -233,7 +233,7 @@ func (s *Scenario) sentence(shift *Shift) string {
 	case size >= 2:
 		text += " (" + units.Number(float64(shift.After/shift.Before)) + " times)"
 	default:
-		text += fmt.Sprintf(" (%+.0f %%)", math.Copysign(100*size, float64(shift.After-shift.Before)))
+		text += " (" + units.SignedPercent(math.Copysign(size, float64(shift.After-shift.Before))) + ")"
 	}
 	if shift.MoreWork != "" {
 		text += ", for " + shift.MoreWork

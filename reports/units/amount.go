@@ -51,6 +51,14 @@ func RoundedPercent(share float64) string {
 	return strconv.FormatFloat(100*share, 'f', 0, 64) + " %"
 }
 
+// SignedPercent is RoundedPercent for a change: +18 %, -0.3 %.
+func SignedPercent(share float64) string {
+	if math.Signbit(share) {
+		return RoundedPercent(share)
+	}
+	return "+" + RoundedPercent(share)
+}
+
 // Seconds writes a duration like Number: 412 ms, 7.78 s, 5m6s.
 func Seconds(seconds float64, bounds ...float64) string {
 	const long = 120

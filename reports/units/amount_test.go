@@ -31,3 +31,11 @@ func TestARoundedPercentageHidesNoSmallShare(t *testing.T) {
 		}
 	}
 }
+
+func TestAChangeHasItsSign(t *testing.T) {
+	for share, want := range map[float64]string{.007: "+0.7 %", -.003: "-0.3 %", -.25: "-25 %", 1.5: "+150 %"} {
+		if got := SignedPercent(share); got != want {
+			t.Errorf("%v: got %s, want %s", share, got, want)
+		}
+	}
+}
