@@ -9,7 +9,7 @@ import (
 
 // The command of `make demo` holds, prints the figures that its text explains, and writes a page.
 func TestDemoShowsLatencyAndConvergence(t *testing.T) {
-	recipe := regexp.MustCompile(`(?m)^demo: build\n\tbin/(.*) bin/demo.html$`).FindSubmatch(read(t, repository+"/Makefile"))
+	recipe := regexp.MustCompile(`(?m)^demo: build .*\n\tbin/(.*) bin/demo.html$`).FindSubmatch(read(t, repository+"/Makefile"))
 	if recipe == nil {
 		t.Fatal("the Makefile has no recipe that writes bin/demo.html")
 	}
