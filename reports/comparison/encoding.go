@@ -161,7 +161,7 @@ func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 	}
 	for _, row := range rows {
 		r := run(key{row.Scheduler, row.Scenario, row.Seed})
-		r.Measures = append(r.Measures, catalogue.Measure{row.Metric, row.At, row.Value, row.AtLeast})
+		r.Measures = append(r.Measures, catalogue.Measure{Metric: row.Metric, At: row.At, Value: row.Value, AtLeast: row.AtLeast})
 	}
 	for _, h := range hosts {
 		r := run(key{h.Scheduler, h.Scenario, h.Seed})
