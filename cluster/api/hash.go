@@ -10,12 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/dump"
 )
 
-// TemplateHash is the value of pod-template-hash and the suffix of a ReplicaSet's name: the real controllers' hash of the
-// pod template and, if set, the collision count. It walks the whole template by reflection; keep its result.
-func TemplateHash(template *corev1.PodTemplateSpec, collisionCount *int32) string {
+// TemplateHash is the value of pod-template-hash and the suffix of a ReplicaSet's name: the hash that the real controllers of a
+// minor version take of the pod template and, if set, the collision count. It walks the whole template by reflection; keep its result.
+func TemplateHash(template *corev1.PodTemplateSpec, collisionCount *int32, minor int) string {
 	h := fnv.New32a()
 	// Hashed by value: the dump of a pointer would differ.
-	_, _ = io.WriteString(h, withoutNewerFields(dump.ForHash(asReceived(template))))
+	_, _ = io.WriteString(h, withFieldsOf(minor, dump.ForHash(asReceived(template))))
 	if collisionCount != nil {
 		// Eight bytes of which the count fills four: the width is part of the hash upstream computes.
 		var b [8]byte

@@ -12,6 +12,9 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/recordings"
 )
 
+// recordedMinor is the version of the recorded control planes.
+const recordedMinor = 36
+
 // TestTemplateHashEqualsRecordedNames recomputes the hash in the name of every ReplicaSet that the recorded control
 // planes created.
 func TestTemplateHashEqualsRecordedNames(t *testing.T) {
@@ -40,7 +43,7 @@ func checkTemplateHash(t *testing.T, body []byte) {
 	want := rs.Labels["pod-template-hash"]
 	template := rs.Spec.Template
 	template.Labels = Without(template.Labels, "pod-template-hash")
-	if got := TemplateHash(&template, nil); got != want {
+	if got := TemplateHash(&template, nil, recordedMinor); got != want {
 		t.Errorf("%s: hash %s, want %s", rs.Name, got, want)
 	}
 }
@@ -70,7 +73,7 @@ func TestTemplateHashIgnoresTheSpellingOfQuantities(t *testing.T) {
 	hash := func(cpu string) string {
 		requests := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}
 		container := corev1.Container{Name: "c", Resources: corev1.ResourceRequirements{Requests: requests}}
-		return TemplateHash(&corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}, nil)
+		return TemplateHash(&corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}, nil, DefaultMinor)
 	}
 	if hash("1.5") != hash("1500m") || hash("1.5") == hash("1600m") {
 		t.Errorf("1.5 has the hash %s, 1500m has %s, and 1600m has %s", hash("1.5"), hash("1500m"), hash("1600m"))

@@ -4,7 +4,6 @@ import (
 	"math/bits"
 
 	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 )
 
 // sizer is what every generated API type implements: the length of its protobuf encoding, computed without encoding.
@@ -22,11 +21,7 @@ func SizeOf(obj Object) int {
 	if !ok {
 		return 0
 	}
-	n := s.Size()
-	if _, ok := obj.(*storagev1.CSINode); ok {
-		n -= emptyCSINodeStatus
-	}
-	return SizeInEnvelope(ResourceOf(obj), n)
+	return SizeInEnvelope(ResourceOf(obj), s.Size())
 }
 
 // SizeInEnvelope is SizeOf for an object whose own encoding has n bytes. r may be nil.

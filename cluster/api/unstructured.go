@@ -3,7 +3,6 @@ package api
 import (
 	"encoding/json"
 
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -19,9 +18,6 @@ func ToMap(obj Object) (map[string]any, error) {
 	}
 	if r := ResourceOf(obj); r != nil {
 		u["apiVersion"], u["kind"] = r.APIVersion(), r.Kind
-	}
-	if _, ok := obj.(*storagev1.CSINode); ok {
-		delete(u, "status") // Only k8s.io/api v0.37 has it.
 	}
 	return u, nil
 }

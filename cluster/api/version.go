@@ -13,15 +13,18 @@ import (
 
 const (
 	// KubernetesVersion is the version that simulated components report by default.
-	KubernetesVersion = "v1.36.3"
+	KubernetesVersion = "v1.37.4"
 	// DefaultMinor is its minor version. A minor version of 0 always means this one.
-	DefaultMinor = 36
+	DefaultMinor = 37
 )
 
 // VersionOf returns the version that the components of a minor version report.
 func VersionOf(minor int) string {
-	if minor == 0 || minor == DefaultMinor {
+	switch minor {
+	case 0, DefaultMinor:
 		return KubernetesVersion
+	case 36:
+		return "v1.36.3"
 	}
 	return fmt.Sprintf("v1.%d.0", minor)
 }
@@ -50,11 +53,16 @@ var enabledFrom = map[string]int{
 	"RestartAllContainersOnContainerExits":        36,
 	"StrictIPCIDRValidation":                      36,
 
-	"HPAScaleToZero":                    37,
-	"MaxUnavailableStatefulSet":         37,
-	"NodeControllerLeaseCircuitBreaker": 37,
+	"HPAScaleToZero":                      37,
+	"MaxUnavailableStatefulSet":           37,
+	"NodeControllerLeaseCircuitBreaker":   37,
+	"PodLevelResourcesFixDefaulting":      37,
+	"PodLevelResourcesFixKubeletQOSClass": 37,
 
-	"StatefulSetRecreateStrategy": 38,
+	"ContainerStopSignals":                         38,
+	"InPlacePodVerticalScalingSchedulerPreemption": 38,
+	"PodLevelResourcesFixInitContainerLimits":      38,
+	"StatefulSetRecreateStrategy":                  38,
 }
 
 // VersionedGates returns the sorted names of the simulated feature gates whose default depends on the version. The scheduler has its own.

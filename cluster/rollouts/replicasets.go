@@ -48,7 +48,8 @@ func (p *pass) findSets() error {
 		return err
 	}
 	fresh := p.defaulted(&appsv1.ReplicaSet{Spec: appsv1.ReplicaSetSpec{Replicas: new(int32), Template: *p.Spec.Template.DeepCopy()}}).(*appsv1.ReplicaSet)
-	want, hash := p.Spec.bare(fresh), api.TemplateHash(&fresh.Spec.Template, new(int32(-1))) // It must differ from that of a workloadRef's Deployment.
+	// The hash must differ from that of a workloadRef's Deployment.
+	want, hash := p.Spec.bare(fresh), api.TemplateHash(&fresh.Spec.Template, new(int32(-1)), api.DefaultMinor)
 	for _, rs := range all {
 		if !metav1.IsControlledBy(rs, p.object) {
 			continue

@@ -11,7 +11,7 @@ const (
 	APIVersion = "fauxkube.dev/v1alpha1"
 	Kind       = "Scenario"
 	// KubernetesVersion is the line of Kubernetes that is imitated by default.
-	KubernetesVersion = "v1.36"
+	KubernetesVersion = "v1.37"
 )
 
 // Scenario is one file: a cluster, what happens to it, and what must hold.
@@ -68,7 +68,7 @@ type Metadata struct {
 
 // Spec is what a scenario does.
 type Spec struct {
-	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"The version of Kubernetes that is simulated, from v1.32 to v1.38. The default is that of the dump or of clusterConfiguration, or else v1.36."`
+	Kubernetes string    `json:"kubernetes,omitempty" jsonschema_description:"The version of Kubernetes that is simulated, from v1.32 to v1.38. The default is that of the dump or of clusterConfiguration, or else v1.37."`
 	StartTime  Timestamp `json:"startTime,omitempty" jsonschema_description:"The date and time at which the simulation begins, in RFC 3339 format."`
 	Seeds      Seeds     `json:"seeds,omitempty" jsonschema_description:"The seeds to run: a number, a range such as 1-20, or a list such as 1-3,7. The scenario must hold with each."`
 	Mode       string    `json:"mode,omitempty" jsonschema:"enum=benchmark,enum=hunt" jsonschema_description:"The same as --mode. With benchmark, simultaneous events run in a fixed order. With hunt, they run in random order and some are delayed, which exposes races. Default: benchmark."`
@@ -126,7 +126,7 @@ type ObjectState struct {
 
 // Hunt says what a hunt leaves out. The hunt reports it.
 type Hunt struct {
-	Ignore        []string `json:"ignore,omitempty" jsonschema_description:"Names of expectations and steps that may fail in a hunt, and of known bugs of v1.36 to accept."`
+	Ignore        []string `json:"ignore,omitempty" jsonschema_description:"Names of expectations and steps that may fail in a hunt, and of known bugs of Kubernetes to accept."`
 	AcceptUnready []string `json:"acceptUnready,omitempty" jsonschema_description:"Like spec.acceptUnready, but only for hunts."`
 	Without       []string `json:"without,omitempty" jsonschema_description:"Kinds of faults and operations that the hunt must not add, such as roll-out or node crash."`
 
@@ -219,11 +219,11 @@ type PodSecurity struct {
 // PodSecurityDefaults are levels, each with the version of Kubernetes whose rules it means.
 type PodSecurityDefaults struct {
 	Enforce        string `json:"enforce,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level that a pod must meet to be admitted."`
-	EnforceVersion string `json:"enforce-version,omitempty" jsonschema_description:"The version of the rules for enforce: latest, or one such as v1.36."`
+	EnforceVersion string `json:"enforce-version,omitempty" jsonschema_description:"The version of the rules for enforce: latest, or one such as v1.37."`
 	Audit          string `json:"audit,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level whose violations Kubernetes records in its audit log. Pods are still admitted."`
-	AuditVersion   string `json:"audit-version,omitempty" jsonschema_description:"The version of the rules for audit: latest, or one such as v1.36."`
+	AuditVersion   string `json:"audit-version,omitempty" jsonschema_description:"The version of the rules for audit: latest, or one such as v1.37."`
 	Warn           string `json:"warn,omitempty" jsonschema:"enum=privileged,enum=baseline,enum=restricted" jsonschema_description:"The level whose violations cause a warning. Pods are still admitted."`
-	WarnVersion    string `json:"warn-version,omitempty" jsonschema_description:"The version of the rules for warn: latest, or one such as v1.36."`
+	WarnVersion    string `json:"warn-version,omitempty" jsonschema_description:"The version of the rules for warn: latest, or one such as v1.37."`
 }
 
 // PodSecurityExemptions name what the plugin leaves alone.

@@ -48,7 +48,7 @@ func template(image string) corev1.PodTemplateSpec {
 func set(d *appsv1.Deployment, image string, created int, size, available int32) *appsv1.ReplicaSet {
 	c := api.Shallow(d)
 	c.Spec.Template = template(image)
-	rs := buildReplicaSet(c, nil, 1)
+	rs := buildReplicaSet(c, nil, 1, api.DefaultMinor)
 	rs.UID = types.UID("rs-" + image)
 	rs.CreationTimestamp = at(created)
 	rs.Spec.Replicas = &size

@@ -19,8 +19,8 @@ import (
 var alreadyThere = marks.New("deployment: the new ReplicaSet exists already, but the informer had not shown it")
 
 // buildReplicaSet is the ReplicaSet for the Deployment's template as it is first written.
-func buildReplicaSet(d *appsv1.Deployment, oldRSs []*appsv1.ReplicaSet, revision int64) *appsv1.ReplicaSet {
-	hash := api.TemplateHash(&d.Spec.Template, d.Status.CollisionCount)
+func buildReplicaSet(d *appsv1.Deployment, oldRSs []*appsv1.ReplicaSet, revision int64, minor int) *appsv1.ReplicaSet {
+	hash := api.TemplateHash(&d.Spec.Template, d.Status.CollisionCount, minor)
 	template := d.Spec.Template
 	template.Labels = api.With(template.Labels, appsv1.DefaultDeploymentUniqueLabelKey, hash)
 	rs := &appsv1.ReplicaSet{
@@ -96,7 +96,7 @@ func (s *pass) syncNew(rs *appsv1.ReplicaSet, revision int64) (*appsv1.ReplicaSe
 
 // createNew creates the ReplicaSet of the Deployment's template.
 func (s *pass) createNew(oldRSs []*appsv1.ReplicaSet, revision int64) (*appsv1.ReplicaSet, error) {
-	rs := buildReplicaSet(s.d, oldRSs, revision)
+	rs := buildReplicaSet(s.d, oldRSs, revision, api.TableOf(s.env.Process).Minor())
 	if isRollingUpdate(s.d) && *rs.Spec.Replicas > 0 {
 		controller.RollingPace.TakeTurn(s.env.Process, s.d)
 	}

@@ -121,7 +121,7 @@ func TestOldReplicaSetsThatAreShrinkingAreLeftAlone(t *testing.T) {
 func TestARolloverStartsTheNewestReplicaSetWithWhatIsLeft(t *testing.T) {
 	// The numbers of the recording golden/deployment: 15 replicas, 25 % each way, nothing of the new template yet.
 	d := deploy(15, "25%", "25%", "new")
-	rs := buildReplicaSet(d, []*appsv1.ReplicaSet{set(d, "old", 1, 15, 15)}, 2)
+	rs := buildReplicaSet(d, []*appsv1.ReplicaSet{set(d, "old", 1, 15, 15)}, 2, api.DefaultMinor)
 	if *rs.Spec.Replicas != 4 {
 		t.Errorf("the new ReplicaSet starts with %d, want 4", *rs.Spec.Replicas)
 	}

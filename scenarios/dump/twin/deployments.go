@@ -40,7 +40,7 @@ func (b *builder) assumeReplicaSets() {
 		if len(ownedBy[*appsv1.ReplicaSet](b, d)) > 0 || d.DeletionTimestamp != nil || d.Spec.Paused && d.Status.Replicas == 0 {
 			continue
 		}
-		hash, template := api.TemplateHash(&d.Spec.Template, d.Status.CollisionCount), *d.Spec.Template.DeepCopy()
+		hash, template := api.TemplateHash(&d.Spec.Template, d.Status.CollisionCount, int(b.Minor)), *d.Spec.Template.DeepCopy()
 		name := d.Name[:min(len(d.Name), 252-len(hash))] + "-" + hash
 		if get[api.Object](b, api.ReplicaSets, d.Namespace, name) != nil {
 			continue

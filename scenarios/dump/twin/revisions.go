@@ -43,7 +43,7 @@ func (b *builder) alignSets() {
 		case current == "":
 			current = r.guess(s.ObservedGeneration, s.UpdatedReplicas)
 		}
-		s.UpdateRevision = cmp.Or(current, set.Name[:min(len(set.Name), 52)]+"-"+api.TemplateHash(&set.Spec.Template, nil))
+		s.UpdateRevision = cmp.Or(current, set.Name[:min(len(set.Name), 52)]+"-"+api.TemplateHash(&set.Spec.Template, nil, int(b.Minor)))
 		if len(r.podsWith(s.CurrentRevision)) == 0 && r.byHash[s.CurrentRevision] == nil {
 			s.CurrentRevision = s.UpdateRevision
 			if i := slices.IndexFunc(r.pods, func(p *corev1.Pod) bool { return cmp.Or(p.Labels[revisionLabel], s.UpdateRevision) != s.UpdateRevision }); i >= 0 {
@@ -97,7 +97,7 @@ func (b *builder) alignDaemonSet(set *appsv1.DaemonSet) {
 		}
 		set.Annotations = api.With(set.Annotations, appsv1.DeprecatedTemplateGeneration, strconv.Itoa(highest))
 	}
-	r.align(cmp.Or(current, api.TemplateHash(&set.Spec.Template, new(int32(len(r.byHash)+1)))), "")
+	r.align(cmp.Or(current, api.TemplateHash(&set.Spec.Template, new(int32(len(r.byHash)+1)), int(r.Minor))), "")
 }
 
 func (b *builder) revisionsOf(set api.Object) *revisions {

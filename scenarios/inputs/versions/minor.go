@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -15,7 +16,7 @@ type Minor int
 // The versions that gates.txt covers. It is complete up to Complete.
 const (
 	Oldest   Minor = format.OldestMinor
-	Default  Minor = 36
+	Default  Minor = api.DefaultMinor
 	Complete Minor = 37
 	Newest   Minor = 38
 )
