@@ -7,14 +7,14 @@ import (
 )
 
 // enqueue queues committed entries. They are applied in order, concurrently with further rounds of raft.
-func (m *Member) enqueue(entries []raftpb.Entry) {
+func (m *Member) enqueue(entries []*raftpb.Entry) {
 	if m.bugs.singleMemberAcks {
 		entries = m.dropQueued(entries)
 	}
 	if len(entries) == 0 {
 		return
 	}
-	m.committed = max(m.committed, entries[len(entries)-1].Index)
+	m.committed = max(m.committed, entries[len(entries)-1].GetIndex())
 	if len(m.toApply) == 0 {
 		m.toApply = entries[:len(entries):len(entries)]
 	} else {
@@ -33,7 +33,7 @@ func (m *Member) startApply() {
 		return
 	}
 	m.applying, m.toApply = m.toApply, nil
-	entries, first := int64(len(m.applying)), m.applying[0].Index
+	entries, first := int64(len(m.applying)), m.applying[0].GetIndex()
 	if entries <= smallBatch {
 		m.process.Charge(m.ops.apply, entries, 0, m.kinds.applied, first, m)
 		return
@@ -53,7 +53,7 @@ func applyEntries(first uint64, ref any) {
 
 // isApplying reports whether the current batch begins at an index. A snapshot from the leader may have replaced it.
 func (m *Member) isApplying(first uint64) bool {
-	return !m.stopped && len(m.applying) > 0 && m.applying[0].Index == first
+	return !m.stopped && len(m.applying) > 0 && m.applying[0].GetIndex() == first
 }
 
 func (m *Member) applyBatch(first uint64) {
@@ -61,8 +61,8 @@ func (m *Member) applyBatch(first uint64) {
 		return
 	}
 	batch := m.applying
-	for i := range batch {
-		m.applyEntry(&batch[i])
+	for _, e := range batch {
+		m.applyEntry(e)
 	}
 	m.applying = nil
 	m.afterApply()
@@ -100,19 +100,19 @@ func (m *Member) afterApply() {
 
 // applyEntry applies an entry of the log. If this member proposed it, it sends the response.
 func (m *Member) applyEntry(e *raftpb.Entry) {
-	if e.Index != m.applied+1 {
+	if e.GetIndex() != m.applied+1 {
 		panic("etcd: entries applied out of order")
 	}
-	m.applied = e.Index
-	if e.Type != raftpb.EntryNormal {
+	m.applied = e.GetIndex()
+	if e.GetType() != raftpb.EntryNormal {
 		m.applyConfChange(e)
 		return
 	}
 	c := commandOf(e)
 	if c == nil { // The first entry of a new leader: all entries of earlier terms have been applied.
 		m.history = m.canonical.observe(m, e, nil, nil)
-		if m.IsLeader() && e.Term == m.term {
-			m.confirmed = e.Term
+		if m.IsLeader() && e.GetTerm() == m.term {
+			m.confirmed = e.GetTerm()
 			m.promoteLessor()
 		}
 		return

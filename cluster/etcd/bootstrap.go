@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
 	"github.com/fauxkube/fauxkube/cluster/etcd/wal"
 	"github.com/fauxkube/fauxkube/sim/content"
 )
@@ -102,7 +100,7 @@ func (m *Member) createLog() {
 		case err != nil:
 			m.fail(err)
 		default:
-			m.start(m.bootstrapImage(), raftpb.HardState{}, nil)
+			m.start(m.bootstrapImage(), nil, nil)
 		}
 	})
 }

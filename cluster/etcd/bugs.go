@@ -84,9 +84,10 @@ func plantedIn(p *host.Process) (planted bugs) {
 
 // sendEarly sends acknowledgements or votes before they are durable.
 func (m *Member) sendEarly() {
-	var early, rest []raftpb.Message
+	var early, rest []*raftpb.Message
 	for _, message := range m.ready.Messages {
-		if m.bugs.ackBeforeSync && message.Type == raftpb.MsgAppResp || m.bugs.voteBeforeSync && message.Type == raftpb.MsgVoteResp {
+		kind := message.GetType()
+		if m.bugs.ackBeforeSync && kind == raftpb.MsgAppResp || m.bugs.voteBeforeSync && kind == raftpb.MsgVoteResp {
 			early = append(early, message)
 		} else {
 			rest = append(rest, message)
@@ -97,12 +98,12 @@ func (m *Member) sendEarly() {
 }
 
 // enqueueEarly applies the entries of a single-member cluster before they are durable.
-func (m *Member) enqueueEarly(entries []raftpb.Entry) {
-	if len(m.confState.Voters) != 1 || !m.IsLeader() {
+func (m *Member) enqueueEarly(entries []*raftpb.Entry) {
+	if len(m.confState.GetVoters()) != 1 || !m.IsLeader() {
 		return
 	}
 	for i := range entries {
-		if entries[i].Type != raftpb.EntryNormal || entries[i].Index != m.queued()+1+uint64(i) {
+		if entries[i].GetType() != raftpb.EntryNormal || entries[i].GetIndex() != m.queued()+1+uint64(i) {
 			return
 		}
 	}
@@ -110,9 +111,9 @@ func (m *Member) enqueueEarly(entries []raftpb.Entry) {
 }
 
 // dropQueued removes entries that have already been queued.
-func (m *Member) dropQueued(entries []raftpb.Entry) []raftpb.Entry {
+func (m *Member) dropQueued(entries []*raftpb.Entry) []*raftpb.Entry {
 	last := m.queued()
-	for len(entries) > 0 && entries[0].Index <= last {
+	for len(entries) > 0 && entries[0].GetIndex() <= last {
 		entries = entries[1:]
 	}
 	return entries
@@ -120,9 +121,9 @@ func (m *Member) dropQueued(entries []raftpb.Entry) []raftpb.Entry {
 
 // queued returns the index of the last entry that has been applied or queued for it.
 func (m *Member) queued() uint64 {
-	for _, list := range [2][]raftpb.Entry{m.toApply, m.applying} {
+	for _, list := range [2][]*raftpb.Entry{m.toApply, m.applying} {
 		if n := len(list); n > 0 {
-			return list[n-1].Index
+			return list[n-1].GetIndex()
 		}
 	}
 	return m.applied

@@ -107,8 +107,8 @@ func (c *Canonical) observe(m *Member, e *raftpb.Entry, changes []*mvcc.Record, 
 	if c == nil {
 		return 0
 	}
-	h := content.Mix(m.history, e.Term)
-	if command := e.Type == raftpb.EntryNormal && len(e.Data) > 0; command {
+	index, h := e.GetIndex(), content.Mix(m.history, e.GetTerm())
+	if command := e.GetType() == raftpb.EntryNormal && len(e.Data) > 0; command {
 		h = content.Mix(h, commandOf(e).id)
 	}
 	if failed != nil {
@@ -119,23 +119,24 @@ func (c *Canonical) observe(m *Member, e *raftpb.Entry, changes []*mvcc.Record, 
 	}
 	h = content.Mix(h, uint64(m.store.Revision()))
 	switch {
-	case e.Index == c.index+1:
+	case index == c.index+1:
 		c.extend(m, e, h, changes, failed)
-	case e.Index > c.index:
-		c.broken(StateMachineSafety, "%s applied index %d, but the newest index that any member applied is %d", m.config.Name, e.Index, c.index)
-	case e.Index >= c.base && c.hashes[e.Index-c.base] != h:
+	case index > c.index:
+		c.broken(StateMachineSafety, "%s applied index %d, but the newest index that any member applied is %d",
+			m.config.Name, index, c.index)
+	case index >= c.base && c.hashes[index-c.base] != h:
 		c.broken(StateMachineSafety, "%s applied index %d (term %d, revision %d, %d changes) with a different result than the first member; the newest index was first applied by %s",
-			m.config.Name, e.Index, e.Term, m.store.Revision(), len(changes), c.first)
+			m.config.Name, index, e.GetTerm(), m.store.Revision(), len(changes), c.first)
 	}
 	return h
 }
 
 func (c *Canonical) extend(m *Member, e *raftpb.Entry, hash uint64, changes []*mvcc.Record, failed error) {
-	c.index, c.first = e.Index, m.config.Name
-	lineage, _ := m.lineage.at(e.Index)
-	c.committed.note(commitPoint{m.term, e.Index, lineage})
+	c.index, c.first = e.GetIndex(), m.config.Name
+	lineage, _ := m.lineage.at(e.GetIndex())
+	c.committed.note(commitPoint{m.term, e.GetIndex(), lineage})
 	c.hashes = append(c.hashes, hash)
-	c.simulation.Observe(c.kind, e.Index, content.Mix(hash, lineage)) // The lineage includes membership changes.
+	c.simulation.Observe(c.kind, e.GetIndex(), content.Mix(hash, lineage)) // The lineage includes membership changes.
 	if len(changes) > 0 {
 		c.revision = m.store.Revision()
 	}
@@ -148,7 +149,7 @@ func (c *Canonical) extend(m *Member, e *raftpb.Entry, hash uint64, changes []*m
 	}
 	if len(events) > 0 {
 		//sim:allow truetime this is an observer outside the simulated cluster
-		commit := Commit{Revision: c.revision, Index: e.Index, Time: c.simulation.Now(), Events: events, Author: authorOf(e)}
+		commit := Commit{Revision: c.revision, Index: e.GetIndex(), Time: c.simulation.Now(), Events: events, Author: authorOf(e)}
 		for _, f := range c.subscribers {
 			f(commit)
 		}
@@ -169,8 +170,12 @@ func authorOf(e *raftpb.Entry) any {
 // tell notifies the observers of an application.
 func (c *Canonical) tell(m *Member, e *raftpb.Entry, events []mvcc.Event, failed error) {
 	//sim:allow truetime this is an observer outside the simulated cluster
-	a := &Application{Index: e.Index, Term: e.Term, Revision: m.store.Revision(), Time: c.simulation.Now(), Step: c.simulation.Steps(), Err: failed, Events: events}
-	if e.Type == raftpb.EntryNormal && len(e.Data) > 0 {
+	now := c.simulation.Now()
+	a := &Application{
+		Index: e.GetIndex(), Term: e.GetTerm(), Revision: m.store.Revision(), Time: now, Step: c.simulation.Steps(),
+		Err: failed, Events: events,
+	}
+	if e.GetType() == raftpb.EntryNormal && len(e.Data) > 0 {
 		a.Request = commandOf(e).request
 	}
 	for _, f := range c.observers {

@@ -79,9 +79,9 @@ func electionDue(_ uint64, ref any) {
 
 // heard extends the deadline after a message from a leader of the current or a newer term.
 func (c *electionClock) heard(m *Member, message *raftpb.Message) {
-	switch message.Type {
+	switch message.GetType() {
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
-		if message.Term >= m.term {
+		if message.GetTerm() >= m.term {
 			c.contact = m.process.Monotonic()
 		}
 	}
@@ -94,15 +94,16 @@ const transferContext = "CampaignTransfer"
 // its ticks, but a member that is not the leader must not tick: raft would then campaign after its own random timeout. The decision uses
 // raft's own state, because m.role may be outdated while the disk is busy.
 func (c *electionClock) admitVote(m *Member, message *raftpb.Message) *raftpb.Message {
-	if message.Type != raftpb.MsgVote && message.Type != raftpb.MsgPreVote || m.node.BasicStatus().RaftState != raft.StateFollower {
+	kind := message.GetType()
+	if kind != raftpb.MsgVote && kind != raftpb.MsgPreVote || m.node.BasicStatus().RaftState != raft.StateFollower {
 		return message
 	}
 	if m.process.Monotonic().Sub(c.lastTick)/c.heartbeat-c.contact.Sub(c.lastTick)/c.heartbeat < time.Duration(c.ticks) {
 		return message
 	}
-	forced := *message
+	forced := shallowCopy(message)
 	forced.Context = []byte(transferContext)
-	return &forced
+	return forced
 }
 
 // startTicking starts a leader's heartbeats.

@@ -1,13 +1,9 @@
 package etcd
 
 import (
-	"encoding/binary"
-	"unsafe"
-
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/fauxkube/fauxkube/sim"
-	"github.com/fauxkube/fauxkube/sim/content"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
 
@@ -31,34 +27,9 @@ type Command struct {
 	listed     bool
 }
 
-// seal allows an object to be referenced by the data of a raft entry, which is a byte slice. raft only reads the length
-// of the data and passes the slice on. The slice therefore consists of the first eight bytes of the object, which keeps
-// the object alive. These bytes contain the object's own address, so that a copied slice can be detected.
-type seal struct {
-	address uint64
-}
-
-// sealBytes is the length of an entry's data as seen by raft.
-const sealBytes = 8
-
-// reference returns the data that refers to the object that begins with the seal. The object must be on the heap.
-func (s *seal) reference() []byte {
-	s.address = uint64(uintptr(unsafe.Pointer(s)))
-	return unsafe.Slice((*byte)(unsafe.Pointer(s)), sealBytes)
-}
-
-// dereference returns the object to which data refers.
-func dereference(data []byte) unsafe.Pointer {
-	p := unsafe.Pointer(unsafe.SliceData(data))
-	if len(data) != sealBytes || binary.NativeEndian.Uint64(data) != uint64(uintptr(p)) {
-		panic("etcd: the data of a raft entry is not a reference, or was copied")
-	}
-	return p
-}
-
 // entry returns the raft entry that proposes the command.
-func (c *Command) entry() raftpb.Entry {
-	return raftpb.Entry{Data: c.reference()}
+func (c *Command) entry() *raftpb.Entry {
+	return &raftpb.Entry{Data: c.reference()}
 }
 
 // commandOf returns the command of a normal entry. It is nil for the empty entry at the start of a leader's term.
@@ -71,23 +42,16 @@ func commandOf(e *raftpb.Entry) *Command {
 
 // entrySize returns the modelled size of an entry's data.
 func entrySize(e *raftpb.Entry) int {
-	if e.Type != raftpb.EntryNormal || len(e.Data) == 0 {
+	if e.GetType() != raftpb.EntryNormal || len(e.Data) == 0 {
 		return len(e.Data)
 	}
 	return commandOf(e).sizeBytes
 }
 
-// These objects are identified by index and term. Their content is not part of the digest when they are sent, but when
-// they are committed.
-var (
-	_ = content.Leave[raftpb.Entry]("Data")
-	_ = content.Leave[raftpb.Snapshot]("Data")
-)
-
 // entriesSize returns the modelled size of a message's entries.
-func entriesSize(entries []raftpb.Entry) (n int) {
-	for i := range entries {
-		n += entrySize(&entries[i]) + entryOverheadBytes
+func entriesSize(entries []*raftpb.Entry) (n int) {
+	for _, e := range entries {
+		n += entrySize(e) + entryOverheadBytes
 	}
 	return n
 }

@@ -25,7 +25,7 @@
 //
 //	member      a process: the rounds of raft, roles, shutdown
 //	clock       elections and heartbeats, with reproducible timeouts
-//	command     the content of raft entries
+//	command     the content of raft entries; seal: how they refer to it
 //	propose     requests that must be committed
 //	apply       application of committed entries
 //	read        linearizable reads
@@ -48,8 +48,9 @@
 //
 // # Data is passed by reference
 //
-// Nothing is serialised. The data of a raft entry is a slice of eight bytes that points to the command; raft passes it
-// on without reading it. Sizes are modelled. As in etcd, requests above the limit are rejected, and append messages are
+// Nothing is serialised. The data of a raft entry is a slice of eight bytes that points to the command; raft does not
+// read it, and where raft copies it, the member puts the original back. Members share raft's entries, so an entry must
+// not be changed. Sizes are modelled. As in etcd, requests above the limit are rejected, and append messages are
 // limited to 512 KiB. Members share values, but each has its own records. Differences between members are therefore
 // possible, and are detected.
 //

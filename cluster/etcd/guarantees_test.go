@@ -37,10 +37,10 @@ func commits(c *Canonical, m *Member, term, index uint64) {
 	c.committed.note(commitPoint{term, index, lineage})
 }
 
-func entriesFrom(first uint64, terms ...uint64) []raftpb.Entry {
-	var all []raftpb.Entry
+func entriesFrom(first uint64, terms ...uint64) []*raftpb.Entry {
+	var all []*raftpb.Entry
 	for i, term := range terms {
-		all = append(all, raftpb.Entry{Index: first + uint64(i), Term: term})
+		all = append(all, &raftpb.Entry{Index: new(first + uint64(i)), Term: new(term)})
 	}
 	return all
 }
@@ -75,18 +75,18 @@ func TestEachGuaranteeOfAgreementIsChecked(t *testing.T) {
 			a.lineage.extend(a, entriesFrom(2, 2))
 			b.lineage.extend(b, entriesFrom(2, 3))
 			other := entriesFrom(2, 3)
-			other[0].Type, other[0].Data = raftpb.EntryConfChange, []byte("add m4")
+			other[0].Type, other[0].Data = raftpb.EntryConfChange.Enum(), []byte("add m4")
 			a.lineage.extend(a, other)
 		}},
 		{"equal index and term with different contents", []Guarantee{LogMatching}, func(c *Canonical, a, b *Member) {
 			one, two := entriesFrom(2, 2), entriesFrom(2, 2)
-			one[0].Type, one[0].Data = raftpb.EntryConfChange, []byte("add m4")
-			two[0].Type, two[0].Data = raftpb.EntryConfChange, []byte("add m5")
+			one[0].Type, one[0].Data = raftpb.EntryConfChange.Enum(), []byte("add m4")
+			two[0].Type, two[0].Data = raftpb.EntryConfChange.Enum(), []byte("add m5")
 			a.lineage.extend(a, one)
 			b.lineage.extend(b, two)
 		}},
 		{"a member applies what is further on than anybody has come", []Guarantee{StateMachineSafety}, func(c *Canonical, a, b *Member) {
-			c.observe(a, &raftpb.Entry{Index: 5, Term: 2}, nil, nil)
+			c.observe(a, &raftpb.Entry{Index: new(uint64(5)), Term: new(uint64(2))}, nil, nil)
 		}},
 		{"a member starts from a state of the store", nil, func(c *Canonical, a, b *Member) {
 			c.base, c.hashes = bootstrapIndex, []uint64{7}
@@ -149,7 +149,7 @@ func TestLineageEqualsComparingLogs(t *testing.T) {
 		c := NewCanonical(s)
 		found(c)
 		members := []*Member{logger(c, "a"), logger(c, "b")}
-		logs := make([][]raftpb.Entry, 2)
+		logs := make([][]*raftpb.Entry, 2)
 		for range rapid.IntRange(1, 20).Draw(t, "steps") {
 			i := rapid.IntRange(0, 1).Draw(t, "member")
 			keep := rapid.IntRange(0, len(logs[i])).Draw(t, "keep")
@@ -163,7 +163,7 @@ func TestLineageEqualsComparingLogs(t *testing.T) {
 		}
 		equal := true
 		for i := range min(len(logs[0]), len(logs[1])) {
-			equal = equal && logs[0][i].Term == logs[1][i].Term
+			equal = equal && logs[0][i].GetTerm() == logs[1][i].GetTerm()
 			a, _ := members[0].lineage.at(uint64(i) + 2)
 			b, _ := members[1].lineage.at(uint64(i) + 2)
 			if (a == b) != equal {

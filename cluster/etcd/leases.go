@@ -24,7 +24,7 @@ type leases struct {
 	// renewals contains renewals that wait for the revocation of an expired lease.
 	renewals []renewal
 	// expiries contains revocations of expired leases that have not been proposed yet.
-	expiries []raftpb.Entry
+	expiries []*raftpb.Entry
 }
 
 type renewal struct {

@@ -41,21 +41,20 @@ func (l *lineage) compact(index uint64) {
 
 // extend appends entries, which replace existing entries with the same or higher indices. Each is compared with the
 // logs of other members.
-func (l *lineage) extend(m *Member, entries []raftpb.Entry) {
+func (l *lineage) extend(m *Member, entries []*raftpb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
-	first := entries[0].Index
+	first := entries[0].GetIndex()
 	if first <= l.base || first > l.last()+1 {
 		panic(fmt.Sprintf("etcd: entry %d is appended to a log with entries %d to %d", first, l.base, l.last()))
 	}
 	l.hashes = l.hashes[:first-l.base]
 	h := l.hashes[len(l.hashes)-1]
-	for i := range entries {
-		e := &entries[i]
-		h = content.Mix(content.Mix(h, e.Term), identity(e))
+	for _, e := range entries {
+		h = content.Mix(content.Mix(h, e.GetTerm()), identity(e))
 		l.hashes = append(l.hashes, h)
-		m.canonical.logged(m, e.Index, e.Term, h)
+		m.canonical.logged(m, e.GetIndex(), e.GetTerm(), h)
 	}
 }
 
@@ -64,7 +63,7 @@ func identity(e *raftpb.Entry) uint64 {
 	switch {
 	case len(e.Data) == 0:
 		return 0
-	case e.Type == raftpb.EntryNormal:
+	case e.GetType() == raftpb.EntryNormal:
 		return commandOf(e).id
 	default:
 		return content.Text(1, string(e.Data))

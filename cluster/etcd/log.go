@@ -15,21 +15,21 @@ func (m *Member) logMessage(p *peer, message *raftpb.Message) {
 	if !log.WantsTexts() {
 		return
 	}
-	text := fmt.Sprintf("sends %v to %s, term %d", message.Type, p.Name, message.Term)
+	text := fmt.Sprintf("sends %v to %s, term %d", message.GetType(), p.Name, message.GetTerm())
 	background := true
-	switch message.Type {
+	switch message.GetType() {
 	case raftpb.MsgApp:
 		if n := len(message.Entries); n > 0 {
-			text += fmt.Sprintf(", entries %d to %d", message.Entries[0].Index, message.Entries[n-1].Index)
+			text += fmt.Sprintf(", entries %d to %d", message.Entries[0].GetIndex(), message.Entries[n-1].GetIndex())
 		}
-		text += fmt.Sprintf(", committed %d", message.Commit)
+		text += fmt.Sprintf(", committed %d", message.GetCommit())
 	case raftpb.MsgAppResp:
-		text += fmt.Sprintf(", has %d", message.Index)
+		text += fmt.Sprintf(", has %d", message.GetIndex())
 	case raftpb.MsgPreVote, raftpb.MsgVote, raftpb.MsgTimeoutNow:
 		background = false
 	case raftpb.MsgPreVoteResp, raftpb.MsgVoteResp:
 		background = false
-		if message.Reject {
+		if message.GetReject() {
 			text += ", refused"
 		} else {
 			text += ", granted"

@@ -51,6 +51,7 @@ type Member struct {
 	role      raft.StateType
 	leader    uint64
 	clock     electionClock
+	originals originals
 	// ready is the output of raft that is being saved.
 	ready  raft.Ready
 	saving bool
@@ -61,7 +62,7 @@ type Member struct {
 	savedAt sim.Monotonic
 	onSaved func(error)
 	// waiting contains entries to propose, including those forwarded by followers.
-	waiting     []raftpb.Entry
+	waiting     []*raftpb.Entry
 	drainArmed  bool
 	outstanding commands
 	sweepArmed  bool
@@ -76,9 +77,9 @@ type Member struct {
 	lineage   lineage
 	committed uint64
 	applied   uint64
-	toApply   []raftpb.Entry
-	applying  []raftpb.Entry
-	confState raftpb.ConfState
+	toApply   []*raftpb.Entry
+	applying  []*raftpb.Entry
+	confState *raftpb.ConfState
 	alarms    alarms
 	snapshots snapshots
 	backend   backend
@@ -156,6 +157,7 @@ func (m *Member) run() {
 // handle starts a round of raft: it processes a change of the leader, sends the messages that need not wait for the
 // disk, queues committed entries, and saves entries and votes.
 func (m *Member) handle(rd raft.Ready) {
+	m.originals.restore(&rd)
 	m.ready = rd
 	m.learnEntries(&rd) // This must come first, because the member may have become leader in this round.
 	m.learnRole(&rd)
@@ -171,7 +173,7 @@ func (m *Member) handle(rd raft.Ready) {
 		m.sendEarly()
 	}
 	if !raft.IsEmptySnap(rd.Snapshot) {
-		m.install(&rd.Snapshot)
+		m.install(rd.Snapshot)
 		return
 	}
 	m.save()
@@ -180,7 +182,7 @@ func (m *Member) handle(rd raft.Ready) {
 // learnEntries updates the hashes of the log with the entries of this round.
 func (m *Member) learnEntries(rd *raft.Ready) {
 	if !raft.IsEmptySnap(rd.Snapshot) {
-		i := imageOf(&rd.Snapshot)
+		i := imageOf(rd.Snapshot)
 		m.lineage.restart(i.index, i.lineage)
 	}
 	m.lineage.extend(m, rd.Entries)
@@ -235,10 +237,10 @@ func (m *Member) afterSave() {
 }
 
 // noteConfChange makes the round wait if it contains a configuration change.
-func (m *Member) noteConfChange(committed []raftpb.Entry) {
-	for i := range committed {
-		if committed[i].Type != raftpb.EntryNormal {
-			m.holdAt = committed[i].Index
+func (m *Member) noteConfChange(committed []*raftpb.Entry) {
+	for _, e := range committed {
+		if e.GetType() != raftpb.EntryNormal {
+			m.holdAt = e.GetIndex()
 		}
 	}
 }
@@ -270,11 +272,11 @@ func (m *Member) finishTurn() {
 // learnRole records changes of role, leader and term.
 func (m *Member) learnRole(rd *raft.Ready) {
 	if !raft.IsEmptyHardState(rd.HardState) {
-		if rd.Term != m.term {
-			m.term = rd.Term
+		if rd.GetTerm() != m.term {
+			m.term = rd.GetTerm()
 			m.clock.drawAnew(m)
 		}
-		m.committed = max(m.committed, rd.Commit)
+		m.committed = max(m.committed, rd.GetCommit())
 	}
 	if rd.SoftState == nil {
 		return

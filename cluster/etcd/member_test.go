@@ -186,9 +186,10 @@ func TestSnapshotWaitsForTheLog(t *testing.T) {
 	w.await(30*time.Second, "everybody has everything", w.converged)
 	w.run(5 * time.Second)
 	for i, m := range w.members {
-		mark := m.storage.snapshot.Metadata
-		if term, err := w.members[w.leader()].storage.Term(mark.Index); mark.Index < 10 || err == nil && term != mark.Term {
-			t.Errorf("member %d has a snapshot at %d of term %d, the entry is of term %d", i, mark.Index, mark.Term, term)
+		mark := m.storage.snapshot.GetMetadata()
+		index := mark.GetIndex()
+		if term, err := w.members[w.leader()].storage.Term(index); index < 10 || err == nil && term != mark.GetTerm() {
+			t.Errorf("member %d has a snapshot at %d of term %d, the entry is of term %d", i, index, mark.GetTerm(), term)
 		}
 	}
 	w.machines[old].Crash()

@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -102,33 +103,33 @@ func (m *Member) changeMembers(call *network.ServerCall) {
 	if change.Context, err = json.Marshal(context); err != nil {
 		panic("etcd: encoding a membership change: " + err.Error())
 	}
-	data, err := change.Marshal()
+	data, err := proto.Marshal(change)
 	if err != nil {
 		panic("etcd: encoding a configuration change: " + err.Error())
 	}
 	m.await(c)
-	m.waiting = append(m.waiting, raftpb.Entry{Type: raftpb.EntryConfChange, Data: data})
+	m.waiting = append(m.waiting, &raftpb.Entry{Type: raftpb.EntryConfChange.Enum(), Data: data})
 	m.wake()
 }
 
 // proposedChange returns the raft configuration change for a request. The strict reconfiguration check rejects changes
 // after which the cluster would have no quorum. Whether the change is consistent with the list of members is checked
 // when it is applied.
-func (m *Member) proposedChange(request any) (change raftpb.ConfChange, context membershipChange, err error) {
+func (m *Member) proposedChange(request any) (change *raftpb.ConfChange, context membershipChange, err error) {
 	switch r := request.(type) {
 	case *MemberAddRequest:
 		context.Member = r.Member.withID()
-		change = raftpb.ConfChange{Type: raftpb.ConfChangeAddNode, NodeID: context.Member.ID}
+		change = &raftpb.ConfChange{Type: raftpb.ConfChangeAddNode.Enum(), NodeId: new(context.Member.ID)}
 		if context.Member.Learner {
-			change.Type = raftpb.ConfChangeAddLearnerNode
+			change.Type = raftpb.ConfChangeAddLearnerNode.Enum()
 		}
 		err = m.mayAdd()
 	case *MemberRemoveRequest:
-		change = raftpb.ConfChange{Type: raftpb.ConfChangeRemoveNode, NodeID: r.ID}
+		change = &raftpb.ConfChange{Type: raftpb.ConfChangeRemoveNode.Enum(), NodeId: new(r.ID)}
 		err = m.mayRemove(r.ID)
 	case *MemberPromoteRequest:
 		context.Member, context.Promote = m.cluster.members[r.ID], true
-		change = raftpb.ConfChange{Type: raftpb.ConfChangeAddNode, NodeID: r.ID}
+		change = &raftpb.ConfChange{Type: raftpb.ConfChangeAddNode.Enum(), NodeId: new(r.ID)}
 		err = m.mayPromote(r.ID)
 	}
 	return change, context, err
@@ -213,8 +214,8 @@ func (m *Member) votersConnectedFor(span time.Duration) (n int) {
 
 // applyConfChange applies a committed configuration change. If it is invalid, it has no effect.
 func (m *Member) applyConfChange(e *raftpb.Entry) {
-	var change raftpb.ConfChange
-	if err := change.Unmarshal(e.Data); err != nil {
+	change := &raftpb.ConfChange{}
+	if err := proto.Unmarshal(e.Data, change); err != nil {
 		panic("etcd: decoding a configuration change: " + err.Error())
 	}
 	var context membershipChange
@@ -223,13 +224,13 @@ func (m *Member) applyConfChange(e *raftpb.Entry) {
 			panic("etcd: decoding a membership change: " + err.Error())
 		}
 	}
-	err := m.validate(&change, &context)
+	err := m.validate(change, &context)
 	if err != nil {
-		change.NodeID = raft.None
+		change.NodeId = new(raft.None)
 	}
-	m.confState = *m.node.ApplyConfChange(change)
+	m.confState = m.node.ApplyConfChange(change)
 	if err == nil {
-		m.adopt(&change, &context)
+		m.adopt(change, &context)
 	}
 	m.history = m.canonical.observe(m, e, nil, err)
 	m.answerMembership(context.Command, err)
@@ -239,11 +240,11 @@ func (m *Member) applyConfChange(e *raftpb.Entry) {
 // validate checks that a change is consistent with the list of members (membership/cluster.go:
 // ValidateConfigurationChange).
 func (m *Member) validate(change *raftpb.ConfChange, context *membershipChange) error {
-	p, exists := m.cluster.members[change.NodeID]
+	p, exists := m.cluster.members[change.GetNodeId()]
 	switch {
-	case m.cluster.removed[change.NodeID]:
+	case m.cluster.removed[change.GetNodeId()]:
 		return ErrMemberNotFound
-	case change.Type == raftpb.ConfChangeRemoveNode || context.Promote:
+	case change.GetType() == raftpb.ConfChangeRemoveNode || context.Promote:
 		if !exists {
 			return ErrMemberNotFound
 		}
@@ -277,19 +278,19 @@ func (c *cluster) validateNew(p Peer) error {
 // adopt updates the list of members. A member that has been removed stops.
 func (m *Member) adopt(change *raftpb.ConfChange, context *membershipChange) {
 	switch {
-	case change.Type == raftpb.ConfChangeRemoveNode:
-		m.canonical.forget(m.cluster.members[change.NodeID].Name)
-		delete(m.cluster.members, change.NodeID)
-		m.cluster.removed[change.NodeID] = true
-		if change.NodeID == m.id {
+	case change.GetType() == raftpb.ConfChangeRemoveNode:
+		m.canonical.forget(m.cluster.members[change.GetNodeId()].Name)
+		delete(m.cluster.members, change.GetNodeId())
+		m.cluster.removed[change.GetNodeId()] = true
+		if change.GetNodeId() == m.id {
 			m.process.At(leaveDelay, 0, m.kinds.leave, 0, m)
 		}
 	case context.Promote:
-		p := m.cluster.members[change.NodeID]
+		p := m.cluster.members[change.GetNodeId()]
 		p.Learner = false
-		m.cluster.members[change.NodeID] = p
+		m.cluster.members[change.GetNodeId()] = p
 	default:
-		m.cluster.members[change.NodeID] = context.Member
+		m.cluster.members[change.GetNodeId()] = context.Member
 	}
 	m.connectPeers()
 }

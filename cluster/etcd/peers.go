@@ -105,26 +105,25 @@ func (m *Member) connectedFor(id uint64) time.Duration {
 }
 
 // send sends raft's messages. Of several acknowledgements, it sends only the last one.
-func (m *Member) send(messages []raftpb.Message) {
+func (m *Member) send(messages []*raftpb.Message) {
 	m.clock.dropReplayed(messages)
 	acknowledged := false
 	for i := len(messages) - 1; i >= 0; i-- {
-		if messages[i].Type == raftpb.MsgAppResp {
-			if acknowledged || m.isKnown(&messages[i]) {
-				messages[i].To = raft.None
+		if messages[i].GetType() == raftpb.MsgAppResp {
+			if acknowledged || m.isKnown(messages[i]) {
+				messages[i].To = nil
 				continue
 			}
 			acknowledged = true
 		}
 	}
-	for i := range messages {
-		message := &messages[i]
-		p := m.peers[message.To]
+	for _, message := range messages {
+		p := m.peers[message.GetTo()]
 		switch {
 		case p == nil:
-		case message.Type == raftpb.MsgSnap:
-			m.sendSnapshot(p, *message)
-		case message.Type == raftpb.MsgApp && len(message.Entries) > 1:
+		case message.GetType() == raftpb.MsgSnap:
+			m.sendSnapshot(p, message)
+		case message.GetType() == raftpb.MsgApp && len(message.Entries) > 1:
 			m.sendAppend(p, message)
 		default:
 			m.sendTo(p, message, messageSize(message))
@@ -134,7 +133,7 @@ func (m *Member) send(messages []raftpb.Message) {
 
 // messageSize returns the modelled size of a message. Only proposals and append messages contain log entries.
 func messageSize(message *raftpb.Message) int {
-	switch message.Type {
+	switch message.GetType() {
 	case raftpb.MsgProp, raftpb.MsgApp:
 		return messageOverheadBytes + entriesSize(message.Entries)
 	default:
@@ -160,7 +159,7 @@ func (m *Member) sendAppend(p *peer, message *raftpb.Message) {
 	for {
 		n, size := 0, messageOverheadBytes
 		for n < len(message.Entries) {
-			next := entrySize(&message.Entries[n]) + entryOverheadBytes
+			next := entrySize(message.Entries[n]) + entryOverheadBytes
 			if n > 0 && size+next > maxMessageBytes {
 				break
 			}
@@ -171,19 +170,19 @@ func (m *Member) sendAppend(p *peer, message *raftpb.Message) {
 			m.sendTo(p, message, size)
 			return
 		}
-		part, rest := *message, *message
+		part, rest := shallowCopy(message), shallowCopy(message)
 		part.Entries, rest.Entries = message.Entries[:n:n], message.Entries[n:]
 		rest.Index, rest.LogTerm = part.Entries[n-1].Index, part.Entries[n-1].Term
-		m.sendTo(p, &part, size)
-		message = &rest
+		m.sendTo(p, part, size)
+		message = rest
 	}
 }
 
 // sendSnapshot sends a snapshot to a follower that needs entries that the log no longer contains.
-func (m *Member) sendSnapshot(p *peer, message raftpb.Message) {
+func (m *Member) sendSnapshot(p *peer, message *raftpb.Message) {
 	sentSnapshot.Reach(m.process)
 	size := imageOf(message.Snapshot).sizeBytes()
-	p.bulk.Call(m.methods.snapshot, &message, size, snapshotTimeout, func(_ any, err error) {
+	p.bulk.Call(m.methods.snapshot, (*peerMessage)(message), size, snapshotTimeout, func(_ any, err error) {
 		if m.stopped {
 			return
 		}
@@ -216,7 +215,7 @@ func (s peerService) ServeCall(c *network.ServerCall) {
 	case c.Method() == m.methods.members:
 		c.Reply(&MemberListResponse{Header: m.header(), Members: m.cluster.sorted()}, 256)
 	case c.Method() == m.methods.snapshot:
-		m.receive(c.Header().(Peer), c.Payload().(*raftpb.Message), false)
+		m.receive(c.Header().(Peer), (*raftpb.Message)(c.Payload().(*peerMessage)), false)
 		c.Reply(nil, messageOverheadBytes)
 	default:
 		m.serveForwarded(c)
@@ -229,23 +228,23 @@ func (s peerService) ServeStream(st *network.ServerStream) { st.Close(ErrStopped
 // receive handles a raft message. Proposals forwarded by a follower join the leader's own ones. commit means that the
 // sender does not need an acknowledgement.
 func (m *Member) receive(sender Peer, message *raftpb.Message, commit bool) {
-	if m.stopped || m.cluster.removed[message.From] {
+	if m.stopped || m.cluster.removed[message.GetFrom()] {
 		return
 	}
-	if m.peers[message.From] == nil {
+	if m.peers[message.GetFrom()] == nil {
 		m.connectRemote(sender)
 	}
-	if message.Type == raftpb.MsgProp && m.IsLeader() {
+	if message.GetType() == raftpb.MsgProp && m.IsLeader() {
 		m.waiting = append(m.waiting, message.Entries...)
 		m.wakeOrRun()
 		return
 	}
-	if message.Type == raftpb.MsgHeartbeat && message.Commit > m.log.LastIndex() {
+	if message.GetType() == raftpb.MsgHeartbeat && message.GetCommit() > m.log.LastIndex() {
 		// A leader only informs a follower about commits of entries that the follower has acknowledged.
 		m.fail(ErrLostEntries)
 		return
 	}
-	if p := m.peers[message.From]; p != nil {
+	if p := m.peers[message.GetFrom()]; p != nil {
 		p.quiet.hears(message, commit)
 	}
 	if err := m.step(m.clock.admitVote(m, message)); err != nil {
@@ -267,9 +266,10 @@ func (m *Member) step(message *raftpb.Message) (err error) {
 			panic(r)
 		}
 	}()
-	err = m.node.Step(*message)
+	err = m.node.Step(message)
+	m.originals.keep(message)
 	if err != nil && err != raft.ErrProposalDropped && err != raft.ErrStepPeerNotFound {
-		panic("etcd: stepping " + message.Type.String() + ": " + err.Error())
+		panic("etcd: stepping " + message.GetType().String() + ": " + err.Error())
 	}
 	return nil
 }

@@ -109,7 +109,8 @@ func (m *Member) propose() {
 	if len(m.waiting) == 0 || m.leader == 0 {
 		return
 	}
-	err := m.node.Step(raftpb.Message{Type: raftpb.MsgProp, From: m.id, Entries: m.waiting})
+	proposal := &raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(m.id), Entries: m.waiting}
+	err := m.node.Step(proposal)
 	if errors.Is(err, raft.ErrProposalDropped) {
 		handingOver.Reach(m.process)
 		return // A leadership transfer is in progress. The next round tries again.
@@ -118,10 +119,11 @@ func (m *Member) propose() {
 		panic("etcd: proposing: " + err.Error())
 	}
 	if m.node.BasicStatus().RaftState == raft.StateLeader { // Ask raft, because m.role may be one round old.
+		m.originals.keep(proposal)
 		clear(m.waiting) // The leader has copied the entries to its log.
 		m.waiting = m.waiting[:0]
 	} else { // The entries are on their way to the leader, so the slice cannot be reused.
-		m.waiting = make([]raftpb.Entry, 0, len(m.waiting))
+		m.waiting = make([]*raftpb.Entry, 0, len(m.waiting))
 	}
 }
 
@@ -160,11 +162,11 @@ func sweep(_ uint64, ref any) {
 }
 
 // abandoned reports whether nobody waits any more for an entry that has not been proposed yet.
-func (m *Member) abandoned(e raftpb.Entry) bool {
-	if e.Type != raftpb.EntryNormal || len(e.Data) == 0 {
+func (m *Member) abandoned(e *raftpb.Entry) bool {
+	if e.GetType() != raftpb.EntryNormal || len(e.Data) == 0 {
 		return false
 	}
-	c := commandOf(&e)
+	c := commandOf(e)
 	return c.proposer == m && !c.listed
 }
 

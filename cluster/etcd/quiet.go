@@ -22,17 +22,17 @@ type quiet struct {
 
 // tells records a message to the other member. It reports whether the message can be marked.
 func (q *quiet) tells(message *raftpb.Message) bool {
-	switch message.Type {
+	switch message.GetType() {
 	case raftpb.MsgApp:
-		news := message.Commit > q.told
-		q.told = message.Commit
-		return news && len(message.Entries) == 0 && q.acked == message.Term
+		news := message.GetCommit() > q.told
+		q.told = message.GetCommit()
+		return news && len(message.Entries) == 0 && q.acked == message.GetTerm()
 	case raftpb.MsgAppResp:
-		if message.Reject || message.Term != q.term {
-			q.said, q.term = 0, message.Term
+		if message.GetReject() || message.GetTerm() != q.term {
+			q.said, q.term = 0, message.GetTerm()
 		}
-		if !message.Reject {
-			q.said = max(q.said, message.Index)
+		if !message.GetReject() {
+			q.said = max(q.said, message.GetIndex())
 		}
 	}
 	return false
@@ -40,13 +40,13 @@ func (q *quiet) tells(message *raftpb.Message) bool {
 
 // hears records a message from the other member.
 func (q *quiet) hears(message *raftpb.Message, marked bool) {
-	switch message.Type {
+	switch message.GetType() {
 	case raftpb.MsgApp:
 		if q.marked = 0; marked {
-			q.marked = message.Index
+			q.marked = message.GetIndex()
 		}
 	case raftpb.MsgAppResp:
-		if q.acked = message.Term; message.Reject {
+		if q.acked = message.GetTerm(); message.GetReject() {
 			q.acked = 0
 		}
 	}
@@ -54,10 +54,10 @@ func (q *quiet) hears(message *raftpb.Message, marked bool) {
 
 // isKnown reports whether an acknowledgement can be omitted.
 func (m *Member) isKnown(answer *raftpb.Message) bool {
-	p := m.peers[answer.To]
-	if p == nil || answer.Reject {
+	p := m.peers[answer.GetTo()]
+	if p == nil || answer.GetReject() {
 		return false
 	}
 	q := &p.quiet
-	return answer.Index == q.marked && answer.Index <= q.said && answer.Term == q.term
+	return answer.GetIndex() == q.marked && answer.GetIndex() <= q.said && answer.GetTerm() == q.term
 }

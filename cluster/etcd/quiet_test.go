@@ -28,12 +28,20 @@ func TestCommitsAreNotAcknowledged(t *testing.T) {
 	}
 }
 
+func messageAt(kind raftpb.MessageType, term, index uint64) *raftpb.Message {
+	return &raftpb.Message{Type: &kind, Term: &term, Index: &index}
+}
+
 func TestWhichAppendsNeedNoAnswer(t *testing.T) {
 	appended := func(index, commit uint64, entries int) *raftpb.Message {
-		return &raftpb.Message{Type: raftpb.MsgApp, Term: 2, Index: index, Commit: commit, Entries: make([]raftpb.Entry, entries)}
+		m := messageAt(raftpb.MsgApp, 2, index)
+		m.Commit, m.Entries = &commit, make([]*raftpb.Entry, entries)
+		return m
 	}
-	acked := &raftpb.Message{Type: raftpb.MsgAppResp, Term: 2, Index: 5}
-	rejected := &raftpb.Message{Type: raftpb.MsgAppResp, Term: 2, Index: 5, Reject: true}
+	acked := messageAt(raftpb.MsgAppResp, 2, 5)
+	earlier := messageAt(raftpb.MsgAppResp, 1, 0)
+	rejected := messageAt(raftpb.MsgAppResp, 2, 5)
+	rejected.Reject = new(true)
 	for name, c := range map[string]struct {
 		before func(q *quiet)
 		ask    *raftpb.Message
@@ -41,7 +49,7 @@ func TestWhichAppendsNeedNoAnswer(t *testing.T) {
 	}{
 		"a commit to a follower that has answered":  {func(q *quiet) { q.hears(acked, false) }, appended(5, 5, 0), true},
 		"one to a follower that never has":          {func(*quiet) {}, appended(5, 5, 0), false},
-		"one to a follower that answered before":    {func(q *quiet) { q.hears(&raftpb.Message{Type: raftpb.MsgAppResp, Term: 1}, false) }, appended(5, 5, 0), false},
+		"one to a follower that answered before":    {func(q *quiet) { q.hears(earlier, false) }, appended(5, 5, 0), false},
 		"one to a follower that has rejected since": {func(q *quiet) { q.hears(acked, false); q.hears(rejected, false) }, appended(5, 5, 0), false},
 		"entries": {func(q *quiet) { q.hears(acked, false) }, appended(5, 5, 1), false},
 		"a commit that the follower was told of": {func(q *quiet) {
@@ -60,8 +68,9 @@ func TestWhichAppendsNeedNoAnswer(t *testing.T) {
 // A follower leaves an answer out only if it has said the same, since the connection broke last.
 func TestWhichAnswersAreLeftOut(t *testing.T) {
 	const leader = 7
-	answer := &raftpb.Message{Type: raftpb.MsgAppResp, To: leader, Term: 2, Index: 5}
-	commit := &raftpb.Message{Type: raftpb.MsgApp, Term: 2, Index: 5}
+	answer := messageAt(raftpb.MsgAppResp, 2, 5)
+	answer.To = new(uint64(leader))
+	commit := messageAt(raftpb.MsgApp, 2, 5)
 	for name, c := range map[string]struct {
 		before func(q *quiet)
 		want   bool
@@ -71,7 +80,7 @@ func TestWhichAnswersAreLeftOut(t *testing.T) {
 		"not marked":                     {func(q *quiet) { q.tells(answer); q.hears(commit, true); q.hears(commit, false) }, false},
 		"said before the end of another": {func(q *quiet) { q.tells(answer); *q = quiet{}; q.hears(commit, true) }, false},
 		"said in another term": {func(q *quiet) {
-			q.tells(&raftpb.Message{Type: raftpb.MsgAppResp, Term: 1, Index: 5})
+			q.tells(messageAt(raftpb.MsgAppResp, 1, 5))
 			q.hears(commit, true)
 		}, false},
 	} {

@@ -130,7 +130,7 @@ func (m *Member) learnReadStates(states []raft.ReadState) {
 // current term yet. raft then immediately returns the commit index from the disk, which may be older than acknowledged
 // entries.
 func (m *Member) unconfirmed() uint64 {
-	if len(m.confState.Voters) > 1 || m.confirmed == m.term {
+	if len(m.confState.GetVoters()) > 1 || m.confirmed == m.term {
 		return 0
 	}
 	return m.log.LastIndex()

@@ -58,7 +58,7 @@ func (m *Member) bootstrapImage() *image {
 		i.members[p.ID] = p // For a joining member, these are only contact addresses. The leader's snapshot contains the members.
 	}
 	if voters := m.log.Metadata().Voters; len(voters) > 0 {
-		i.index, i.term, i.confState.Voters = bootstrapIndex, bootstrapTerm, voters
+		i.index, i.term, i.confState = bootstrapIndex, bootstrapTerm, raftpb.EnsureConfState(&raftpb.ConfState{Voters: voters})
 	}
 	return i
 }
@@ -72,7 +72,7 @@ func (m *Member) loadSnapshot(s *wal.State) {
 		if err == nil && i == nil {
 			i = m.bootstrapImage()
 		}
-		var entries []raftpb.Entry
+		var entries []*raftpb.Entry
 		if err == nil {
 			entries, err = s.After(i.index)
 		}
@@ -93,23 +93,21 @@ func (m *Member) loadSnapshot(s *wal.State) {
 }
 
 // start starts the member with a snapshot and the log entries after it.
-func (m *Member) start(i *image, state raftpb.HardState, entries []raftpb.Entry) {
+func (m *Member) start(i *image, state *raftpb.HardState, entries []*raftpb.Entry) {
 	m.clusterID = m.log.Metadata().ClusterID
 	m.storage = newLogStorage()
 	if i.index > 0 {
 		m.storage.install(i.snapshot())
-		state.Term = max(state.Term, i.term)
-		state.Commit = max(state.Commit, i.index)
 	}
 	m.storage.append(entries)
-	m.storage.state = state
+	m.term, m.committed = max(state.GetTerm(), i.term), max(state.GetCommit(), i.index)
+	m.storage.state = &raftpb.HardState{Term: new(m.term), Vote: new(state.GetVote()), Commit: new(m.committed)}
 	m.restore(i)
 	if m.bugs.revisionFromRecords {
 		m.store.RecountRevision()
 	}
 	m.hub = watch.New(m.store, m.header, m.config.MaxRequestBytes+fragmentOverheadBytes)
 	m.hub.Plant(m.bugs.watch)
-	m.term, m.committed = state.Term, state.Commit
 	m.lineage.restart(i.index, i.lineage)
 	if i.index > 0 {
 		m.canonical.begin(m, i)

@@ -129,7 +129,7 @@ func TestLostSyncIsFoundOut(t *testing.T) {
 func TestCopiedEntryDataIsFoundOut(t *testing.T) {
 	c := &Command{sizeBytes: 7}
 	e := c.entry()
-	if commandOf(&e) != c || entrySize(&e) != 7 {
+	if commandOf(e) != c || entrySize(e) != 7 {
 		t.Fatal("an entry does not lead back to its command")
 	}
 	e.Data = bytes.Clone(e.Data)
@@ -138,5 +138,5 @@ func TestCopiedEntryDataIsFoundOut(t *testing.T) {
 			t.Fatal("a copy of the data passed for the command")
 		}
 	}()
-	commandOf(&e)
+	commandOf(e)
 }

@@ -19,7 +19,7 @@ import (
 type image struct {
 	seal
 	index, term uint64
-	confState   raftpb.ConfState
+	confState   *raftpb.ConfState
 	store       *mvcc.Snapshot
 	leases      []lease.Granted
 	members     map[uint64]Peer
@@ -30,10 +30,10 @@ type image struct {
 }
 
 // snapshot returns the image as a raft snapshot, which refers to it by pointer.
-func (i *image) snapshot() raftpb.Snapshot {
-	return raftpb.Snapshot{
+func (i *image) snapshot() *raftpb.Snapshot {
+	return &raftpb.Snapshot{
 		Data:     i.reference(),
-		Metadata: raftpb.SnapshotMetadata{Index: i.index, Term: i.term, ConfState: i.confState},
+		Metadata: &raftpb.SnapshotMetadata{Index: new(i.index), Term: new(i.term), ConfState: i.confState},
 	}
 }
 
@@ -103,7 +103,7 @@ func (m *Member) maybeSnapshot() {
 // (etcdserver/server.go: applyAll).
 func (m *Member) appliesUnsaved() bool {
 	rd := &m.ready
-	return m.saving && (!raft.IsEmptySnap(rd.Snapshot) || len(rd.Entries) > 0 && rd.Entries[0].Index <= m.applied)
+	return m.saving && (!raft.IsEmptySnap(rd.Snapshot) || len(rd.Entries) > 0 && rd.Entries[0].GetIndex() <= m.applied)
 }
 
 // saveSnapshot is writeSnapshot between two failpoints.

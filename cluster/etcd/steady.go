@@ -166,7 +166,8 @@ func (s *Steady) replayTicks(n int) {
 	for range n {
 		l.node.Tick()
 		for _, m := range s.followers {
-			if err := l.step(&raftpb.Message{Type: raftpb.MsgHeartbeatResp, From: m.id, To: l.id, Term: l.term}); err != nil {
+			answer := &raftpb.Message{Type: raftpb.MsgHeartbeatResp.Enum(), From: new(m.id), To: new(l.id), Term: new(l.term)}
+			if err := l.step(answer); err != nil {
 				panic("etcd: " + err.Error())
 			}
 		}
@@ -177,10 +178,10 @@ func (s *Steady) replayTicks(n int) {
 }
 
 // dropReplayed marks the heartbeats of replayTicks as not to be sent.
-func (c *electionClock) dropReplayed(messages []raftpb.Message) {
+func (c *electionClock) dropReplayed(messages []*raftpb.Message) {
 	for i := 0; i < len(messages) && c.unsent > 0; i++ {
-		if m := &messages[i]; m.Type == raftpb.MsgHeartbeat && len(m.Context) == 0 {
-			m.To = 0
+		if m := messages[i]; m.GetType() == raftpb.MsgHeartbeat && len(m.Context) == 0 {
+			m.To = nil
 			c.unsent--
 		}
 	}

@@ -5,33 +5,34 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // logStorage implements raft.Storage. It contains the log entries since the newest snapshot and some earlier ones for
 // slow followers. It is equivalent to raft's MemoryStorage, but without a lock.
 type logStorage struct {
-	state    raftpb.HardState
-	snapshot raftpb.Snapshot
-	// entries starts with a compacted entry, of which only index and term are known.
-	entries []raftpb.Entry
+	state    *raftpb.HardState
+	snapshot *raftpb.Snapshot
+	// entries starts with a compacted entry, of which only index and term are known. The others are shared with other members.
+	entries []*raftpb.Entry
 }
 
 var _ raft.Storage = (*logStorage)(nil)
 
 func newLogStorage() *logStorage {
-	return &logStorage{entries: make([]raftpb.Entry, 1)}
+	return &logStorage{entries: []*raftpb.Entry{{}}}
 }
 
-func (s *logStorage) offset() uint64 { return s.entries[0].Index }
-func (s *logStorage) last() uint64   { return s.entries[0].Index + uint64(len(s.entries)) - 1 }
+func (s *logStorage) offset() uint64 { return s.entries[0].GetIndex() }
+func (s *logStorage) last() uint64   { return s.entries[0].GetIndex() + uint64(len(s.entries)) - 1 }
 
 // InitialState implements raft.Storage.
-func (s *logStorage) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
-	return s.state, s.snapshot.Metadata.ConfState, nil
+func (s *logStorage) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
+	return s.state, raftpb.EnsureConfState(s.snapshot.GetMetadata().GetConfState()), nil
 }
 
 // Entries implements raft.Storage.
-func (s *logStorage) Entries(low, high, maxSize uint64) ([]raftpb.Entry, error) {
+func (s *logStorage) Entries(low, high, maxSize uint64) ([]*raftpb.Entry, error) {
 	switch {
 	case low <= s.offset():
 		return nil, raft.ErrCompacted
@@ -43,7 +44,7 @@ func (s *logStorage) Entries(low, high, maxSize uint64) ([]raftpb.Entry, error) 
 	found := s.entries[low-s.offset() : high-s.offset()]
 	size := uint64(0)
 	for i := range found {
-		if size += uint64(found[i].Size()); size > maxSize && i > 0 {
+		if size += uint64(proto.Size(found[i])); size > maxSize && i > 0 {
 			found = found[:i]
 			break
 		}
@@ -59,7 +60,7 @@ func (s *logStorage) Term(index uint64) (uint64, error) {
 	case index > s.last():
 		return 0, raft.ErrUnavailable
 	}
-	return s.entries[index-s.offset()].Term, nil
+	return s.entries[index-s.offset()].GetTerm(), nil
 }
 
 // LastIndex implements raft.Storage.
@@ -69,22 +70,22 @@ func (s *logStorage) LastIndex() (uint64, error) { return s.last(), nil }
 func (s *logStorage) FirstIndex() (uint64, error) { return s.offset() + 1, nil }
 
 // Snapshot implements raft.Storage.
-func (s *logStorage) Snapshot() (raftpb.Snapshot, error) { return s.snapshot, nil }
+func (s *logStorage) Snapshot() (*raftpb.Snapshot, error) { return s.snapshot, nil }
 
 // install replaces the log by a snapshot.
-func (s *logStorage) install(snapshot raftpb.Snapshot) {
+func (s *logStorage) install(snapshot *raftpb.Snapshot) {
 	s.snapshot = snapshot
-	s.entries = []raftpb.Entry{{Term: snapshot.Metadata.Term, Index: snapshot.Metadata.Index}}
+	s.entries = []*raftpb.Entry{{Term: snapshot.Metadata.Term, Index: snapshot.Metadata.Index}}
 }
 
 // append appends entries, which replace existing ones with the same or higher indices. It does not modify slices
 // returned earlier.
-func (s *logStorage) append(entries []raftpb.Entry) {
+func (s *logStorage) append(entries []*raftpb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
-	first := entries[0].Index
-	if last := entries[len(entries)-1].Index; last <= s.offset() {
+	first := entries[0].GetIndex()
+	if last := entries[len(entries)-1].GetIndex(); last <= s.offset() {
 		return
 	}
 	if first <= s.offset() {
@@ -103,12 +104,12 @@ func (s *logStorage) append(entries []raftpb.Entry) {
 }
 
 // setSnapshot sets the snapshot that is sent to followers.
-func (s *logStorage) setSnapshot(snapshot raftpb.Snapshot) { s.snapshot = snapshot }
+func (s *logStorage) setSnapshot(snapshot *raftpb.Snapshot) { s.snapshot = snapshot }
 
 // compact removes the entries up to an index.
 func (s *logStorage) compact(index uint64) {
 	s.entries = dropFront(s.entries, index-s.offset())
-	s.entries[0].Data = nil
+	s.entries[0] = &raftpb.Entry{Term: s.entries[0].Term, Index: s.entries[0].Index}
 }
 
 // dropFront returns a copy without the first n elements, with capacity for growing to the original length.

@@ -2,7 +2,7 @@ package etcd
 
 import (
 	"math"
-	"reflect"
+	"slices"
 	"testing"
 
 	"go.etcd.io/raft/v3"
@@ -21,9 +21,9 @@ func TestStorageEqualsRaftsOwn(t *testing.T) {
 			case 0, 1, 2:
 				from := rapid.Uint64Range(first+1, last+1).Draw(t, "from")
 				term++
-				var entries []raftpb.Entry
+				var entries []*raftpb.Entry
 				for i := range rapid.Uint64Range(1, 5).Draw(t, "count") {
-					entries = append(entries, raftpb.Entry{Term: term, Index: from + i, Data: make([]byte, 8)})
+					entries = append(entries, &raftpb.Entry{Term: new(term), Index: new(from + i), Data: make([]byte, 8)})
 				}
 				ours.append(entries)
 				if err := theirs.Append(entries); err != nil {
@@ -38,7 +38,7 @@ func TestStorageEqualsRaftsOwn(t *testing.T) {
 					}
 				}
 			case 4:
-				s := raftpb.Snapshot{Metadata: raftpb.SnapshotMetadata{Index: last + 3, Term: term}}
+				s := &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{Index: new(last + 3), Term: new(term)}}
 				ours.install(s)
 				if err := theirs.ApplySnapshot(s); err != nil {
 					t.Fatal(err)
@@ -67,7 +67,7 @@ func compareStorage(t *rapid.T, ours *logStorage, theirs *raft.MemoryStorage) {
 	size := rapid.SampledFrom([]uint64{0, 20, 50, math.MaxUint64}).Draw(t, "size")
 	x, err := ours.Entries(low, high, size)
 	y, err2 := theirs.Entries(low, high, size)
-	if err != err2 || len(x) != len(y) || len(x) > 0 && !reflect.DeepEqual(x, y) {
+	if err != err2 || !slices.Equal(x, y) {
 		t.Fatalf("entries [%d, %d) up to %d bytes: %v, %v instead of %v, %v", low, high, size, x, err, y, err2)
 	}
 }

@@ -82,7 +82,6 @@ require (
 	github.com/go-openapi/swag/typeutils v0.34.0 // indirect
 	github.com/go-openapi/swag/yamlutils v0.34.0 // indirect
 	github.com/godbus/dbus/v5 v5.2.2 // indirect
-	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
 	github.com/google/btree v1.1.3 // indirect
 	github.com/google/cel-go v0.31.0 // indirect
@@ -232,5 +231,3 @@ exclude (
 )
 
 replace github.com/fauxkube/fauxkube => ../..
-
-replace go.etcd.io/raft/v3 => go.etcd.io/raft/v3 v3.6.0

@@ -60,8 +60,6 @@ require (
 	github.com/go-openapi/swag/yamlutils v0.34.0 // indirect
 	github.com/go-task/slim-sprig/v3 v3.0.0 // indirect
 	github.com/gobwas/glob v0.2.3 // indirect
-	github.com/gogo/protobuf v1.3.2 // indirect
-	github.com/golang/protobuf v1.5.4 // indirect
 	github.com/google/cel-go v0.31.0 // indirect
 	github.com/google/gnostic-models v0.7.3 // indirect
 	github.com/google/go-cmp v0.7.0 // indirect
@@ -154,5 +152,3 @@ require (
 )
 
 replace github.com/fauxkube/fauxkube => ../..
-
-replace go.etcd.io/raft/v3 => go.etcd.io/raft/v3 v3.6.0

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"slices"
 	"testing"
-
-	"go.etcd.io/raft/v3/raftpb"
 )
 
 // A segment whose end is bad is refused where another one follows: that was cut when this one was durable.
@@ -13,8 +11,8 @@ func TestBadEndBeforeASuccessorIsRefused(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 3), raftpb.HardState{Term: 1, Commit: 2}))
-	must(t, l.Append(entries(1, 4, 5), raftpb.HardState{Term: 1, Commit: 3})) // Nothing says that this one was durable but what follows.
+	must(t, l.Append(entries(1, 2, 3), hardState(1, 0, 2)))
+	must(t, l.Append(entries(1, 4, 5), hardState(1, 0, 3))) // Nothing says that this one was durable but what follows.
 	b.sync(l)
 	must(t, l.Cut())
 	b.sync(l)
@@ -31,8 +29,8 @@ func TestMissingEntriesAreRefused(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 3), raftpb.HardState{Term: 1}))
-	must(t, l.Append(entries(1, 6, 7), raftpb.HardState{Term: 1}))
+	must(t, l.Append(entries(1, 2, 3), hardState(1, 0, 0)))
+	must(t, l.Append(entries(1, 6, 7), hardState(1, 0, 0)))
 	b.sync(l)
 	if _, _, err := b.recover(); !errors.Is(err, ErrDamaged) {
 		t.Errorf("a gap between entries: %v", err)
@@ -46,10 +44,10 @@ func TestMissingEntriesAreRefused(t *testing.T) {
 		{"behind the snapshot", State{Entries: entries(1, 4, 6)}, 3, false},
 		{"from before the snapshot on", State{Entries: entries(1, 2, 6)}, 3, false},
 		{"a gap behind the snapshot", State{Entries: entries(1, 5, 6)}, 3, true},
-		{"no entries", State{HardState: raftpb.HardState{Commit: 3}}, 3, false},
-		{"committed up to the end", State{Entries: entries(1, 4, 6), HardState: raftpb.HardState{Commit: 6}}, 3, false},
-		{"committed beyond the end", State{Entries: entries(1, 4, 6), HardState: raftpb.HardState{Commit: 7}}, 3, true},
-		{"committed, and nothing there", State{HardState: raftpb.HardState{Commit: 4}}, 3, true},
+		{"no entries", State{HardState: hardState(0, 0, 3)}, 3, false},
+		{"committed up to the end", State{Entries: entries(1, 4, 6), HardState: hardState(0, 0, 6)}, 3, false},
+		{"committed beyond the end", State{Entries: entries(1, 4, 6), HardState: hardState(0, 0, 7)}, 3, true},
+		{"committed, and nothing there", State{HardState: hardState(0, 0, 4)}, 3, true},
 	} {
 		if _, err := x.state.After(x.snapshot); errors.Is(err, ErrDamaged) != x.damaged {
 			t.Errorf("%s: %v", x.name, err)
@@ -63,10 +61,10 @@ func TestTheLogEndsAtTheHoleOfAFailedSync(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 3), raftpb.HardState{Term: 1, Commit: 2}))
+	must(t, l.Append(entries(1, 2, 3), hardState(1, 0, 2)))
 	b.sync(l)
 	b.disk.FailSync(true)
-	must(t, l.Append(entries(1, 4, 5), raftpb.HardState{Term: 1, Commit: 3}))
+	must(t, l.Append(entries(1, 4, 5), hardState(1, 0, 3)))
 	l.Sync(func(error) {})
 	b.run()
 	b.disk.FailSync(false)
@@ -74,14 +72,14 @@ func TestTheLogEndsAtTheHoleOfAFailedSync(t *testing.T) {
 	l, _, err = b.recover() // The member has exited, and starts again.
 	must(t, err)
 	b.sync(l)
-	must(t, l.Append(entries(1, 6, 7), raftpb.HardState{Term: 1, Commit: 7}))
+	must(t, l.Append(entries(1, 6, 7), hardState(1, 0, 7)))
 	b.sync(l)
 	b.disk.Crash()
 
 	_, state, err := b.recover()
 	must(t, err)
 	got := indices(state.Entries)
-	if !slices.Equal(got, []uint64{2, 3}) || state.HardState.Commit != 2 || state.CutBytes == 0 {
-		t.Errorf("entries %v, committed up to %d, %d bytes cut", got, state.HardState.Commit, state.CutBytes)
+	if !slices.Equal(got, []uint64{2, 3}) || state.HardState.GetCommit() != 2 || state.CutBytes == 0 {
+		t.Errorf("entries %v, committed up to %d, %d bytes cut", got, state.HardState.GetCommit(), state.CutBytes)
 	}
 }

@@ -30,7 +30,7 @@ type Log struct {
 	upTo           int64
 	synced, listed func(error)
 
-	state raftpb.HardState
+	state *raftpb.HardState
 	mark  SnapshotMark
 	last  uint64
 }
@@ -86,14 +86,14 @@ func (l *Log) append(r record) error {
 	return nil
 }
 
-// Append writes entries and, if it has changed, the hard state. Entries replace existing ones with the same or higher
-// indices. The slice must not be modified afterwards.
-func (l *Log) Append(entries []raftpb.Entry, state raftpb.HardState) error {
-	if state != (raftpb.HardState{}) {
+// Append writes entries and the hard state, which is nil if it has not changed. Entries replace existing ones with the same or higher
+// indices. The slice, the entries and the state must not be modified afterwards.
+func (l *Log) Append(entries []*raftpb.Entry, state *raftpb.HardState) error {
+	if state != nil {
 		l.state = state
 	}
 	if len(entries) > 0 {
-		l.last = entries[len(entries)-1].Index
+		l.last = entries[len(entries)-1].GetIndex()
 	}
 	for len(entries) > entriesPerRecord {
 		if err := l.append(record{entries: entries[:entriesPerRecord:entriesPerRecord]}); err != nil {

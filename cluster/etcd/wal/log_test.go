@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/sim"
@@ -50,16 +51,20 @@ func (b *bench) recover() (log *Log, state *State, err error) {
 	return log, state, err
 }
 
-func entries(term, from, to uint64) (all []raftpb.Entry) {
+func entries(term, from, to uint64) (all []*raftpb.Entry) {
 	for i := from; i <= to; i++ {
-		all = append(all, raftpb.Entry{Term: term, Index: i, Data: make([]byte, 100)})
+		all = append(all, &raftpb.Entry{Term: new(term), Index: new(i), Data: make([]byte, 100)})
 	}
 	return all
 }
 
-func indices(entries []raftpb.Entry) (all []uint64) {
+func hardState(term, vote, commit uint64) *raftpb.HardState {
+	return &raftpb.HardState{Term: &term, Vote: &vote, Commit: &commit}
+}
+
+func indices(entries []*raftpb.Entry) (all []uint64) {
 	for _, e := range entries {
-		all = append(all, e.Index)
+		all = append(all, e.GetIndex())
 	}
 	return all
 }
@@ -75,8 +80,8 @@ func TestLogRemembersWhatWasWritten(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 40), raftpb.HardState{Term: 1, Vote: 1, Commit: 20}))
-	must(t, l.Append(entries(2, 30, 35), raftpb.HardState{Term: 2, Vote: 3, Commit: 25})) // Replaces 30 to 40.
+	must(t, l.Append(entries(1, 2, 40), hardState(1, 1, 20)))
+	must(t, l.Append(entries(2, 30, 35), hardState(2, 3, 25))) // Replaces 30 to 40.
 	must(t, l.Mark(SnapshotMark{Index: 20, Term: 1}))
 	b.sync(l)
 	b.disk.Crash()
@@ -84,10 +89,10 @@ func TestLogRemembersWhatWasWritten(t *testing.T) {
 	must(t, err)
 	behind, err := state.After(20)
 	must(t, err)
-	if got := indices(behind); len(got) != 15 || got[0] != 21 || got[14] != 35 || behind[14].Term != 2 {
+	if got := indices(behind); len(got) != 15 || got[0] != 21 || got[14] != 35 || behind[14].GetTerm() != 2 {
 		t.Fatalf("entries behind the snapshot: %v", got)
 	}
-	if state.HardState != (raftpb.HardState{Term: 2, Vote: 3, Commit: 25}) || state.Metadata.MemberID != 1 {
+	if !proto.Equal(state.HardState, hardState(2, 3, 25)) || state.Metadata.MemberID != 1 {
 		t.Fatalf("state %+v", state)
 	}
 	if again.LastIndex() != 35 || len(state.Snapshots) != 1 || state.Snapshots[0].Index != 20 {
@@ -101,11 +106,11 @@ func TestEveryCrashStateRecovers(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 3), raftpb.HardState{Term: 1, Commit: 2}))
+	must(t, l.Append(entries(1, 2, 3), hardState(1, 0, 2)))
 	b.sync(l)
 	for i := uint64(4); i <= 6; i++ {
-		e := raftpb.Entry{Term: 1, Index: i, Data: make([]byte, 700)} // Each spans sectors and shares some.
-		must(t, l.Append([]raftpb.Entry{e}, raftpb.HardState{Term: 1, Commit: i - 1}))
+		e := &raftpb.Entry{Term: new(uint64(1)), Index: new(i), Data: make([]byte, 700)} // Each spans sectors and shares some.
+		must(t, l.Append([]*raftpb.Entry{e}, hardState(1, 0, i-1)))
 	}
 	file := b.disk.Open(b.disk.List("m/")[0])
 	states, err := file.CrashStates(100_000)
@@ -135,7 +140,7 @@ func TestDamageIsRefused(t *testing.T) {
 		l, err := Create(b.disk, "m/", testMetadata, dataSize)
 		must(t, err)
 		for i := uint64(2); i < 6; i++ {
-			must(t, l.Append(entries(1, i, i), raftpb.HardState{Term: 1, Commit: i - 1}))
+			must(t, l.Append(entries(1, i, i), hardState(1, 0, i-1)))
 			b.sync(l)
 		}
 		return b.disk.Open(b.disk.List("m/")[0])
@@ -163,7 +168,7 @@ func TestSegmentsAreCutAndReleased(t *testing.T) {
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
 	for i := range uint64(4) {
-		must(t, l.Append(entries(1, 2+10*i, 11+10*i), raftpb.HardState{Term: 1, Commit: 11 + 10*i}))
+		must(t, l.Append(entries(1, 2+10*i, 11+10*i), hardState(1, 0, 11+10*i)))
 		must(t, l.Mark(SnapshotMark{Index: 11 + 10*i, Term: 1}))
 		b.sync(l)
 		must(t, l.Cut())
@@ -185,7 +190,7 @@ func TestResetVoidsTheLog(t *testing.T) {
 	b := newBench(t, 1)
 	l, err := Create(b.disk, "m/", testMetadata, dataSize)
 	must(t, err)
-	must(t, l.Append(entries(1, 2, 30), raftpb.HardState{Term: 1, Commit: 5}))
+	must(t, l.Append(entries(1, 2, 30), hardState(1, 0, 5)))
 	must(t, l.Mark(SnapshotMark{Index: 20, Term: 3, Reset: true}))
 	b.sync(l)
 	again, state, err := b.recover()
@@ -213,7 +218,7 @@ func TestRandomCrashes(t *testing.T) {
 				from := written + 1 - uint64(rapid.IntRange(0, int(min(written-durable, 3))).Draw(t, "back"))
 				to := from + uint64(rapid.IntRange(0, 40).Draw(t, "count"))
 				term++
-				if err := l.Append(entries(term, from, to), raftpb.HardState{Term: term, Commit: durable}); err != nil {
+				if err := l.Append(entries(term, from, to), hardState(term, 0, durable)); err != nil {
 					t.Fatal(err)
 				}
 				written = to
@@ -241,7 +246,7 @@ func TestRandomCrashes(t *testing.T) {
 				}
 				last := uint64(1)
 				if len(found) > 0 {
-					last = found[len(found)-1].Index
+					last = found[len(found)-1].GetIndex()
 				}
 				if last < durable {
 					t.Fatalf("entry %d was durable, the log ends at %d", durable, last)

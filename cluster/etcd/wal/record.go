@@ -21,8 +21,8 @@ type SnapshotMark struct {
 // record is a record of the log. It is immutable.
 type record struct {
 	metadata *Metadata
-	entries  []raftpb.Entry
-	state    raftpb.HardState // empty if it has not changed
+	entries  []*raftpb.Entry
+	state    *raftpb.HardState // nil if it has not changed
 	snapshot SnapshotMark
 	// sequence is the number of the record in its segment, starting at 1.
 	sequence uint64
@@ -42,9 +42,9 @@ const (
 func (r *record) sizeBytes(entrySize func(*raftpb.Entry) int) int {
 	n := frameBytes
 	for i := range r.entries {
-		n += entryBytes + entrySize(&r.entries[i])
+		n += entryBytes + entrySize(r.entries[i])
 	}
-	if r.state != (raftpb.HardState{}) {
+	if r.state != nil {
 		n += hardStateBytes
 	}
 	if r.metadata != nil {

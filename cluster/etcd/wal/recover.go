@@ -12,12 +12,12 @@ import (
 // ErrDamaged is wrapped by all errors for damaged logs.
 var ErrDamaged = errors.New("the write-ahead log is damaged")
 
-// State is the recovered content of a log.
+// State is the recovered content of a log. The hard state and the entries are shared with the disk and must not be modified.
 type State struct {
 	Metadata  Metadata
-	HardState raftpb.HardState // the last one written
+	HardState *raftpb.HardState // the last one written, or nil
 	// Entries contains the remaining entries without gaps.
-	Entries []raftpb.Entry
+	Entries []*raftpb.Entry
 	// Snapshots contains the recorded snapshots, oldest first, starting with the last reset.
 	Snapshots []SnapshotMark
 	// CutBytes is the length of the torn tail that was removed.
@@ -25,20 +25,20 @@ type State struct {
 }
 
 // After returns the entries after a snapshot. It returns an error if any are missing.
-func (s *State) After(index uint64) ([]raftpb.Entry, error) {
+func (s *State) After(index uint64) ([]*raftpb.Entry, error) {
 	entries := s.Entries
-	for len(entries) > 0 && entries[0].Index <= index {
+	for len(entries) > 0 && entries[0].GetIndex() <= index {
 		entries = entries[1:]
 	}
 	last := index
 	if len(entries) > 0 {
-		if first := entries[0].Index; first != index+1 {
+		if first := entries[0].GetIndex(); first != index+1 {
 			return nil, fmt.Errorf("%w: it begins at entry %d, the snapshot ends at %d", ErrDamaged, first, index)
 		}
-		last = entries[len(entries)-1].Index
+		last = entries[len(entries)-1].GetIndex()
 	}
-	if s.HardState.Commit > last {
-		return nil, fmt.Errorf("%w: entry %d is committed but the log ends at %d", ErrDamaged, s.HardState.Commit, last)
+	if s.HardState.GetCommit() > last {
+		return nil, fmt.Errorf("%w: entry %d is committed but the log ends at %d", ErrDamaged, s.HardState.GetCommit(), last)
 	}
 	return entries, nil
 }
@@ -121,7 +121,7 @@ func (r *recovery) take(record *record, length int64) {
 	if record.metadata != nil {
 		r.state.Metadata = *record.metadata
 	}
-	if record.state != (raftpb.HardState{}) {
+	if record.state != nil {
 		r.state.HardState = record.state
 	}
 	if m := record.snapshot; m.Index > 0 {
@@ -136,16 +136,16 @@ func (r *recovery) take(record *record, length int64) {
 }
 
 // add appends entries, which replace existing ones with the same or higher indices.
-func (r *recovery) add(entries []raftpb.Entry) {
+func (r *recovery) add(entries []*raftpb.Entry) {
 	if len(entries) == 0 {
 		return
 	}
 	have := r.state.Entries
-	for len(have) > 0 && have[len(have)-1].Index >= entries[0].Index {
+	for len(have) > 0 && have[len(have)-1].GetIndex() >= entries[0].GetIndex() {
 		have = have[:len(have)-1]
 	}
-	if n := len(have); n > 0 && have[n-1].Index+1 != entries[0].Index {
-		r.gap = fmt.Errorf("%w: entry %d follows entry %d", ErrDamaged, entries[0].Index, have[n-1].Index)
+	if n := len(have); n > 0 && have[n-1].GetIndex()+1 != entries[0].GetIndex() {
+		r.gap = fmt.Errorf("%w: entry %d follows entry %d", ErrDamaged, entries[0].GetIndex(), have[n-1].GetIndex())
 	}
 	r.state.Entries = append(have, entries...)
 }
@@ -167,7 +167,7 @@ func (r *recovery) finish() {
 		l.last = l.mark.Index
 	}
 	if n := len(r.state.Entries); n > 0 {
-		l.last = r.state.Entries[n-1].Index
+		l.last = r.state.Entries[n-1].GetIndex()
 	}
 	for _, name := range r.names {
 		s := segment{name: name}
