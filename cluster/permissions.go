@@ -45,7 +45,7 @@ func (c *Cluster) refused(q authorization.Question, err error) {
 // Permissions returns what the store holds now, for decisions that no API server makes.
 func (c *Cluster) Permissions() (*authorization.Authorizer, authorization.Source) {
 	source := storedPermissions{c}
-	return authorization.New(source, c.topology.Gates), source
+	return authorization.New(source, c.topology.Minor, c.topology.Gates), source
 }
 
 // storedPermissions is the store as an authorization.Source.

@@ -11,7 +11,7 @@ import (
 func defaultRoles() defaultSet {
 	return defaultSet{
 		kinds:     []*api.Resource{api.ClusterRoles, api.ClusterRoleBindings, api.Roles, api.RoleBindings},
-		objects:   func(s *Server) []api.Object { return authorization.Defaults(s.config.Gates) },
+		objects:   func(s *Server) []api.Object { return authorization.Defaults(s.resources.Minor(), s.config.Gates) },
 		reconcile: authorization.Reconcile,
 	}
 }

@@ -165,7 +165,7 @@ func start(p *host.Process, c Config, etcd backend) *Server {
 	s.queued = fifo{server: s, kind: s.kinds.queueTimeout, after: c.Settings.queueTimeout()}
 	s.store = storage.New(s.etcd, s.now, c.Detector)
 	s.definitions = newDefinitions(s)
-	s.authorizer = authorization.New(caches{s}, c.Gates)
+	s.authorizer = authorization.New(caches{s}, s.resources.Minor(), c.Gates)
 	s.authorizer.OnRefusal = c.OnRefusal
 	s.startCaches()
 	s.unary, s.watch = c.Network.Method(api.MethodUnary), c.Network.Method(api.MethodWatch)

@@ -65,7 +65,7 @@ func (j *PermissionsJudge) noteReducedDefaults(found *Found) {
 	}
 	var reduced []reports.Ref
 	var names []string
-	for _, wanted := range authorization.Defaults(j.Cluster.Topology().Gates) {
+	for _, wanted := range authorization.Defaults(j.Cluster.Topology().Minor, j.Cluster.Topology().Gates) {
 		ref, found := refs.Of(wanted), stored.Get(api.ResourceOf(wanted), wanted.GetNamespace(), wanted.GetName())
 		if found != nil {
 			found = api.ShallowCopy(found) // Only rules and subjects count.
@@ -135,7 +135,7 @@ func (j *PermissionsJudge) untriedBindings() (bindings []reports.Ref) {
 	if !api.TableOf(j.Simulation).InUse(api.RoleBindings) {
 		return nil
 	}
-	defaults := authorization.Defaults(j.Cluster.Topology().Gates)
+	defaults := authorization.Defaults(j.Cluster.Topology().Minor, j.Cluster.Topology().Gates)
 	for _, o := range slices.Concat(j.Cluster.Store().List(api.ClusterRoleBindings, "", nil), j.Cluster.Store().List(api.RoleBindings, "", nil)) {
 		var subjects []rbacv1.Subject
 		switch b := o.(type) {

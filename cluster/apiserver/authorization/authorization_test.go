@@ -45,7 +45,7 @@ func granting(user string, rules ...rbacv1.PolicyRule) world {
 func rule(words ...string) rbacv1.PolicyRule { return parseRule(words) }
 
 func TestWhatIsAllowedForOneNameIsNotRememberedForOthers(t *testing.T) {
-	a, u := New(granting("jane", rule("get", "core", "secrets", "a")), nil), api.NewComponent("jane")
+	a, u := New(granting("jane", rule("get", "core", "secrets", "a")), 0, nil), api.NewComponent("jane")
 	for _, name := range []string{"a", "b", "a"} {
 		if err := a.Check(&api.Request{Resource: api.Secrets, Namespace: "x", Name: name, User: u}); (err == nil) != (name == "a") {
 			t.Errorf("%s: %v", name, err)
@@ -57,7 +57,7 @@ func TestWhatARoleAllowsIsRememberedOnlyForItsNamespaceAndUntilItChanges(t *test
 	m := metav1.ObjectMeta{Namespace: "x", Name: "test"}
 	role := &rbacv1.Role{ObjectMeta: m, Rules: []rbacv1.PolicyRule{rule("get", "core", "secrets")}}
 	binding := &rbacv1.RoleBinding{ObjectMeta: m, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: m.Name}, Subjects: []rbacv1.Subject{{Kind: "User", Name: "jane"}}}
-	a, u := New(world{role, binding}, nil), api.NewComponent("jane")
+	a, u := New(world{role, binding}, 0, nil), api.NewComponent("jane")
 	may := func(verb api.Verb, namespace string) bool {
 		return a.Check(&api.Request{Verb: verb, Resource: api.Secrets, Namespace: namespace, Name: "a", User: u}) == nil
 	}
@@ -71,7 +71,7 @@ func TestWhatARoleAllowsIsRememberedOnlyForItsNamespaceAndUntilItChanges(t *test
 }
 
 func TestARuleIsForItsGroupOnly(t *testing.T) {
-	a, u := New(granting("jane", rule("get", "core", "events")), nil), api.NewComponent("jane")
+	a, u := New(granting("jane", rule("get", "core", "events")), 0, nil), api.NewComponent("jane")
 	for _, r := range []*api.Resource{api.Events, api.EventsV1} {
 		if err := a.Check(&api.Request{Resource: r, Namespace: "x", Name: "a", User: u}); (err == nil) != (r == api.Events) {
 			t.Errorf("%s: %v", r, err)
@@ -81,7 +81,7 @@ func TestARuleIsForItsGroupOnly(t *testing.T) {
 
 func TestUsualRequestsAllocateNothing(t *testing.T) {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "x", Name: "a"}, Spec: corev1.PodSpec{NodeName: "n"}}
-	a, kubelet := New(world{pod}, nil), api.NewComponent("system:node:n", "system:nodes")
+	a, kubelet := New(world{pod}, 0, nil), api.NewComponent("system:node:n", "system:nodes")
 	for _, r := range []*api.Request{
 		{Verb: api.VerbCreate, Resource: api.Pods, Subresource: "binding", Namespace: "x", Name: "a", User: api.NewComponent("system:kube-scheduler")},
 		{Verb: api.VerbGet, Resource: api.Pods, Namespace: "x", Name: "a", User: kubelet},
@@ -113,7 +113,8 @@ func TestImpersonationNeedsPermissions(t *testing.T) {
 		{constrained, api.NewUser("bob", "system:masters"), "list", false},
 		{constrained, api.NewUser("system:serviceaccount:x:a"), "list", false},
 	} {
-		u, err := New(granting("jane", c.rules...), nil).Impersonate(Question{User: &api.User{Name: "jane", Restricted: true, As: c.as}, Verb: c.verb, Resource: "pods"})
+		a := New(granting("jane", c.rules...), 0, nil)
+		u, err := a.Impersonate(Question{User: &api.User{Name: "jane", Restricted: true, As: c.as}, Verb: c.verb, Resource: "pods"})
 		if c.allowed && (err != nil || u.Name != c.as.Name || !u.Restricted) || !c.allowed && !apierrors.IsForbidden(err) {
 			t.Errorf("%s as %+v with %v: %v, %v", c.verb, c.as, c.rules, u, err)
 		}
@@ -123,13 +124,14 @@ func TestImpersonationNeedsPermissions(t *testing.T) {
 func TestTheRolesOfAnOlderClusterAreUpgraded(t *testing.T) {
 	old := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: "system:kube-scheduler"}, Rules: []rbacv1.PolicyRule{rule("get", "a.test", "things")}}
 	may := func(role api.Object, group, resource string) bool {
-		allowed, _ := New(world{role}, nil).Ask(Question{User: api.NewComponent(old.Name), Verb: "get", Group: group, Resource: resource})
+		a := New(world{role}, 0, nil)
+		allowed, _ := a.Ask(Question{User: api.NewComponent(old.Name), Verb: "get", Group: group, Resource: resource})
 		return allowed
 	}
 	if upgraded := Upgraded(old); may(old, "", "nodes") || !may(upgraded, "", "nodes") || !may(upgraded, "a.test", "things") {
 		t.Errorf("%v became %v", old, upgraded)
 	}
-	for _, o := range Defaults(nil) {
+	for _, o := range Defaults(0, nil) {
 		if changed := Reconcile(o, o); changed != nil {
 			t.Errorf("a default object is reconciled to %v", changed)
 		}
@@ -144,7 +146,7 @@ func BenchmarkParseDefaults(b *testing.B) {
 }
 
 func BenchmarkCheck(b *testing.B) {
-	a := New(world{}, nil)
+	a := New(world{}, 0, nil)
 	r := &api.Request{Verb: api.VerbCreate, Resource: api.Pods, Subresource: "binding", Namespace: "x", Name: "a", User: api.NewComponent("system:kube-scheduler")}
 	for b.Loop() {
 		if err := a.Check(r); err != nil {

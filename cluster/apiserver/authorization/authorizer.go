@@ -55,9 +55,11 @@ type access struct {
 // maxRemembered limits the size of Authorizer.allowed, since clients outside of the simulation are a new user in each request.
 const maxRemembered = 4096
 
-// New returns an Authorizer. gates are the feature gates that are not at their default.
-func New(source Source, gates map[string]bool) *Authorizer {
-	return &Authorizer{source: source, defaults: defaultsFor(gates), allowed: map[access]uint16{}, allowedByName: map[namedAccess]uint16{}}
+// New returns an Authorizer for a minor version. gates are the feature gates that are not at their default.
+func New(source Source, minor int, gates map[string]bool) *Authorizer {
+	return &Authorizer{
+		source: source, defaults: defaultsFor(minor, gates), allowed: map[access]uint16{}, allowedByName: map[namedAccess]uint16{},
+	}
 }
 
 // Decides reports whether a resource is one of the four kinds of RBAC.

@@ -18,9 +18,9 @@ import (
 //go:embed defaults.txt
 var defaultsText string
 
-// Defaults returns the roles and bindings of a new cluster. gates are the feature gates that are not at their default.
+// Defaults returns the roles and bindings of a new cluster of a minor version. gates are the feature gates that are not at their default.
 // The objects are shared and must not be modified.
-func Defaults(gates map[string]bool) []api.Object { return defaultsFor(gates).all }
+func Defaults(minor int, gates map[string]bool) []api.Object { return defaultsFor(minor, gates).all }
 
 // defaults are the objects of defaults.txt.
 type defaults struct {
@@ -41,40 +41,43 @@ func nameOf(o api.Object) objectName {
 	return objectName{api.ResourceOf(o), o.GetNamespace(), o.GetName()}
 }
 
-// The simulated feature gates on which roles depend.
-const workloadGate, leaseGate = "GenericWorkload", "NodeControllerLeaseCircuitBreaker"
+// The conditions of defaults.txt: simulated feature gates, and a version.
+const workloadGate, leaseGate, from37 = "GenericWorkload", "NodeControllerLeaseCircuitBreaker", "v1.37"
 
-var (
-	plainDefaults    = defaultsWith()
-	workloadDefaults = defaultsWith(workloadGate)
-	leaseDefaults    = defaultsWith(leaseGate)
-	fullDefaults     = defaultsWith(workloadGate, leaseGate)
-)
+// variants has the defaults of a version, without and with workloadGate.
+type variants struct{ plain, workloads func() *defaults }
 
-func defaultsWith(gates ...string) func() *defaults {
-	return sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, gates...) })
+var olderDefaults, leaseDefaults, currentDefaults = variantsWith(), variantsWith(leaseGate), variantsWith(leaseGate, from37)
+
+func variantsWith(conditions ...string) variants {
+	return variants{
+		plain:     sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, conditions...) }),
+		workloads: sync.OnceValue(func() *defaults { return parseDefaults(defaultsText, api.Append(conditions, workloadGate)...) }),
+	}
 }
 
-func defaultsFor(gates map[string]bool) *defaults {
+func defaultsFor(minor int, gates map[string]bool) *defaults {
+	v := olderDefaults
 	switch {
-	case gates[workloadGate] && gates[leaseGate]:
-		return fullDefaults()
-	case gates[workloadGate]:
-		return workloadDefaults()
+	case cmp.Or(minor, api.DefaultMinor) >= 37: // The node controller may read Leases even if leaseGate is off.
+		v = currentDefaults
 	case gates[leaseGate]:
-		return leaseDefaults()
+		v = leaseDefaults
 	}
-	return plainDefaults()
+	if gates[workloadGate] {
+		return v.workloads()
+	}
+	return v.plain()
 }
 
 // parseDefaults reads the text of defaults.txt, which describes its format.
-func parseDefaults(text string, gates ...string) *defaults {
+func parseDefaults(text string, conditions ...string) *defaults {
 	d := &defaults{byName: make(map[objectName]api.Object, 160)}
 	var rules *[]rbacv1.PolicyRule // of the current role; nil if it is left out
 	parsed := map[string]rbacv1.PolicyRule{}
 	for line := range strings.Lines(text) {
-		line, gate, hasGate := strings.Cut(strings.TrimRight(line, "\r\n"), " if=")
-		switch leftOut := hasGate && !slices.Contains(gates, gate); {
+		line, condition, hasCondition := strings.Cut(strings.TrimRight(line, "\r\n"), " if=")
+		switch leftOut := hasCondition && !slices.Contains(conditions, condition); {
 		case line == "" || line[0] == '#':
 		case line[0] == '\t':
 			if rules == nil || leftOut {
@@ -288,7 +291,8 @@ func Upgraded(o api.Object) api.Object {
 	if !Decides(api.ResourceOf(o)) || !strings.HasPrefix(o.GetName(), "system:") || strings.HasPrefix(o.GetName(), "system:aggregate-to-") {
 		return o
 	}
-	if wanted := fullDefaults().byName[nameOf(o)]; wanted != nil {
+	// No simulated component needs the other rules of v1.37.
+	if wanted := leaseDefaults.workloads().byName[nameOf(o)]; wanted != nil {
 		return cmp.Or(Reconcile(o, wanted), o)
 	}
 	return o

@@ -158,10 +158,12 @@ func nodeOnLeases(node string, q *Question) verdict {
 
 func nodeOnCSINodes(node string, q *Question) verdict {
 	switch {
-	case !q.isForOneObject():
-		return objection("can only get, create, update, patch, or delete a CSINode")
+	case q.Subresource == "status":
+		return objection("CSINode status access requires CSIVolumeHealth feature")
 	case q.Subresource != "":
 		return objection("cannot authorize CSINode subresources")
+	case !q.isForOneObject():
+		return objection("can only get, create, update, patch, or delete a CSINode")
 	case q.Verb != "create" && q.Name != node:
 		return objection(onlyOwnCSINode)
 	}

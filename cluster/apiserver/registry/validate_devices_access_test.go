@@ -35,7 +35,7 @@ func TestADriverChangesOnlyItsPartOfAClaim(t *testing.T) {
 		{"n1", "own", ""}, {"n2", "own", "status.devices"}, {"n1", "foreign", "status.devices"}, {"n1", "", "status.allocation"},
 	} {
 		ctx, claim := w.context(), old.DeepCopy()
-		ctx.Authorizer = authorization.New(claimRoles{w}, nil)
+		ctx.Authorizer = authorization.New(claimRoles{w}, 0, nil)
 		ctx.User = &api.User{Name: driver, Restricted: true, Extra: map[string][]string{serviceaccount.NodeNameKey: {c.node}}}
 		if claim.Status.Devices = []resourcev1.AllocatedDeviceStatus{{Driver: c.device}}; c.device == "" {
 			claim.Status = resourcev1.ResourceClaimStatus{}

@@ -58,7 +58,7 @@ func TestDefaultRolesAreUpstreams(t *testing.T) {
 			role("view").Rules = role("system:aggregate-to-view").Rules // The controller sorts the parts by name.
 			role("edit").Rules = slices.Concat(role("system:aggregate-to-edit").Rules, role("view").Rules)
 			role("admin").Rules = slices.Concat(role("edit").Rules, role("system:aggregate-to-admin").Rules)
-			for _, got := range ours.Defaults(map[string]bool{"GenericWorkload": workloads}) {
+			for _, got := range ours.Defaults(0, map[string]bool{"GenericWorkload": workloads}) {
 				byKubeadm := strings.HasPrefix(got.GetName(), "kubeadm:") || got.GetName() == "system:coredns"
 				if name := nameOf(got); !byKubeadm && !equality.Semantic.DeepEqual(got, want[name]) {
 					t.Errorf("%s is\n%v\nwant\n%v", name, got, want[name])
@@ -186,7 +186,7 @@ func TestRolesDecideAsUpstream(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := dice{t}
 		all := d.policy()
-		upstream, a := rbac.New(all, all, all, all), ours.New(all, nil)
+		upstream, a := rbac.New(all, all, all, all), ours.New(all, 0, nil)
 		for range 20 {
 			who, q := d.user(), ours.Question{Verb: d.one("get", "list", "delete", "*")}
 			q.User = &api.User{Name: who.Name, Groups: who.Groups, Restricted: true}
@@ -228,7 +228,8 @@ func TestEscalationIsRefusedAsUpstream(t *testing.T) {
 				want = apierrors.NewForbidden(api.Roles.GroupResource(), role.Name, err)
 			}
 		}
-		if got := ours.New(all, nil).CheckGrant(&api.User{Name: who.Name, Groups: who.Groups, Restricted: true}, role, nil); fmt.Sprint(got) != fmt.Sprint(want) {
+		got := ours.New(all, 0, nil).CheckGrant(&api.User{Name: who.Name, Groups: who.Groups, Restricted: true}, role, nil)
+		if fmt.Sprint(got) != fmt.Sprint(want) {
 			t.Fatalf("%v\nwant %v", got, want)
 		}
 	})
@@ -290,8 +291,13 @@ func TestNodesAreAuthorizedAsUpstream(t *testing.T) {
 		for _, pod := range list[*corev1.Pod](all, api.Pods, "") {
 			graph.AddPod(pod)
 		}
-		upstream := union.New(node.NewAuthorizer(graph, nodeidentifier.NewDefaultNodeIdentifier(), bootstrappolicy.NodeRules()), rbac.New(all, all, all, all))
-		a := ours.New(all, nil)
+		nodes := node.NewAuthorizer(graph, nodeidentifier.NewDefaultNodeIdentifier(), bootstrappolicy.NodeRules())
+		upstream, err := union.New(union.NamedAuthorizer{AuthorizerName: "node", Authorizer: nodes},
+			union.NamedAuthorizer{AuthorizerName: "rbac", Authorizer: rbac.New(all, all, all, all)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := ours.New(all, 0, nil)
 		for range 100 {
 			q := authorizer.AttributesRecord{
 				User: &user.DefaultInfo{Name: "system:node:" + d.one("a", "a", "a", "b", ""), Groups: []string{user.NodesGroup}}, ResourceRequest: true,

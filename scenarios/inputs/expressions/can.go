@@ -160,7 +160,7 @@ func can(args []ref.Val) (bool, error) {
 			return false, &AbsentError{What: fmt.Sprintf("%s %s does not exist", l.Resource.Kind, l.Key)}
 		}
 	}
-	allowed, _ := authorization.New(roles{view.view}, nil).Ask(q)
+	allowed, _ := authorization.New(roles{view.view}, api.DefaultMinor, nil).Ask(q)
 	return allowed, nil
 }
 
