@@ -53,7 +53,10 @@ func TestStatefulSetsRollOutByVersion(t *testing.T) {
 		minor    int
 		strategy appsv1.StatefulSetUpdateStrategy
 		fewest   int32
-	}{{36, three, 2}, {37, three, 0}, {38, appsv1.StatefulSetUpdateStrategy{}, 2}, {38, appsv1.StatefulSetUpdateStrategy{Type: api.RecreateStatefulSet}, 0}} {
+	}{
+		{36, three, 2}, {37, three, 0}, {38, appsv1.StatefulSetUpdateStrategy{}, 2},
+		{38, appsv1.StatefulSetUpdateStrategy{Type: appsv1.RecreateStatefulSetStrategyType}, 0},
+	} {
 		w, set := bootVersion(t, 1, one, nil, c.minor), statefulSet(appsv1.OrderedReadyPodManagement, 3, "Retain")
 		set.Spec.UpdateStrategy = c.strategy
 		w.create(set)
@@ -66,7 +69,7 @@ func TestStatefulSetsRollOutByVersion(t *testing.T) {
 			return s.ObservedGeneration == 2 && s.CurrentRevision == s.UpdateRevision
 		})
 		recreated := len(s.Conditions) == 1 && s.Conditions[0].Reason == "RecreateCompleted"
-		if fewest != c.fewest || recreated != (c.strategy.Type == api.RecreateStatefulSet) {
+		if fewest != c.fewest || recreated != (c.strategy.Type == appsv1.RecreateStatefulSetStrategyType) {
 			t.Errorf("%+v: %d pods stayed ready, conditions %v", c, fewest, s.Conditions)
 		}
 	}

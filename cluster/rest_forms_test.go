@@ -151,7 +151,7 @@ func TestDiscovery(t *testing.T) {
 		{"/api", all, `{"resource":"nodes","responseKind":{"group":"","version":"v1","kind":"Node"},"scope":"Cluster","singularResource":"node",` +
 			`"verbs":["create","delete","deletecollection","get","list","patch","update","watch"],"shortNames":["no"],"subresources":[{"subresource":"proxy",`},
 		{"/apis", "", `{"name":"apps","versions":[{"groupVersion":"apps/v1","version":"v1"}],"preferredVersion":{"groupVersion":"apps/v1","version":"v1"}}`},
-		{"/apis", all, `{"metadata":{"name":"metrics.k8s.io"},"versions":[{"version":"v1beta1","resources":[{"resource":"nodes",`},
+		{"/apis", all, `{"metadata":{"name":"metrics.k8s.io"},"versions":[{"version":"v1","resources":[{"resource":"nodes",`},
 		{"/apis/apps", "", `{"kind":"APIGroup","apiVersion":"v1","name":"apps"`},
 		{"/api/v1", "", `{"name":"pods/eviction","singularName":"","namespaced":true,"group":"policy","version":"v1","kind":"Eviction","verbs":["create"]}`},
 		{"/apis/apps/v1", "", `{"name":"deployments/scale"`},

@@ -138,6 +138,7 @@ func TestVerbs(t *testing.T) {
 		{"GET /api/v1/namespaces/default/pods/p/nonsense", "", "", 404, `the server could not find the requested resource`},
 		{"GET /apis/batch/v1/jobs", "", "", 200, `"kind":"JobList"`},
 		{"GET /apis/metrics.k8s.io/v1beta1/namespaces/default/pods", "", "", 200, `"kind":"PodMetricsList"`},
+		{"GET /apis/metrics.k8s.io/v1/namespaces/default/pods", "", "", 200, `"kind":"PodMetricsList","apiVersion":"metrics.k8s.io/v1"`},
 		{"GET /apis/custom.metrics.k8s.io/v1beta2/namespaces/default/services/web/hits", "", "", 200,
 			`"kind":"MetricValueList","apiVersion":"custom.metrics.k8s.io/v1beta2","metadata":{},"items":[{"describedObject":{"kind":"Service","namespace":"default","name":"web"},"metric":{"name":"hits","selector":null},"timestamp":`},
 		{"GET /apis/custom.metrics.k8s.io/v1beta2/namespaces/default/metrics/hits", "", "", 404, `could not find the metric hits`},

@@ -15,7 +15,7 @@ var (
 	_ = content.Leave[List]("Items")
 	_ = content.Leave[bareRequest]("Object", "Cause", "Bounded", "WantsWarnings", "Reopener")
 	_ = content.Leave[Author]("Cause", "Path")
-	_ = content.Leave[bare]("Object", "List")
+	_ = content.Leave[bare]("Object", "List", "ResourceVersion")
 	_ = content.Map[corev1.ResourceList]()
 )
 

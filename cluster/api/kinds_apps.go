@@ -140,6 +140,3 @@ func rolledOut(set *appsv1.StatefulSet) int32 {
 	}
 	return want
 }
-
-// RecreateStatefulSet is the update strategy of the feature gate StatefulSetRecreateStrategy. The types of v1.36 lack it.
-const RecreateStatefulSet appsv1.StatefulSetUpdateStrategyType = "Recreate"

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	metricsv1 "k8s.io/metrics/pkg/apis/metrics/v1"
 	metricsv1beta1 "k8s.io/metrics/pkg/apis/metrics/v1beta1"
 
 	"github.com/fauxkube/fauxkube/sim/content"
@@ -17,6 +18,9 @@ import (
 var (
 	PodMetrics  = aggregated[metricsv1beta1.PodMetrics](metricsv1beta1.SchemeGroupVersion, "pods", true)
 	NodeMetrics = aggregated[metricsv1beta1.NodeMetrics](metricsv1beta1.SchemeGroupVersion, "nodes", false)
+	// PodMetricsV1 and NodeMetricsV1 exist from v1.37. They have the same fields, so they are answered with objects of v1beta1.
+	PodMetricsV1  = aggregated[metricsv1.PodMetrics](metricsv1.SchemeGroupVersion, "pods", true)
+	NodeMetricsV1 = aggregated[metricsv1.NodeMetrics](metricsv1.SchemeGroupVersion, "nodes", false)
 	// CustomMetrics are requested with a metric as subresource: of all pods that a selector matches (the name is *), or of one
 	// object, whose name is Kind/name. In URLs, the kind takes the place of the resource.
 	CustomMetrics = aggregated[MetricValue](schema.GroupVersion{Group: "custom.metrics.k8s.io", Version: "v1beta2"}, "pods", true)

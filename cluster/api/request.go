@@ -186,6 +186,8 @@ type Reopener interface {
 type Response struct {
 	Object Object
 	List   *List
+	// ResourceVersion is that of a deletion, binding or eviction whose answer has no object. It is empty before v1.38.
+	ResourceVersion string
 	// Warnings are for people: headers beside the answer, which clients print.
 	Warnings []string
 	// Stored says that the objects are what the store holds, or held, at their resource versions.

@@ -46,7 +46,7 @@ type ErrNotServed struct{ APIVersion, Kind string }
 func (e *ErrNotServed) Error() string {
 	text := fmt.Sprintf("no matches for kind %q in version %q", e.Kind, e.APIVersion)
 	if r := e.Served(); r != nil {
-		text += ": Kubernetes v1.36 serves it as " + r.APIVersion()
+		text += ": the simulated cluster serves it as " + r.APIVersion()
 	}
 	return text
 }

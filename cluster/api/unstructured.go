@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/json"
 
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
@@ -18,6 +19,9 @@ func ToMap(obj Object) (map[string]any, error) {
 	}
 	if r := ResourceOf(obj); r != nil {
 		u["apiVersion"], u["kind"] = r.APIVersion(), r.Kind
+	}
+	if n, ok := obj.(*storagev1.CSINode); ok && len(n.Status.StorageHealth) == 0 {
+		delete(u, "status") // Versions before v1.37 have no such field.
 	}
 	return u, nil
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strconv"
 
 	netutils "k8s.io/utils/net"
 )
@@ -109,36 +108,6 @@ func (t *Table) Minor() int { return cmp.Or(t.minor, DefaultMinor) }
 
 // SetMinor sets the minor version. It must be called before the table is used.
 func (t *Table) SetMinor(minor int) { t.minor = minor }
-
-// DropNewerFields removes from a document or a merge patch what the table's version accepts but the Go types lack, and reports whether
-// there was any. That is a valid emptyDir.mode, which v1.37 added; the permissions of directories are not simulated.
-func (t *Table) DropNewerFields(r *Resource, document map[string]any) (dropped bool) {
-	if t.minor < 37 || r == nil || r.Custom {
-		return false
-	}
-	for _, key := range [...]string{"spec", "jobTemplate", "template"} {
-		if child, ok := document[key].(map[string]any); ok && t.DropNewerFields(r, child) {
-			dropped = true
-		}
-	}
-	volumes, _ := document["volumes"].([]any)
-	for _, item := range volumes {
-		volume, _ := item.(map[string]any)
-		dir, _ := volume["emptyDir"].(map[string]any)
-		if mode, set := dir["mode"]; set && isDirectoryMode(mode) {
-			delete(dir, "mode")
-			dropped = true
-		}
-	}
-	return dropped
-}
-
-// isDirectoryMode reports whether a decoded value is null, or a number in the range of EmptyDirVolumeSource.Mode.
-func isDirectoryMode(value any) bool {
-	_, isText := value.(string)
-	mode, err := strconv.Atoi(fmt.Sprint(value))
-	return value == nil || !isText && err == nil && mode >= 0 && mode <= 0o1777
-}
 
 // ParseRange parses a CIDR range of an object as Kubernetes does. Before v1.36 it may have leading zeros or be IPv4-mapped.
 func ParseRange(text string) (netip.Prefix, error) {

@@ -86,6 +86,8 @@ func (c *call) written(o *operation, obj api.Object, err error) {
 		}
 		// Hashing a custom object takes long, and most are shown as they are stored.
 		r.Stored = r.Stored || c.entry.Resource.Custom && r.Object == obj && !o.request.DryRun && o.outcome.Action != registry.Remove
+	case c.server.resources.Minor() >= 38: // finalizeDelete in registry/generic/registry/store.go, and registry/core/pod/storage
+		r.ResourceVersion = obj.GetResourceVersion()
 	}
 	c.answer(r, size, nil)
 }

@@ -48,9 +48,9 @@ func (s *Server) answer(r *api.Request) ([]api.Object, error) {
 	}
 	var items []api.Object
 	switch r.Resource {
-	case api.PodMetrics:
+	case api.PodMetrics, api.PodMetricsV1:
 		items = s.podMetrics(r, selector)
-	case api.NodeMetrics:
+	case api.NodeMetrics, api.NodeMetricsV1:
 		items = s.nodeMetrics(r, selector)
 	case api.CustomMetrics:
 		return s.customMetrics(r, selector)

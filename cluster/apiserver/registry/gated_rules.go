@@ -42,7 +42,7 @@ var mostLenient = &Context{Gates: map[string]bool{"HPAScaleToZero": true, "State
 
 // applyGates adjusts the result of validation to the feature gates. old is nil on create.
 func applyGates(ctx *Context, errs field.ErrorList, obj, old api.Object) field.ErrorList {
-	if set, ok := old.(*appsv1.StatefulSet); ok && set.Spec.UpdateStrategy.Type == api.RecreateStatefulSet {
+	if set, ok := old.(*appsv1.StatefulSet); ok && set.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
 		errs = allowRecreate(errs, obj, old)
 	}
 	if len(ctx.Gates) == 0 {
@@ -97,7 +97,7 @@ func allowRecreate(errs field.ErrorList, obj, _ api.Object) field.ErrorList {
 		return errs
 	}
 	u := set.Spec.UpdateStrategy
-	if u.Type != api.RecreateStatefulSet {
+	if u.Type != appsv1.RecreateStatefulSetStrategyType {
 		errs[i].Detail = "must be 'RollingUpdate', 'OnDelete', or 'Recreate'"
 		return errs
 	}

@@ -140,18 +140,3 @@ func TestChangesOfSuspendedJobsByVersion(t *testing.T) {
 		}
 	}
 }
-
-func TestTheModeOfAnEmptyDirByVersion(t *testing.T) {
-	for _, c := range []struct {
-		minor int
-		mode  any
-		want  bool
-	}{{36, 0o755, false}, {37, 0o755, true}, {38, 1023.0, true}, {38, 1024, false}, {38, "7", false}} {
-		table, dir := api.NewTable(), map[string]any{"mode": c.mode}
-		table.SetMinor(c.minor)
-		got := table.DropNewerFields(api.Pods, map[string]any{"spec": map[string]any{"volumes": []any{map[string]any{"emptyDir": dir}}}})
-		if got != c.want || (len(dir) == 0) != c.want {
-			t.Errorf("%+v: got %v", c, dir)
-		}
-	}
-}

@@ -52,6 +52,10 @@ func storageEntries() []*Entry {
 		name:            subdomainName,
 		validate:        with(validateCSINode),
 		update:          both(validateCSINodeUpdate),
+		// From v1.37 there is a status subresource. It changes nothing, because CSIVolumeHealth is off.
+		prepareCreate: on(func(_ *Context, n *storagev1.CSINode) { n.Status = storagev1.CSINodeStatus{} }),
+		prepareUpdate: pair(func(_ *Context, n, old *storagev1.CSINode) { n.Status = old.Status }),
+		prepareStatus: pair(func(_ *Context, n, old *storagev1.CSINode) { n.Spec, n.Status = old.Spec, old.Status }),
 	}, {
 		Resource:        api.VolumeAttachments,
 		conditionalOnly: true,

@@ -116,7 +116,7 @@ func (f *Front) served() []*api.Resource {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Name, b.Name))
 	})
 	if f.Metrics {
-		all = append(all, api.NodeMetrics, api.PodMetrics)
+		all = append(all, resourceMetricsIn(f.resources.Minor())...)
 	}
 	if f.AdapterMetrics {
 		all = append(all, api.CustomMetrics)
@@ -157,10 +157,10 @@ func (f *Front) resourcesOf(version schema.GroupVersion) *Reply {
 		}
 		one := metav1.APIResource{
 			Name: r.Name, SingularName: r.Singular, Namespaced: r.Namespaced, Kind: r.Kind, Verbs: verbsOf(r), ShortNames: r.ShortNames,
-			Categories: categories(r), StorageVersionHash: storageVersionHash(r),
+			Categories: categories(r), StorageVersionHash: storageVersionHash(r, f.resources.Minor()),
 		}
 		shown.APIResources = append(shown.APIResources, one)
-		for _, s := range listedSubresources(r) {
+		for _, s := range listedSubresources(r, f.resources.Minor()) {
 			part := metav1.APIResource{Name: r.Name + "/" + s.Name, Namespaced: r.Namespaced, Kind: s.Kind.Kind, Verbs: s.Verbs}
 			if s.Kind.GroupVersion() != version {
 				part.Group, part.Version = s.Kind.Group, s.Kind.Version
@@ -175,7 +175,7 @@ func (f *Front) resourcesOf(version schema.GroupVersion) *Reply {
 }
 
 // storageVersionHash identifies the kind and version in which objects are stored (endpoints/discovery/storageversionhash.go).
-func storageVersionHash(r *api.Resource) string {
+func storageVersionHash(r *api.Resource, minor int) string {
 	if !r.IsStored() {
 		return ""
 	}
@@ -183,8 +183,8 @@ func storageVersionHash(r *api.Resource) string {
 	switch {
 	case r == api.EventsV1:
 		kind = api.Events.GroupVersionKind()
-	case r == api.CustomResourceDefinitions, r == api.MutatingAdmissionPolicies, r == api.MutatingAdmissionPolicyBindings:
-		kind.Version = "v1beta1" // v1.36 still stores them so.
+	case r == api.CustomResourceDefinitions, minor < 37 && (r == api.MutatingAdmissionPolicies || r == api.MutatingAdmissionPolicyBindings):
+		kind.Version = "v1beta1"
 	case r.Custom:
 		for _, v := range r.Definition.Source.Spec.Versions {
 			if v.Storage {
@@ -205,8 +205,8 @@ func verbsOf(r *api.Resource) []string {
 }
 
 // listedSubresources adds the subresources that lead to a program. Requests for them are answered with the reason why there is none.
-func listedSubresources(r *api.Resource) []api.Subresource {
-	all := r.Subresources()
+func listedSubresources(r *api.Resource, minor int) []api.Subresource {
+	all := subresourcesIn(r, minor)
 	add := func(name, kind string, verbs ...string) {
 		all = append(all, api.Subresource{Name: name, Kind: r.GroupVersion().WithKind(kind), Verbs: verbs})
 	}
@@ -240,7 +240,7 @@ func (f *Front) allOf(core bool) *apidiscovery.APIGroupDiscoveryList {
 		for _, v := range g.versions {
 			one := apidiscovery.APIVersionDiscovery{Version: v.version.Version, Freshness: apidiscovery.DiscoveryFreshnessCurrent}
 			for _, r := range v.resources {
-				one.Resources = append(one.Resources, discovered(r))
+				one.Resources = append(one.Resources, discovered(r, f.resources.Minor()))
 			}
 			shown.Versions = append(shown.Versions, one)
 		}
@@ -249,7 +249,7 @@ func (f *Front) allOf(core bool) *apidiscovery.APIGroupDiscoveryList {
 	return all
 }
 
-func discovered(r *api.Resource) apidiscovery.APIResourceDiscovery {
+func discovered(r *api.Resource, minor int) apidiscovery.APIResourceDiscovery {
 	shown := apidiscovery.APIResourceDiscovery{
 		Resource: r.Name, ResponseKind: kindOf(r.GroupVersionKind()), Scope: apidiscovery.ScopeCluster, SingularResource: r.Singular,
 		Verbs: verbsOf(r), ShortNames: r.ShortNames, Categories: categories(r),
@@ -257,7 +257,7 @@ func discovered(r *api.Resource) apidiscovery.APIResourceDiscovery {
 	if r.Namespaced {
 		shown.Scope = apidiscovery.ScopeNamespace
 	}
-	for _, s := range listedSubresources(r) {
+	for _, s := range listedSubresources(r, minor) {
 		shown.Subresources = append(shown.Subresources, apidiscovery.APISubresourceDiscovery{
 			Subresource: s.Name, ResponseKind: kindOf(s.Kind), Verbs: s.Verbs,
 		})

@@ -10,7 +10,7 @@
 //
 // Files: front.go (one request's way), parse.go (HTTP to api.Request), plain.go, refused.go, bounded.go; form.go, table.go, encode.go and protobuf.go (answers);
 // watching.go; heartbeats.go; documents.go, discovery.go, openapi.go, openapiv2.go, schema.go and required.go (what the API says of itself);
-// metrics.go (the metrics APIs, whose paths and answers are different).
+// metrics.go (the metrics APIs, whose paths and answers are different); versions.go (what depends on the version of Kubernetes).
 //
 // # What is spoken
 //

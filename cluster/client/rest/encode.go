@@ -86,7 +86,8 @@ func (f form) response(r *api.Request, response *api.Response) any {
 	}
 	return &metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusSuccess,
-		Details: &metav1.StatusDetails{Name: r.Name, Group: r.Resource.Group, Kind: r.Resource.Name},
+		ListMeta: metav1.ListMeta{ResourceVersion: response.ResourceVersion},
+		Details:  &metav1.StatusDetails{Name: r.Name, Group: r.Resource.Group, Kind: r.Resource.Name},
 	}
 }
 

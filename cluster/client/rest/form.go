@@ -21,6 +21,8 @@ type form struct {
 	rows metav1.IncludeObjectPolicy
 	// now is the time from which a table's ages count.
 	now func() time.Time
+	// withoutStatus hides the empty status of a kind that has none in the cluster's version.
+	withoutStatus bool
 	// present, if not nil, replaces each object before it is shown.
 	present func(api.Object) api.Object
 }

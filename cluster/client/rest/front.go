@@ -122,6 +122,7 @@ func (f *Front) Read(r *http.Request, body []byte, user *api.User) (_ *Call, rep
 	if request.Verb == api.VerbWatch && shown.media == mediaYAML {
 		shown.media = mediaJSON // YAML has no framing for watches.
 	}
+	shown.withoutStatus = lacksStatus(request.Resource, f.resources.Minor())
 	shown.now = func() time.Time { return f.process.Wall().Time() }
 	if !inScheme(request.Resource) {
 		if shown, err = shown.withoutProtobuf(r); err != nil {

@@ -18,7 +18,7 @@ import (
 //	METRIC  in external.metrics.k8s.io
 func locateMetrics(resources *api.Table, version schema.GroupVersion, namespace string, parts []string) (*api.Request, bool) {
 	request := &api.Request{Namespace: namespace}
-	for _, r := range []*api.Resource{api.PodMetrics, api.NodeMetrics} {
+	for _, r := range resourceMetricsIn(resources.Minor()) {
 		if r.APIVersion() == version.String() && parts[0] == r.Name && len(parts) < 3 {
 			request.Resource = r
 			if len(parts) == 2 {

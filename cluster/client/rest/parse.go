@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/util/yaml"
-	kjson "sigs.k8s.io/json"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/api/bounds"
@@ -37,7 +36,7 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 	if request.Verb, err = verbOf(r.Method, request, query); err != nil {
 		return nil, nil, err
 	}
-	if err := checkSubresource(request); err != nil {
+	if err := checkSubresource(request, resources.Minor()); err != nil {
 		return nil, nil, err
 	}
 	if err := checkVerb(request); err != nil {
@@ -62,7 +61,7 @@ func parse(resources *api.Table, r *http.Request, body []byte) (*api.Request, []
 			return nil, nil, err
 		}
 	}
-	warnings, err := readBody(request, r, query, withoutNewerFields(resources, request.Resource, body))
+	warnings, err := readBody(request, r, query, body)
 	return request, warnings, err
 }
 
@@ -317,16 +316,4 @@ func readDeleteOptions(r *api.Request, query url.Values, body []byte) error {
 	dry, err := dryRunOf(options.DryRun)
 	r.DryRun = r.DryRun || dry
 	return err
-}
-
-// withoutNewerFields applies Table.DropNewerFields to a body in JSON.
-func withoutNewerFields(resources *api.Table, r *api.Resource, body []byte) []byte {
-	if resources.Minor() <= api.DefaultMinor || !bytes.Contains(body, []byte(`"mode"`)) {
-		return body
-	}
-	var document map[string]any
-	if repeated, err := kjson.UnmarshalStrict(body, &document); err != nil || len(repeated) > 0 || !resources.DropNewerFields(r, document) {
-		return body
-	}
-	return encode(document)
 }

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -19,17 +20,21 @@ import (
 
 // encode writes what form.response returns.
 func (f form) encode(shown any) []byte {
-	switch f.media {
-	case mediaYAML:
-		data, err := yaml.JSONToYAML(escapeForYAML(encode(shown)))
-		if err != nil {
-			panic(fmt.Sprintf("rest: what was encoded as JSON is none: %v", err))
-		}
-		return data
-	case mediaProtobuf:
+	if f.media == mediaProtobuf {
 		return inProtobuf(typed(shown))
 	}
-	return encode(shown)
+	data := encode(shown)
+	if f.withoutStatus { // Quotes inside of strings are escaped, so this matches only a field.
+		data = bytes.ReplaceAll(data, []byte(`,"status":{}`), nil)
+	}
+	if f.media != mediaYAML {
+		return data
+	}
+	data, err := yaml.JSONToYAML(escapeForYAML(data))
+	if err != nil {
+		panic(fmt.Sprintf("rest: what was encoded as JSON is none: %v", err))
+	}
+	return data
 }
 
 // escapeForYAML escapes the characters that JSON allows in strings, but YAML parsers reject or read as line breaks.

@@ -22,11 +22,11 @@ var withoutProgram = map[string]string{
 }
 
 // checkSubresource refuses what does not exist. API servers would answer some of it with the object itself.
-func checkSubresource(r *api.Request) error {
+func checkSubresource(r *api.Request, minor int) error {
 	if r.Subresource == "" || r.Resource.Aggregated {
 		return nil
 	}
-	if slices.ContainsFunc(r.Resource.Subresources(), func(s api.Subresource) bool { return s.Name == r.Subresource }) {
+	if slices.ContainsFunc(subresourcesIn(r.Resource, minor), func(s api.Subresource) bool { return s.Name == r.Subresource }) {
 		return nil
 	}
 	what := withoutProgram[r.Subresource]

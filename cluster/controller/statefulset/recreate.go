@@ -6,7 +6,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -14,7 +13,7 @@ import (
 const progressing appsv1.StatefulSetConditionType = "Progressing"
 
 func recreates(set *appsv1.StatefulSet) bool {
-	return set.Spec.UpdateStrategy.Type == api.RecreateStatefulSet
+	return set.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType
 }
 
 // deleteOldPods deletes all pods of old revisions, whatever the management policy. It says stop until they are gone.

@@ -35,7 +35,7 @@ func TestGenericWorkloadAloneTurnsGangsOnFromVersion37(t *testing.T) {
 func TestMistakesInGangsOfVersion37(t *testing.T) {
 	for _, c := range []struct{ old, text, want string }{
 		{"v1beta1", "v1alpha2", "write it as scheduling.k8s.io/v1beta1"},
-		{"1.37", "1.36", "v1.36 serves it as scheduling.k8s.io/v1alpha2"},
+		{"1.37", "1.36", "serves it as scheduling.k8s.io/v1alpha2"},
 		{"GenericWorkload: true", "GenericWorkload: true, GangScheduling: true", "no feature gate GangScheduling in Kubernetes v1.37"},
 		{"single", "all", "spec.disruptionMode of a PodGroup is not simulated"},
 		{"workloadRef:", "priorityClassName: high, workloadRef:", "spec.priorityClassName of a PodGroup is not simulated"},

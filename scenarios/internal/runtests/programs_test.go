@@ -211,7 +211,7 @@ spec:
 		},
 		{
 			name: "a version that was removed", text: strings.Replace(set, "apps/v1", "apps/v1beta2", 1),
-			refused: `no matches for kind "StatefulSet" in version "apps/v1beta2": Kubernetes v1.36 serves it as apps/v1`,
+			refused: `no matches for kind "StatefulSet" in version "apps/v1beta2": the simulated cluster serves it as apps/v1`,
 		},
 		{
 			name: "an autoscaler of v1",

@@ -1,6 +1,5 @@
-// Package v1alpha2 has the PodGroup of scheduling.k8s.io/v1alpha2, which Kubernetes v1.36 serves. k8s.io/api has it only in v0.36,
-// and Fauxkube also builds with v0.37. The names of the package, the types and the fields are part of digests, so they are upstream's.
-// cluster/oracle/versions compares the encodings with upstream's.
+// Package v1alpha2 has the PodGroup of scheduling.k8s.io/v1alpha2, which Kubernetes v1.36 serves. k8s.io/api had it only in v0.36.
+// The names of the package, the types and the fields are part of digests, so they are upstream's.
 package v1alpha2
 
 import (

@@ -168,7 +168,7 @@ func (r *Request) View(as *api.Resource) (*admission.VersionedAttributes, error)
 	for _, part := range []struct {
 		from api.Object
 		set  func(runtime.Object)
-	}{{r.Object, setter(&v.VersionedObject)}, {r.Old, setter(&v.VersionedOldObject)}} {
+	}{{r.Object, v.VersionedObject.Set}, {r.Old, v.VersionedOldObject.Set}} {
 		if part.from == nil {
 			continue
 		}
@@ -185,14 +185,6 @@ func (r *Request) View(as *api.Resource) (*admission.VersionedAttributes, error)
 	}
 	r.views = append(r.views, view{as, v})
 	return v, nil
-}
-
-// setter sets an object of VersionedAttributes. The field is a runtime.Object in k8s.io/apiserver v0.36, and a LazyObject in v0.37.
-func setter[F any](field *F) func(runtime.Object) {
-	if plain, ok := any(field).(*runtime.Object); ok {
-		return func(obj runtime.Object) { *plain = obj }
-	}
-	return any(field).(interface{ Set(runtime.Object) }).Set
 }
 
 // Unstructured returns an object as expressions read it.

@@ -74,7 +74,7 @@ func (a sortingActivation) ResolveName(name string) (any, bool) {
 	return value, found
 }
 
-// unstructuredVariables are unstructured in k8s.io/apiserver v0.36. v0.37 wraps them in values that iterate in random order.
+// unstructuredVariables are those that k8s.io/apiserver wraps in values that iterate in random order.
 var unstructuredVariables = []string{
 	plugincel.ObjectVarName, plugincel.OldObjectVarName, plugincel.ParamsVarName, plugincel.RequestVarName, plugincel.NamespaceVarName,
 }
