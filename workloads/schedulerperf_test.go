@@ -119,7 +119,7 @@ func TestGatesMatter(t *testing.T) {
 	}
 }
 
-// TestSteadyStateGoesOn checks that new pods are created whenever all pods are scheduled, until the duration is over.
+// TestSteadyStateGoesOn checks that each scheduled pod is replaced, until the duration is over.
 func TestSteadyStateGoesOn(t *testing.T) {
 	r, err := runCase(t, "SteadyState/For10s", schedulerperf.Options{})
 	if err != nil {
@@ -213,16 +213,12 @@ func TestBadConfigurations(t *testing.T) {
 	for file, want := range map[string]string{
 		"":                           "f.yaml: the file is empty",
 		"name: x\n":                  "f.yaml:1: want a list of test cases",
-		"- name: x\n  workloadz: []": `f.yaml:2: unknown field "[0].workloadz"; want one of`,
+		"- name: x\n  workloadz: []": `f.yaml:2: unknown field "workloadz"; want one of`,
 		"- name: x\n\tbad":           "f.yaml:2: found a tab character",
 		"- name: x\n  labels: 3":     "f.yaml:1: labels: want a value of type []string, got a number",
 		"- name: x":                  "f.yaml:1: x: no workloads defined",
 		"- name: x\n  workloads: [{name: a}]\n  workloadTemplate: [{opcode: sleep}]": "x: no op in the workload template collects metrics",
 		"- name: x\n  workloads: [{name: a}]\n  workloadTemplate:\n  - count: 1":     "f.yaml:4: x: an operation has no opcode",
-		oneCase("opcode: fly"):                                        `f.yaml:3: X: unknown opcode "fly"; want one of allocResourceClaims, barrier`,
-		oneCase("opcode: createNodes\ncuont: 1"):                      `f.yaml:4: unknown field "cuont"`,
-		oneCase("opcode: createNodes\ncount: many"):                   "f.yaml:4: count: want a value of type int, got a string",
-		oneCase("opcode: createPods\nsteadystate: true\nskipWait: 1"): `f.yaml:5: unknown field "skipWait"`,
 	} {
 		_, err := schedulerperf.Load("f.yaml", func(string) ([]byte, error) { return []byte(file), nil })
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -239,11 +235,19 @@ func TestBadWorkloads(t *testing.T) {
 		"crd.yaml":   "apiVersion: example.com/v1\nkind: Thing\n",
 		"index.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: 'a{{ .Indexx }}'}\n",
 		"div.yaml":   "apiVersion: v1\nkind: Pod\nmetadata: {name: 'a{{ DivideInt 1 0 }}'}\n",
+		"class.yaml": "apiVersion: resource.k8s.io/v1\nkind: DeviceClass\nspec: {extendedResourceName: a.io/b}\n",
 		"node.yaml":  "apiVersion: v1\nkind: Node\nmetadata: {name: a}\n",
 	}
 	const used = "opcode: createNodes\ncountParam: $n\n"
 	for operation, want := range map[string]string{
-		"opcode: allocResourceClaims\nnamespace: x":                         "X/w: op 0, allocResourceClaims in line 3: opcode allocResourceClaims needs a Go hook",
+		"opcode: allocResourceClaims\nnamespace: x": "X/w: dir/f.yaml:3: opcode allocResourceClaims needs a Go hook",
+		"opcode: fly":                                                       `f.yaml:3: unknown opcode "fly"; want one of barrier`,
+		"opcode: createNodes\ncuont: 1":                                     `f.yaml:4: unknown field "cuont"`,
+		"opcode: createNodes\ncount: many":                                  "f.yaml:4: count: want a value of type int, got a string",
+		"opcode: createPods\nsteadystate: true\nskipWait: 1":                `f.yaml:5: unknown field "skipWait"`,
+		"opcode: createPods\ntemplateParams: {a: $m}":                       "parameter m is undefined",
+		"opcode: createPodGroups":                                           "PodGroups need the feature gate GenericWorkload",
+		"opcode: createAny\ntemplatePath: class.yaml":                       "spec.extendedResourceName of a DeviceClass is not simulated",
 		"opcode: createNodes\ncountParam: $m":                               "parameter m is undefined",
 		"opcode: createNodes\ncountParam: $word":                            "parameter word has the wrong type string, want float64",
 		"opcode: createNodes\ncountParam: n":                                `parameter "n": want $ and a name`,
@@ -253,7 +257,7 @@ func TestBadWorkloads(t *testing.T) {
 		used + "labelNodePrepareStrategy: {labelKey: a}":                    "labelNodePrepareStrategy.labelValues: want at least one",
 		used + "nodeAllocatableStrategy: {nodeAllocatable: {cpu: x}}":       `nodeAllocatableStrategy.nodeAllocatable.cpu: "x"`,
 		"opcode: createPods\npodTemplatePath: pod.yaml":                     `dir/pod.yaml:4: unknown field "spec.containerz"`,
-		"opcode: createPods\npodTemplatePath: index.yaml":                   `map has no entry for key "Indexx"`,
+		"opcode: createPods\npodTemplatePath: index.yaml":                   "not set: metadata: {name: 'a<no value>'}",
 		"opcode: createPods\npodTemplatePath: div.yaml":                     "division by zero",
 		"opcode: createPods\nskipWaitToCompletion: true\nsteadyState: true": "cannot be true at the same time",
 		"opcode: createPods\nsteadyState: true":                             "the test duration and the count must be > 0",

@@ -1,13 +1,17 @@
 package schedulerperf
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/fauxkube/fauxkube/workloads/inputs/strict"
 )
 
 // Case is a test case: a template of operations, and workloads with parameters for it.
@@ -23,6 +27,8 @@ type Case struct {
 	DefaultThresholdMetricSelector *MetricSelector `json:"defaultThresholdMetricSelector"`
 
 	files *files
+	// refusal is the first field or operation that could not be read. It may be that of a later release, so other cases can still run.
+	refusal error
 }
 
 // Workload is a set of parameters for a case.
@@ -100,7 +106,8 @@ type files struct {
 
 func (f *files) path(name string) string { return path.Join(f.folder, name) }
 
-// Load reads a configuration file. The files to which it refers are read when a workload is prepared.
+// Load reads a configuration file. The files to which it refers are read when a workload is prepared. Unknown fields and operations are
+// errors of Prepare, so they affect only their own case.
 func Load(file string, read func(string) ([]byte, error)) ([]*Case, error) {
 	data, err := read(file)
 	if err != nil {
@@ -114,7 +121,7 @@ func Load(file string, read func(string) ([]byte, error)) ([]*Case, error) {
 		return nil, &Error{file, root.Line, "want a list of test cases, each with name, workloadTemplate and workloads"}
 	}
 	var cases []*Case
-	if err := decode(file, root, &cases); err != nil {
+	if err := decodeKnown(file, root, &cases); err != nil {
 		return nil, err
 	}
 	if len(cases) == 0 {
@@ -127,8 +134,9 @@ func Load(file string, read func(string) ([]byte, error)) ([]*Case, error) {
 			return nil, &Error{file, n.Line, "an empty test case"}
 		}
 		c.files = &files{path.Dir(file), read}
+		c.refusal = checkFields(file, n, reflect.TypeFor[Case](), strict.AnyCase)
 		if err := c.complete(file, n, names); err != nil {
-			return nil, err
+			return nil, cmp.Or(c.refusal, err) // A misspelt field explains why one is missing.
 		}
 	}
 	return cases, nil
@@ -151,7 +159,7 @@ func (c *Case) complete(file string, n *yaml.Node, names map[string]bool) error 
 		return fail("%s: no workloads defined", c.Name)
 	case len(c.WorkloadTemplate.list) == 0:
 		return fail("%s: no ops defined", c.Name)
-	case !slices.ContainsFunc(c.WorkloadTemplate.list, func(o numbered) bool { return collects(o.operation) }):
+	case c.refusal == nil && !slices.ContainsFunc(c.WorkloadTemplate.list, func(o numbered) bool { return collects(o.operation) }):
 		return fail("%s: no op in the workload template collects metrics", c.Name)
 	}
 	names[c.Name] = true
@@ -183,15 +191,8 @@ func (c *Case) readOperations(file string, n *yaml.Node) error {
 		if opcode == nil {
 			return &Error{file, item.Line, c.Name + ": an operation has no opcode"}
 		}
-		op := newOperation(opcode.Value)
-		if op == nil {
-			return &Error{file, opcode.Line, fmt.Sprintf("%s: unknown opcode %q; want one of %s", c.Name, opcode.Value, strings.Join(sortedKeys(operations), ", "))}
-		}
-		if _, refused := op.(*needsHook); !refused {
-			if err := decode(file, item, op); err != nil {
-				return err
-			}
-		}
+		op, err := readOperation(file, opcode, item)
+		c.refusal = cmp.Or(c.refusal, err)
 		c.WorkloadTemplate.list = append(c.WorkloadTemplate.list, numbered{opcode.Value, item.Line, op})
 	}
 	return nil

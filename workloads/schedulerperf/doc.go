@@ -7,21 +7,21 @@
 //	result.Items                 the DataItems for perf-dash
 //
 // As upstream, nodes have no kubelets, the admission plugins ServiceAccount, Priority and TaintNodesByCondition are
-// disabled, there are no controllers, and a pod is done when it has been bound.
+// disabled, and a pod is done when it has been bound. Only workloads with ResourceClaims have controllers, which manage
+// those claims. The operations follow v1.37 and v1.38, and the cluster has the default version.
 //
 // # Reading
 //
-// Load reads the cases (case.go). Unknown fields are errors, which contain the line (strict.go). As upstream, field
+// Load reads the cases (case.go). An unknown field or opcode refuses its case, with the line (strict.go). As upstream, field
 // names are case-insensitive in the configuration and in templates of pods, nodes and volumes, and case-sensitive in
 // those of createAny and updateAny. Prepare sets a workload's parameters and reads all templates and the scheduler's
 // configuration, so that errors are reported before anything runs.
 //
 // # Opcodes
 //
-// Each opcode has a type with the same fields as upstream (op_nodes.go, op_pods.go, op_objects.go, op_control.go). The
-// opcodes for dynamic resource allocation (allocResourceClaims, createResourceClaims, createResourceDriver) need
-// drivers written in Go and are rejected. Workloads with parameters that only upstream's Go hooks read are rejected as
-// well.
+// Each opcode has a type with the same fields as upstream (op_nodes.go, op_pods.go, op_groups.go, op_objects.go,
+// op_control.go). operations.go lists the opcodes that are rejected, and why. Workloads with parameters that only
+// upstream's Go hooks read are rejected as well.
 //
 // # Two clocks
 //
@@ -36,5 +36,5 @@
 // # Differences from upstream
 //
 // Random names come from the simulation's random stream. Labels and allocatable resources, which upstream adds to nodes
-// after creating them, are set from the start. Memory usage is not measured.
+// after creating them, are set from the start. Memory usage is not measured. PodGroups are scheduled as in v1.36.
 package schedulerperf

@@ -38,11 +38,17 @@ type barrier struct {
 	StageRequirement string            `json:"stageRequirement"`
 }
 
-func (o *barrier) prepare(*environment) (step, error) {
-	if s := o.StageRequirement; s != "" && s != scheduled && s != attempted {
+func (o *barrier) prepare(e *environment) (step, error) {
+	values, err := templateParams{"stage": o.StageRequirement}.resolve(e.params)
+	if err != nil {
+		return nil, err
+	}
+	resolved := *o
+	resolved.StageRequirement = fmt.Sprint(values["stage"])
+	if s := resolved.StageRequirement; s != "" && s != scheduled && s != attempted {
 		return nil, fmt.Errorf("invalid stageRequirement %s: want %s or %s", s, scheduled, attempted)
 	}
-	return o.run, nil
+	return resolved.run, nil
 }
 
 func (o *barrier) run(r *runner, t *sim.Task) error {

@@ -20,10 +20,11 @@ import (
 type createNodes struct {
 	Opcode string `json:"opcode"`
 	amount
-	NodeTemplatePath         string        `json:"nodeTemplatePath"`
-	NodeAllocatableStrategy  *allocatables `json:"nodeAllocatableStrategy"`
-	LabelNodePrepareStrategy *labelValues  `json:"labelNodePrepareStrategy"`
-	UniqueNodeLabelStrategy  *uniqueLabel  `json:"uniqueNodeLabelStrategy"`
+	NodeTemplatePath         string         `json:"nodeTemplatePath"`
+	TemplateParams           templateParams `json:"templateParams"`
+	NodeAllocatableStrategy  *allocatables  `json:"nodeAllocatableStrategy"`
+	LabelNodePrepareStrategy *labelValues   `json:"labelNodePrepareStrategy"`
+	UniqueNodeLabelStrategy  *uniqueLabel   `json:"uniqueNodeLabelStrategy"`
 }
 
 // labelValues assigns the values of a label to the nodes in turn.
@@ -61,9 +62,11 @@ func (o *createNodes) prepare(e *environment) (step, error) {
 	}
 	var nodes *source[*corev1.Node]
 	if o.NodeTemplatePath != "" {
-		if nodes, err = newSource(e.files, o.NodeTemplatePath, count, typed[corev1.Node]); err != nil {
+		if nodes, err = newSource(e, o.NodeTemplatePath, count, o.TemplateParams, typed[corev1.Node]); err != nil {
 			return nil, err
 		}
+	} else if _, err := o.TemplateParams.resolve(e.params); err != nil {
+		return nil, err
 	}
 	return func(r *runner, t *sim.Task) error {
 		for i := range count {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -28,7 +29,7 @@ func (o *createNamespaces) prepare(e *environment) (step, error) {
 	}
 	shape := &corev1.Namespace{}
 	if o.NamespaceTemplatePath != "" {
-		s, err := newSource(e.files, o.NamespaceTemplatePath, 1, typed[corev1.Namespace])
+		s, err := newSource(e, o.NamespaceTemplatePath, 1, nil, typed[corev1.Namespace])
 		if err != nil {
 			return nil, err
 		}
@@ -70,8 +71,9 @@ func (r *runner) ensureNamespace(t *sim.Task, name string) error {
 type createAny struct {
 	Opcode string `json:"opcode"`
 	amount
-	Namespace    string `json:"namespace"`
-	TemplatePath string `json:"templatePath"`
+	Namespace      string         `json:"namespace"`
+	TemplatePath   string         `json:"templatePath"`
+	TemplateParams templateParams `json:"templateParams"`
 }
 
 // Duration and interval of upstream's attempts (operations.go, createAny.create).
@@ -81,7 +83,11 @@ const (
 )
 
 func (o *createAny) prepare(e *environment) (step, error) {
-	count, objects, err := prepareAny(e, o.amount, o.TemplatePath, o.Namespace)
+	count, objects, err := o.read(e, anyKind)
+	return o.step(count, objects), err
+}
+
+func (o *createAny) step(count int, objects *source[api.Object]) step {
 	return func(r *runner, t *sim.Task) error {
 		if err := r.ensureFor(t, o.Namespace); err != nil {
 			return err
@@ -96,7 +102,7 @@ func (o *createAny) prepare(e *environment) (step, error) {
 			}
 		}
 		return nil
-	}, err
+	}
 }
 
 func (o *createAny) create(r *runner, t *sim.Task, object api.Object) error {
@@ -125,17 +131,17 @@ func inNamespace(object api.Object, namespace string) api.Object {
 	return object
 }
 
-// prepareAny reads the common fields of createAny and updateAny. Namespaced objects must have a namespace, and others
-// must not.
-func prepareAny(e *environment, a amount, file, namespace string) (int, *source[api.Object], error) {
+// read returns the number of objects and their template. Namespaced objects must have a namespace, and others must not.
+func (o *createAny) read(e *environment, decode func(string, []byte) (api.Object, error)) (int, *source[api.Object], error) {
+	file, namespace := o.TemplatePath, o.Namespace
 	if file == "" {
 		return 0, nil, fmt.Errorf("templatePath must be set")
 	}
-	count, err := a.of(e.params, 1)
+	count, err := o.of(e.params, 1)
 	if err != nil {
 		return 0, nil, err
 	}
-	objects, err := newSource(e.files, file, count, anyKind)
+	objects, err := newSource(e, file, count, o.TemplateParams, decode)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -143,11 +149,16 @@ func prepareAny(e *environment, a amount, file, namespace string) (int, *source[
 	if err != nil {
 		return 0, nil, err
 	}
+	if class, ok := first.(*resourcev1.DeviceClass); ok && class.Spec.ExtendedResourceName != nil {
+		return 0, nil, fmt.Errorf("%s: spec.extendedResourceName of a DeviceClass is not simulated", objects.file)
+	}
 	switch r := api.ResourceOf(first); {
 	case r.Namespaced && namespace == "":
 		return 0, nil, fmt.Errorf("namespace not set for %q, but %s are namespaced", file, r)
 	case !r.Namespaced && namespace != "":
 		return 0, nil, fmt.Errorf("namespace %q set for %q, but %s have none", namespace, file, r)
+	case r == api.ResourceClaims || r == api.ResourceClaimTemplates:
+		e.run.hasClaims = true
 	}
 	return count, objects, nil
 }
@@ -169,7 +180,8 @@ func (o *updateAny) prepare(e *environment) (step, error) {
 	if len(o.Subresources) > 1 {
 		return nil, fmt.Errorf("subresources %v: want at most one", o.Subresources)
 	}
-	count, objects, err := prepareAny(e, o.amount, o.TemplatePath, o.Namespace)
+	common := createAny{amount: o.amount, Namespace: o.Namespace, TemplatePath: o.TemplatePath}
+	count, objects, err := common.read(e, anyKind)
 	return func(r *runner, t *sim.Task) error {
 		if err := r.ensureFor(t, o.Namespace); err != nil {
 			return err
@@ -270,7 +282,7 @@ func (o *churn) prepare(e *environment) (step, error) {
 	}
 	var objects []api.Object
 	for _, file := range o.TemplatePaths {
-		s, err := newSource(e.files, file, 1, anyKind)
+		s, err := newSource(e, file, 1, nil, anyKind)
 		if err != nil {
 			return nil, err
 		}

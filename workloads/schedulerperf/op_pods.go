@@ -19,6 +19,10 @@ import (
 type createPods struct {
 	Opcode string `json:"opcode"`
 	amount
+	CountMultiplierParam              string          `json:"countMultiplierParam"`
+	SignatureBatchSize                int             `json:"signatureBatchSize"`
+	SignatureBatchSizeParam           string          `json:"signatureBatchSizeParam"`
+	TemplateParams                    templateParams  `json:"templateParams"`
 	SteadyState                       bool            `json:"steadyState"`
 	SteadyStateParam                  string          `json:"steadyStateParam"`
 	Duration                          metav1.Duration `json:"duration"`
@@ -36,6 +40,11 @@ func (o *createPods) prepare(e *environment) (step, error) {
 	if err != nil {
 		return nil, err
 	}
+	multiplier, err := amount{CountParam: o.CountMultiplierParam}.of(e.params, 1)
+	if err != nil {
+		return nil, err
+	}
+	count *= multiplier
 	steady, duration := o.SteadyState, time.Duration(0)
 	if o.SteadyStateParam != "" {
 		if steady, err = lookUp[bool](e.params, o.SteadyStateParam); err != nil {
@@ -96,31 +105,40 @@ type podMaker struct {
 	pods   *source[*corev1.Pod]
 	claim  *corev1.PersistentVolumeClaim // nil for pods without volumes
 	volume *corev1.PersistentVolume
+	// batch is the number of consecutive pods that get the same label "signature". It is 0 for the default pod, which has none.
+	batch int
 }
 
 func (o *createPods) maker(e *environment, count int) (*podMaker, error) {
 	file := o.PodTemplatePath
 	if file == "" {
-		file = e.testCase.DefaultPodTemplatePath
+		file = e.run.testCase.DefaultPodTemplatePath
 	}
 	m := &podMaker{pods: &source[*corev1.Pod]{fixed: &basePod}}
-	var err error
+	batch, err := amount{CountParam: o.SignatureBatchSizeParam}.of(e.params, o.SignatureBatchSize)
+	if err != nil {
+		return nil, fmt.Errorf("signatureBatchSize: %w", err)
+	}
 	if file != "" {
-		if m.pods, err = newSource(e.files, file, count, typed[corev1.Pod]); err != nil {
-			return nil, err
-		}
+		m.batch = max(batch, 1)
+		m.pods, err = newSource(e, file, count, o.TemplateParams, typed[corev1.Pod])
+	} else {
+		_, err = o.TemplateParams.resolve(e.params)
+	}
+	if err != nil {
+		return nil, err
 	}
 	if o.PersistentVolumeClaimTemplatePath == "" {
 		return m, nil
 	}
-	claims, err := newSource(e.files, o.PersistentVolumeClaimTemplatePath, 1, typed[corev1.PersistentVolumeClaim])
+	claims, err := newSource(e, o.PersistentVolumeClaimTemplatePath, 1, nil, typed[corev1.PersistentVolumeClaim])
 	if err != nil {
 		return nil, err
 	}
 	if o.PersistentVolumeTemplatePath == "" {
 		return nil, errors.New("persistentVolumeTemplatePath must be set beside persistentVolumeClaimTemplatePath")
 	}
-	volumes, err := newSource(e.files, o.PersistentVolumeTemplatePath, 1, typed[corev1.PersistentVolume])
+	volumes, err := newSource(e, o.PersistentVolumeTemplatePath, 1, nil, typed[corev1.PersistentVolume])
 	if err != nil {
 		return nil, err
 	}
@@ -180,6 +198,9 @@ func (s podSet) createOne(r *runner, t *sim.Task, index int) error {
 	}
 	pod = api.Shallow(pod)
 	pod.Namespace = s.namespace
+	if s.batch > 0 {
+		pod.Labels = labels.Merge(pod.Labels, labels.Set{"signature": fmt.Sprint("signature-label-", index/s.batch)})
+	}
 	if s.claim != nil {
 		claim := fmt.Sprintf("pvc-%d", index)
 		if err := s.createVolume(r, t, claim, fmt.Sprintf("%s-vol-%d", s.namespace, index)); err != nil {
@@ -221,40 +242,40 @@ func (s podSet) createVolume(r *runner, t *sim.Task, claimName, volumeName strin
 	return err
 }
 
-// churn keeps the number of pods constant for a while. Whenever all pods have been bound, it deletes them and creates
-// new ones.
+// churn keeps the number of pods constant for a while. It deletes each pod that has been bound, and creates a new one.
 func (s podSet) churn(r *runner, t *sim.Task, duration time.Duration) error {
 	var due sim.Signal
-	placed, target := 0, s.count
+	var bound []string
 	r.onScheduled = func(p *corev1.Pod) {
 		if p.Namespace == s.namespace {
-			if placed++; placed%s.count == 0 {
-				due.Set()
-			}
+			bound = append(bound, p.Name)
+			due.Set()
 		}
 	}
 	defer func() { r.onScheduled = nil }()
 	if err := s.create(r, t); err != nil {
 		return fmt.Errorf("create initial %d pods: %w", s.count, err)
 	}
-	for end := r.now().Add(duration); ; target += s.count {
-		for placed < target {
+	successor := podSet{s.podMaker, s.namespace, 1}
+	atOnce := &metav1.DeleteOptions{GracePeriodSeconds: new(int64(0)), PropagationPolicy: new(metav1.DeletePropagationBackground)}
+	for end, replaced := r.now().Add(duration), 0; r.now() < end; {
+		if replaced == len(bound) {
 			due.Clear()
-			if left := end.Sub(r.now()); left <= 0 || t.Wait(left, &due) < 0 {
-				if placed == 0 {
-					return errors.New("no pod at all got scheduled, either because of a problem or because the test interval was too small")
-				}
-				return nil
-			}
+			t.Wait(end.Sub(r.now()), &due)
+			continue
 		}
-		now, background := int64(0), metav1.DeletePropagationBackground
-		if err := r.deleteAll(t, s.namespace, nil, &metav1.DeleteOptions{GracePeriodSeconds: &now, PropagationPolicy: &background}); err != nil {
-			return fmt.Errorf("delete scheduled pods: %w", err)
+		if err := client.Delete(t, r.client(), api.Pods, s.namespace, bound[replaced], atOnce); err != nil {
+			return fmt.Errorf("delete scheduled pod: %w", err)
 		}
-		if err := s.create(r, t); err != nil {
-			return fmt.Errorf("create next batch of pods: %w", err)
+		if err := successor.createOne(r, t, 0); err != nil {
+			return fmt.Errorf("create next pod: %w", err)
 		}
+		replaced++
 	}
+	if len(bound) == 0 {
+		return errors.New("no pod at all got scheduled, either because of a problem or because the test interval was too small")
+	}
+	return nil
 }
 
 // createPodSets creates pods in namespaces with the names <namespacePrefix>-<number>. Each set counts as a separate
@@ -312,7 +333,10 @@ func (o *deletePods) prepare(*environment) (step, error) {
 		pods := slices.Clone(r.cluster.Store().List(api.Pods, o.Namespace, selector))
 		do := func(t *sim.Task) error {
 			if o.DeletePodsPerSecond == 0 {
-				return r.deleteAll(t, o.Namespace, selector, nil)
+				_, err := r.client().Do(t, &api.Request{
+					Verb: api.VerbDeleteCollection, Resource: api.Pods, Namespace: o.Namespace, LabelSelector: selector,
+				})
+				return err
 			}
 			pace := newPace(r, o.DeletePodsPerSecond)
 			for _, p := range pods {
@@ -329,12 +353,4 @@ func (o *deletePods) prepare(*environment) (step, error) {
 		}
 		return do(t)
 	}, nil
-}
-
-// deleteAll deletes the pods of a namespace in a single request.
-func (r *runner) deleteAll(t *sim.Task, namespace string, selector labels.Selector, options *metav1.DeleteOptions) error {
-	_, err := r.client().Do(t, &api.Request{
-		Verb: api.VerbDeleteCollection, Resource: api.Pods, Namespace: namespace, LabelSelector: selector, Delete: options,
-	})
-	return err
 }

@@ -2,6 +2,9 @@ package schedulerperf
 
 import (
 	"fmt"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/fauxkube/fauxkube/sim"
 )
@@ -18,8 +21,8 @@ type step func(r *runner, t *sim.Task) error
 // environment is passed to prepare.
 type environment struct {
 	*files
-	testCase *Case
-	params   *params
+	run    *Run
+	params *params
 }
 
 // operations contains a constructor for each opcode.
@@ -28,6 +31,7 @@ var operations = map[string]func() operation{
 	"createNamespaces":       func() operation { return &createNamespaces{} },
 	"createPods":             func() operation { return &createPods{} },
 	"createPodSets":          func() operation { return &createPodSets{} },
+	"createPodGroups":        func() operation { return &createPodGroups{} },
 	"createAny":              func() operation { return &createAny{} },
 	"updateAny":              func() operation { return &updateAny{} },
 	"deletePods":             func() operation { return &deletePods{} },
@@ -36,23 +40,32 @@ var operations = map[string]func() operation{
 	"sleep":                  func() operation { return &sleep{} },
 	"startCollectingMetrics": func() operation { return &startCollecting{} },
 	"stopCollectingMetrics":  func() operation { return &stopCollecting{} },
-	"allocResourceClaims":    func() operation { return &needsHook{"allocResourceClaims"} },
-	"createResourceClaims":   func() operation { return &needsHook{"createResourceClaims"} },
-	"createResourceDriver":   func() operation { return &needsHook{"createResourceDriver"} },
 }
 
-func newOperation(opcode string) operation {
-	if make := operations[opcode]; make != nil {
-		return make()
+const needsHook = "needs a Go hook (dynamic resource allocation)"
+
+// unsupported says why the other opcodes of upstream are refused.
+var unsupported = map[string]string{
+	"allocResourceClaims":      needsHook,
+	"createResourceClaims":     needsHook,
+	"createResourceDriver":     needsHook,
+	"createCompositePodGroups": "needs the CompositePodGroups of Kubernetes v1.37",
+	"startCollectingProfile":   "profiles the real scheduler",
+	"stopCollectingProfile":    "profiles the real scheduler",
+}
+
+// readOperation decodes an item of a workload template with the type for its opcode.
+func readOperation(file string, opcode, item *yaml.Node) (operation, error) {
+	if reason := unsupported[opcode.Value]; reason != "" {
+		return nil, &Error{file, opcode.Line, fmt.Sprintf("opcode %s %s and is not supported", opcode.Value, reason)}
 	}
-	return nil
-}
-
-// needsHook is an opcode for dynamic resource allocation, which requires upstream's drivers written in Go.
-type needsHook struct{ opcode string }
-
-func (n *needsHook) prepare(*environment) (step, error) {
-	return nil, fmt.Errorf("opcode %s needs a Go hook (dynamic resource allocation) and is not supported", n.opcode)
+	create := operations[opcode.Value]
+	if create == nil {
+		known := strings.Join(sortedKeys(operations), ", ")
+		return nil, &Error{file, opcode.Line, fmt.Sprintf("unknown opcode %q; want one of %s", opcode.Value, known)}
+	}
+	op := create()
+	return op, decode(file, item, op)
 }
 
 // collects reports whether an operation reports metrics.

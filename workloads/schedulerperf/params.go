@@ -2,8 +2,11 @@ package schedulerperf
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"time"
+
+	"sigs.k8s.io/yaml"
 )
 
 // params contains a workload's parameters, and records which of them are used.
@@ -29,6 +32,33 @@ func lookUp[T any](p *params, name string) (T, error) {
 		return none, fmt.Errorf("parameter %s has the wrong type %T, want %T", key, value, none)
 	}
 	return typed, nil
+}
+
+// templateParams are the values that a template can use besides Index and Count.
+type templateParams map[string]any
+
+// resolve replaces $name by the workload's parameter. $name|text has a default, which is read as YAML.
+func (given templateParams) resolve(p *params) (templateParams, error) {
+	resolved := maps.Clone(given)
+	for _, key := range sortedKeys(given) {
+		text, _ := given[key].(string)
+		reference, isReference := strings.CutPrefix(text, "$")
+		if !isReference {
+			continue
+		}
+		name, otherwise, hasDefault := strings.Cut(reference, "|")
+		value, isSet := p.values[name]
+		if !isSet && !hasDefault {
+			return nil, fmt.Errorf("parameter %s is undefined", name)
+		}
+		if !isSet {
+			if err := yaml.Unmarshal([]byte(otherwise), &value); err != nil {
+				return nil, fmt.Errorf("the default of parameter %s: %w", name, err)
+			}
+		}
+		resolved[key], p.used[name] = value, true
+	}
+	return resolved, nil
 }
 
 // unused returns the parameters that no operation uses.

@@ -13,6 +13,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver"
 	"github.com/fauxkube/fauxkube/cluster/client"
+	"github.com/fauxkube/fauxkube/cluster/controller/manager"
 	"github.com/fauxkube/fauxkube/cluster/scheduler"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/config"
 	"github.com/fauxkube/fauxkube/cluster/settings"
@@ -33,6 +34,9 @@ var rate = settings.ClientRate{QPSMilli: 5_000_000, Burst: 5000}
 // withoutAdmission lists the admission plugins that upstream disables (util.go, mustSetupCluster).
 var withoutAdmission = []string{"ServiceAccount", "TaintNodesByCondition", "Priority"}
 
+// claimControllers create, release and delete the ResourceClaims of pods. Upstream runs them too (util.go, mustSetupCluster).
+var claimControllers = []string{"resourceclaim-controller", "garbage-collector-controller"}
+
 // Options configures a run.
 type Options struct {
 	Seed uint64
@@ -49,8 +53,11 @@ type Run struct {
 	options       Options
 	testCase      *Case
 	workload      *Workload
+	gates         map[string]bool
 	configuration *config.Configuration
 	steps         []named
+	// hasClaims says that a step creates ResourceClaims or their templates.
+	hasClaims bool
 }
 
 // named is a step with its opcode and line for error messages.
@@ -80,12 +87,17 @@ type Bindings struct {
 // Prepare applies a workload's parameters and reads all files to which it refers.
 func (c *Case) Prepare(w *Workload, o Options) (*Run, error) {
 	fail := func(err error) error { return fmt.Errorf("%s/%s: %w", c.Name, w.Name, err) }
-	run := &Run{options: o, testCase: c, workload: w}
+	if c.refusal != nil {
+		return nil, fail(c.refusal)
+	}
+	run := &Run{options: o, testCase: c, workload: w, gates: map[string]bool{}}
+	maps.Copy(run.gates, c.FeatureGates)
+	maps.Copy(run.gates, w.FeatureGates)
 	var err error
-	if run.configuration, err = c.configuration(w); err != nil {
+	if run.configuration, err = c.configuration(run.gates); err != nil {
 		return nil, fail(err)
 	}
-	e := &environment{files: c.files, testCase: c, params: &params{values: w.Params, used: map[string]bool{}}}
+	e := &environment{files: c.files, run: run, params: &params{values: w.Params, used: map[string]bool{}}}
 	for i, op := range c.WorkloadTemplate.list {
 		s, err := op.prepare(e)
 		if err != nil {
@@ -99,17 +111,14 @@ func (c *Case) Prepare(w *Workload, o Options) (*Run, error) {
 	return run, nil
 }
 
-// configuration returns the scheduler's configuration for a workload. The workload's feature gates override those of
-// the case.
-func (c *Case) configuration(w *Workload) (*config.Configuration, error) {
+// HasPodGroups reports whether the workload's cluster serves PodGroups, which are simulated as in v1.36.
+func (run *Run) HasPodGroups() bool { return run.gates[api.PodGroups.Gate] }
+
+// configuration returns the scheduler's configuration with the feature gates of a workload.
+func (c *Case) configuration(gates map[string]bool) (*config.Configuration, error) {
 	arguments := scheduler.DefaultSettings()
 	arguments.Client = rate
-	o := config.Options{Gates: map[string]bool{}, Settings: &arguments}
-	maps.Copy(o.Gates, c.FeatureGates)
-	maps.Copy(o.Gates, w.FeatureGates)
-	if _, set := o.Gates["OpportunisticBatching"]; !set {
-		o.Gates["OpportunisticBatching"] = false // as upstream (scheduler_perf.go, setupTestCase)
-	}
+	o := config.Options{Gates: gates, Settings: &arguments, Minor: api.DefaultMinor}
 	if c.SchedulerConfigPath == "" {
 		return config.Default(o)
 	}
@@ -121,26 +130,42 @@ func (c *Case) configuration(w *Workload) (*config.Configuration, error) {
 	return config.Load(file, data, o)
 }
 
+// topology returns a control plane without nodes.
+func (run *Run) topology() cluster.Topology {
+	servers := apiserver.DefaultSettings()
+	servers.DisableAdmissionPlugins = withoutAdmission
+	t := cluster.Topology{
+		WithoutStorage: true,
+		ControlPlane:   cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Cores: 16, Headless: true},
+		APIServer:      &servers, Scheduler: run.configuration,
+	}
+	if run.HasPodGroups() {
+		t.Gates = map[string]bool{api.PodGroups.Gate: true}
+	}
+	if run.hasClaims {
+		controllers := manager.DefaultSettings()
+		controllers.Client, controllers.Controllers = rate, claimControllers
+		t.ControllerManager = &controllers
+	}
+	return t
+}
+
 // Do runs the workload on a new cluster.
 func (run *Run) Do(ctx context.Context) (*Result, error) {
 	s := sim.New(sim.Config{Seed: run.options.Seed, Paths: run.options.Paths})
 	defer s.Close()
 	defer context.AfterFunc(ctx, s.Interrupt)()
-	servers := apiserver.DefaultSettings()
-	servers.DisableAdmissionPlugins = withoutAdmission
-	k, err := cluster.New(s, cluster.Topology{
-		WithoutStorage: true,
-		ControlPlane:   cluster.ControlPlane{APIServers: 1, EtcdMembers: 1, Cores: 16, Headless: true},
-		APIServer:      &servers, Scheduler: run.configuration,
-	})
+	k, err := cluster.New(s, run.topology())
 	if err != nil {
 		return nil, err
 	}
 	if err := s.Run(sim.Time(bootLimit)); err != nil {
 		return nil, err
 	}
-	for _, p := range k.ControllerManagerProcesses() {
-		p.Kill()
+	if !run.hasClaims {
+		for _, p := range k.ControllerManagerProcesses() {
+			p.Kill()
+		}
 	}
 	r := newRunner(run, k)
 	r.process.Go("scheduler_perf", r.run)

@@ -61,6 +61,11 @@ func decode(file string, n *yaml.Node, out any) error {
 	if err := checkFields(file, n, reflect.TypeOf(out).Elem(), strict.AnyCase); err != nil {
 		return err
 	}
+	return decodeKnown(file, n, out)
+}
+
+// decodeKnown is like decode, but ignores unknown fields.
+func decodeKnown(file string, n *yaml.Node, out any) error {
 	var plain any
 	if err := n.Decode(&plain); err != nil {
 		return yamlError(file, err)

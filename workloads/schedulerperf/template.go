@@ -2,8 +2,10 @@ package schedulerperf
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"strconv"
 	"strings"
@@ -19,18 +21,24 @@ import (
 type source[T any] struct {
 	file   string
 	text   *template.Template
+	params templateParams
 	decode func(file string, data []byte) (T, error)
 	fixed  *T
 }
 
 // newSource reads a file and checks the result for the first of count objects.
-func newSource[T any](f *files, name string, count int, decode func(string, []byte) (T, error)) (*source[T], error) {
-	data, err := f.read(f.path(name))
+func newSource[T any](
+	e *environment, name string, count int, given templateParams, decode func(string, []byte) (T, error),
+) (*source[T], error) {
+	data, err := e.read(e.path(name))
 	if err != nil {
 		return nil, err
 	}
-	s := &source[T]{file: f.path(name), decode: decode}
-	if s.text, err = template.New(s.file).Option("missingkey=error").Funcs(functions).Parse(string(data)); err != nil {
+	s := &source[T]{file: e.path(name), decode: decode}
+	if s.params, err = given.resolve(e.params); err != nil {
+		return nil, err
+	}
+	if s.text, err = template.New(s.file).Funcs(functions).Parse(string(data)); err != nil {
 		return nil, &Error{File: s.file, What: err.Error()}
 	}
 	first, err := s.object(0, max(count, 1))
@@ -49,9 +57,18 @@ func (s *source[T]) object(index, count int) (T, error) {
 	if s.fixed != nil {
 		return *s.fixed, nil
 	}
+	values := templateParams{}
+	maps.Copy(values, s.params)
+	values["Index"], values["Count"] = index, count
 	var text bytes.Buffer
-	if err := s.text.Execute(&text, map[string]any{"Index": index, "Count": count}); err != nil {
+	if err := s.text.Execute(&text, values); err != nil {
 		return none, &Error{File: s.file, What: err.Error()}
+	}
+	// Templates may test whether a parameter is set, so only printing a missing one is an error.
+	for line := range bytes.Lines(text.Bytes()) {
+		if line = bytes.TrimSpace(line); bytes.Contains(line, []byte("<no value>")) && line[0] != '#' {
+			return none, &Error{File: s.file, What: fmt.Sprintf("the template prints a parameter that is not set: %s", line)}
+		}
 	}
 	return s.decode(s.file, text.Bytes())
 }
@@ -110,6 +127,11 @@ var functions = template.FuncMap{
 	"SubtractInt": func(a, b any) (int, error) { return whole(both(a, b, subtract)) },
 	"DivideInt":   func(a, b any) (int, error) { return whole(both(a, b, divide)) },
 	"Mod":         func(a, b any) (int, error) { return whole(both(a, b, modulo)) },
+	"Int":         func(v any) (int, error) { return whole(number(v)) },
+	"JSON": func(v any) (string, error) {
+		text, err := json.Marshal(v)
+		return string(text), err
+	},
 }
 
 func subtract(a, b float64) (float64, error) { return a - b, nil }

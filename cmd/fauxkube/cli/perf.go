@@ -40,7 +40,7 @@ verdict is "not decided" unless --accept-unchecked names it.
 
 scheduler_perf: CONFIG is a performance-config.yaml from test/integration/scheduler_perf in kubernetes/kubernetes, or
 its folder. Workloads run one after another, each on its own control plane. As upstream, the nodes have no kubelets.
-Workloads that need Go code, such as those for dynamic resource allocation, are refused; --skip-refused skips them.
+Workloads that need Go code, or a feature that is not simulated, are refused; --skip-refused skips them.
 
 Each workload gets two throughputs. Simulated pods per second follow from the cost model, and repeat with the seed. Host
 pods per second are the speed of the simulator on your machine. Upstream's thresholds are shown next to the host figure,

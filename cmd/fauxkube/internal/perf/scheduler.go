@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/schedulerperf"
 )
@@ -128,6 +129,10 @@ func (s *Scheduler) prepare(jobs []job, r *Result) ([]job, error) {
 			continue
 		}
 		j.run = run
+		if run.HasPodGroups() {
+			notes = append(notes, reports.Note{Kind: reports.Skipped, Code: versions.CodeGate, Subject: j.name(),
+				Message: j.name() + ": PodGroups are scheduled as in v1.36, so they do not preempt as a whole"})
+		}
 		fmt.Fprintln(s.inputs, j.config, j.name(), topic, s.Seed)
 		ready = append(ready, j)
 	}
