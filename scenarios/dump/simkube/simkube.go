@@ -1,8 +1,8 @@
-// Package simkube turns a trace of SimKube into a dump with a history. The format is that of sk-core/src/trace in acrlabs/simkube, commit
-// 4ff51242.
+// Package simkube turns a trace of SimKube into a dump with a history. The formats are those of sk-core/src/trace in acrlabs/simkube:
+// version 2 at commit 4ff51242, and version 3 at commit 8793324.
 //
 // A trace has the top-level objects that were applied and deleted in each second, and how long the pods of each one ran. It has no nodes,
-// so these come from a dump. It has no exit codes either, so all pods succeed.
+// so these come from a dump. It has no exit codes either, so all pods succeed. The usage of containers in version 3 is not read.
 package simkube
 
 import (

@@ -71,10 +71,30 @@ const events = `
   - {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}}
 `
 
+// encodeIndexed returns a trace of version 3.
+func encodeIndexed(t *testing.T, index string) []byte {
+	data := msgp.AppendInt(msgp.AppendString(msgp.AppendMapHeader(nil, 3), "version"), 3)
+	return pack(t, msgp.AppendString(pack(t, msgp.AppendString(data, "events"), events), "index"), index)
+}
+
 func TestATraceBecomesChangesAndPods(t *testing.T) {
-	data := encode(t, 2, events,
-		"[batch/v1.Job, data/train]", "[{Finished: [1011, 1050]}, Empty, {Running: 1020}]",
-		"[v1.Pod, data/once]", "[{Finished: [1012, 1015]}]")
+	t.Run("version 2", func(t *testing.T) {
+		checkChangesAndPods(t, encode(t, 2, events,
+			"[batch/v1.Job, data/train]", "[{Finished: [1011, 1050]}, Empty, {Running: 1020}]",
+			"[v1.Pod, data/once]", "[{Finished: [1012, 1015]}]"))
+	})
+	t.Run("version 3", func(t *testing.T) {
+		checkChangesAndPods(t, encodeIndexed(t, `
+apps/v1.Deployment: {shop/web: {"1000": []}}
+batch/v1.Job:
+  data/train:
+    "1010": [{lifecycle: {Finished: [1011, 1050]}, metrics: {containers: {main: {cpu: [0.5]}}}}, {lifecycle: Empty}]
+    "1018": [{lifecycle: {Running: 1020}}]
+v1.Pod: {data/once: {"1010": [{lifecycle: {Finished: [1012, 1015]}}]}}`))
+	})
+}
+
+func checkChangesAndPods(t *testing.T, data []byte) {
 	d, err := read(t, data, node, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "of-the-dump"}})
 	if err != nil || !simkube.Is(data[:10]) || simkube.Is([]byte(`{"version":2}`)) {
 		t.Fatal("the trace is not recognised:", err)
@@ -114,7 +134,8 @@ func TestABadTraceGetsAnErrorWithoutItsValues(t *testing.T) {
 	for want, data := range map[string][]byte{
 		"not a trace":               []byte("hunter2"),
 		"damaged":                   append(slices.Clone(whole), 0),
-		"version: want 2":           encode(t, 3, events),
+		"version: want 2 or 3":      encode(t, 4, events),
+		"index: want lists":         encodeIndexed(t, "{v1.Pod: {a/b: {'1': [{hunter2: 1}]}}}"),
 		"with SimKube 2":            pack(t, nil, "[{trackedObjects: {}}, [], {}, {}]"),
 		"at least one event":        encode(t, 2, "[]"),
 		"events[0]: want ts":        encode(t, 2, "[{ts: hunter2}]"),

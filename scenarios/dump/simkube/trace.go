@@ -14,9 +14,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
 
-// version is that of the format which SimKube 2.0 to 2.7 writes.
-const version = 2
-
 // trace has the parts of a file that are replayed. Its times are Unix seconds.
 type trace struct {
 	events    []event
@@ -67,6 +64,26 @@ func elements(value []byte, want msgp.Type) (all [][]byte, ok bool) {
 	return all, err == nil
 }
 
+// eachMember passes the keys and values of a map to read. It reports whether the value is a map, and read has accepted them all.
+func eachMember(value []byte, read func(key, value []byte) bool) bool {
+	members, ok := elements(value, msgp.MapType)
+	for member := range slices.Chunk(members, 2) {
+		ok = ok && read(member[0], member[1])
+	}
+	return ok
+}
+
+// lookUp returns the value of a key in a map, or nil.
+func lookUp(value []byte, name string) (found []byte) {
+	eachMember(value, func(key, value []byte) bool {
+		if got, _ := decode[string](key); got == name {
+			found = value
+		}
+		return true
+	})
+	return found
+}
+
 // decode decodes a value whose maps have strings as keys. Its errors are not passed on, because they may quote the value.
 func decode[T any](value []byte) (out T, ok bool) {
 	var text bytes.Buffer
@@ -87,17 +104,12 @@ func parse(file string, data []byte) (*trace, error) {
 	case err != nil || len(rest) > 0:
 		return fail("", "the trace is damaged: this is not one value of MessagePack")
 	}
-	fields := map[string][]byte{}
-	members, _ := elements(data, msgp.MapType)
-	for member := range slices.Chunk(members, 2) {
-		name, _ := decode[string](member[0])
-		fields[name] = member[1]
-	}
-	if got, _ := decode[int](fields["version"]); got != version {
-		return fail("version", fmt.Sprintf("want %d, got %d: export the trace with SimKube 2.7.2 or an earlier 2.x", version, got))
+	version, _ := decode[int](lookUp(data, "version"))
+	if version != 2 && version != 3 {
+		return fail("version", fmt.Sprintf("want 2 or 3, got %d: export the trace with SimKube 2", version))
 	}
 	t := &trace{}
-	events, _ := elements(fields["events"], msgp.ArrayType)
+	events, _ := elements(lookUp(data, "events"), msgp.ArrayType)
 	if len(events) == 0 {
 		return fail("events", "want a list with at least one event")
 	}
@@ -111,12 +123,11 @@ func parse(file string, data []byte) (*trace, error) {
 		}
 		t.events = append(t.events, e)
 	}
-	owners, ok := elements(fields["pod_lifecycles"], msgp.MapType)
-	for member := range slices.Chunk(owners, 2) {
-		ok = ok && t.addLifetimes(member[0], member[1])
-	}
-	if !ok {
+	switch {
+	case version == 2 && !eachMember(lookUp(data, "pod_lifecycles"), t.addOwner):
 		return fail("pod_lifecycles", "want lists of Running and Finished with Unix seconds, by owner and hash")
+	case version == 3 && !eachMember(lookUp(data, "index"), t.addKind):
+		return fail("index", "want lists of pods whose lifecycle is Running or Finished with Unix seconds, by kind, owner and time")
 	}
 	return t, nil
 }
@@ -124,34 +135,48 @@ func parse(file string, data []byte) (*trace, error) {
 // isTime reports whether Unix seconds are in the range of a twin's clock, which ends in 2150.
 func isTime(seconds int64) bool { return seconds > 0 && seconds < 180*365*24*60*60 }
 
-// addLifetimes reads those of one owner, such as ["batch/v1.Job", "default/train"]. They are grouped by a hash of the pods' specs.
-func (t *trace) addLifetimes(owner, byHash []byte) bool {
+// addOwner reads the pods of one owner in version 2, such as ["batch/v1.Job", "default/train"]. They are grouped by a hash of their specs.
+func (t *trace) addOwner(owner, byHash []byte) bool {
 	names, _ := decode[[]string](owner)
-	groups, ok := elements(byHash, msgp.MapType)
-	if !ok || len(names) != 2 {
-		return false
-	}
-	namespace, name, _ := strings.Cut(names[1], "/")
-	ref := history.Ref{Kind: names[0][strings.LastIndexByte(names[0], '.')+1:], Namespace: namespace, Name: name}
-	for group := range slices.Chunk(groups, 2) {
-		pods, ok := elements(group[1], msgp.ArrayType)
-		if !ok {
-			return false
-		}
+	return len(names) == 2 && eachMember(byHash, func(_, list []byte) bool {
+		pods, ok := elements(list, msgp.ArrayType)
 		for _, pod := range pods {
-			switch l, ok := decode[struct {
-				Running  int64
-				Finished []int64
-			}](pod); {
-			case msgp.NextType(pod) == msgp.StrType: // Empty is a pod that has not started.
-			case ok && isTime(l.Running):
-				t.lifetimes = append(t.lifetimes, lifetime{owner: ref, start: l.Running})
-			case ok && len(l.Finished) == 2 && isTime(l.Finished[0]) && isTime(l.Finished[1]):
-				t.lifetimes = append(t.lifetimes, lifetime{owner: ref, start: l.Finished[0], end: max(l.Finished[0], l.Finished[1])})
-			default:
-				return false
-			}
+			ok = ok && t.addLifetime(names[0], names[1], pod)
 		}
+		return ok
+	})
+}
+
+// addKind reads the pods of all owners of one kind in version 3. Those of an owner are grouped by the time at which it had last changed.
+func (t *trace) addKind(key, byOwner []byte) bool {
+	kind, isKind := decode[string](key)
+	return isKind && eachMember(byOwner, func(key, byTime []byte) bool {
+		owner, isName := decode[string](key)
+		return isName && eachMember(byTime, func(_, list []byte) bool {
+			pods, ok := elements(list, msgp.ArrayType)
+			for _, pod := range pods {
+				ok = ok && t.addLifetime(kind, owner, lookUp(pod, "lifecycle"))
+			}
+			return ok
+		})
+	})
+}
+
+// addLifetime reads that of one pod. kind is like "batch/v1.Job", and owner like "default/train".
+func (t *trace) addLifetime(kind, owner string, lifecycle []byte) bool {
+	namespace, name, _ := strings.Cut(owner, "/")
+	ref := history.Ref{Kind: kind[strings.LastIndexByte(kind, '.')+1:], Namespace: namespace, Name: name}
+	switch l, ok := decode[struct {
+		Running  int64
+		Finished []int64
+	}](lifecycle); {
+	case msgp.NextType(lifecycle) == msgp.StrType: // Empty is a pod that has not started.
+	case ok && isTime(l.Running):
+		t.lifetimes = append(t.lifetimes, lifetime{owner: ref, start: l.Running})
+	case ok && len(l.Finished) == 2 && isTime(l.Finished[0]) && isTime(l.Finished[1]):
+		t.lifetimes = append(t.lifetimes, lifetime{owner: ref, start: l.Finished[0], end: max(l.Finished[0], l.Finished[1])})
+	default:
+		return false
 	}
 	return true
 }
