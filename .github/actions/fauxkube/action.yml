@@ -44,7 +44,7 @@ runs:
 
   - id: built
     if: inputs.program == ''
-    uses: actions/cache/restore@v5
+    uses: actions/cache/restore@v6
     with:
       path: ${{ steps.prepare.outputs.program }}
       key: ${{ steps.prepare.outputs.program-key }}
@@ -54,13 +54,13 @@ runs:
     env:
       PROGRAM: ${{ steps.prepare.outputs.program }}
   - if: inputs.program == '' && steps.built.outputs.cache-hit != 'true'
-    uses: actions/cache/save@v5
+    uses: actions/cache/save@v6
     with:
       path: ${{ steps.prepare.outputs.program }}
       key: ${{ steps.prepare.outputs.program-key }}
 
   - if: steps.prepare.outputs.mode == 'compare'
-    uses: actions/cache/restore@v5
+    uses: actions/cache/restore@v6
     with:
       path: ${{ steps.prepare.outputs.baseline }}
       key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}
@@ -79,7 +79,7 @@ runs:
       BASELINE: ${{ steps.prepare.outputs.baseline }}
       BASELINE_MODE: ${{ steps.prepare.outputs.mode }}
   - if: steps.prepare.outputs.mode == 'write'
-    uses: actions/cache/save@v5
+    uses: actions/cache/save@v6
     with:
       path: ${{ steps.prepare.outputs.baseline }}
       key: ${{ steps.prepare.outputs.baseline-key }}${{ github.run_id }}-${{ github.run_attempt }}

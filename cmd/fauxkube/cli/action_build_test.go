@@ -68,7 +68,7 @@ func TestActionBuildsWithAPrivateGoOfTheNewestPatch(t *testing.T) {
 }
 
 func TestActionUsesOnlyCheckedActions(t *testing.T) {
-	checked := []string{"actions/cache/restore@v5", "actions/cache/save@v5", "actions/upload-artifact@v7"}
+	checked := []string{"actions/cache/restore@v6", "actions/cache/save@v6", "actions/upload-artifact@v7"}
 	for _, step := range newActionRunner(t).file.Runs.Steps {
 		if step.Uses != "" && !slices.Contains(checked, step.Uses) {
 			t.Errorf("%s: check that it runs on Node 24 or later and changes neither PATH nor a variable of the job, then list it here", step.Uses)
