@@ -235,6 +235,7 @@ func TestBadWorkloads(t *testing.T) {
 		"crd.yaml":   "apiVersion: example.com/v1\nkind: Thing\n",
 		"index.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: 'a{{ .Indexx }}'}\n",
 		"div.yaml":   "apiVersion: v1\nkind: Pod\nmetadata: {name: 'a{{ DivideInt 1 0 }}'}\n",
+		"list.yaml":  "apiVersion: resource.k8s.io/v1\nkind: ResourceSlice\nspec: {devices: [{attributes: {a: {ints: [1]}}}]}\n",
 		"class.yaml": "apiVersion: resource.k8s.io/v1\nkind: DeviceClass\nspec: {extendedResourceName: a.io/b}\n",
 		"node.yaml":  "apiVersion: v1\nkind: Node\nmetadata: {name: a}\n",
 	}
@@ -246,6 +247,7 @@ func TestBadWorkloads(t *testing.T) {
 		"opcode: createNodes\ncount: many":                                  "f.yaml:4: count: want a value of type int, got a string",
 		"opcode: createPods\nsteadystate: true\nskipWait: 1":                `f.yaml:5: unknown field "skipWait"`,
 		"opcode: createPods\ntemplateParams: {a: $m}":                       "parameter m is undefined",
+		"opcode: createAny\ntemplatePath: list.yaml":                        "a list as an attribute of a device is not simulated",
 		"opcode: createPodGroups":                                           "PodGroups need the feature gate GenericWorkload",
 		"opcode: createAny\ntemplatePath: class.yaml":                       "spec.extendedResourceName of a DeviceClass is not simulated",
 		"opcode: createNodes\ncountParam: $m":                               "parameter m is undefined",

@@ -45,6 +45,14 @@ jobs:
         sparse-checkout-cone-mode: false
         path: bin/published/kube-burner
         persist-credentials: false
+    - uses: actions/checkout@v7
+      with:
+        repository: kubernetes/kubernetes
+        ref: v1.38.0
+        sparse-checkout: /test/integration/scheduler_perf/
+        sparse-checkout-cone-mode: false
+        path: bin/published/kubernetes
+        persist-credentials: false
     - uses: actions/setup-go@v7
       with: {go-version: "1.27", check-latest: true}
     - run: make published
@@ -53,6 +61,7 @@ jobs:
         LUBLIN_SWF: ${{ github.workspace }}/bin/published/lublin/data/lublin_256.swf
         CLUSTERLOADER2: ${{ github.workspace }}/bin/published/perf-tests/clusterloader2
         KUBE_BURNER_WORKLOADS: ${{ github.workspace }}/bin/published/kube-burner/examples/workloads
+        SCHEDULER_PERF: ${{ github.workspace }}/bin/published/kubernetes/test/integration/scheduler_perf
 
   hunt:
     runs-on: ubuntu-latest

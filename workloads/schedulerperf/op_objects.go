@@ -149,8 +149,8 @@ func (o *createAny) read(e *environment, decode func(string, []byte) (api.Object
 	if err != nil {
 		return 0, nil, err
 	}
-	if class, ok := first.(*resourcev1.DeviceClass); ok && class.Spec.ExtendedResourceName != nil {
-		return 0, nil, fmt.Errorf("%s: spec.extendedResourceName of a DeviceClass is not simulated", objects.file)
+	if feature := unsimulatedDeviceFeature(first); feature != "" {
+		return 0, nil, fmt.Errorf("%s: %s is not simulated", objects.file, feature)
 	}
 	switch r := api.ResourceOf(first); {
 	case r.Namespaced && namespace == "":
@@ -161,6 +161,25 @@ func (o *createAny) read(e *environment, decode func(string, []byte) (api.Object
 		e.run.hasClaims = true
 	}
 	return count, objects, nil
+}
+
+// unsimulatedDeviceFeature names what an object uses that upstream has without a feature gate in the workload, or returns "".
+func unsimulatedDeviceFeature(object api.Object) string {
+	switch o := object.(type) {
+	case *resourcev1.DeviceClass:
+		if o.Spec.ExtendedResourceName != nil {
+			return "spec.extendedResourceName of a DeviceClass"
+		}
+	case *resourcev1.ResourceSlice:
+		for _, device := range o.Spec.Devices {
+			for _, a := range device.Attributes { //sim:unordered every match gives the same result
+				if len(a.IntValues)+len(a.BoolValues)+len(a.StringValues)+len(a.VersionValues) > 0 {
+					return "a list as an attribute of a device"
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // updateAny updates objects of any kind, and then their status, according to a template.
