@@ -152,14 +152,14 @@ func TestSerializableReadsAreNotLinearizable(t *testing.T) {
 
 func TestKnownBugsAppearAndControlsHold(t *testing.T) {
 	const leastControls = 8
-	power := withClient("nats/power.yaml", "nats")
+	power := withClient("nats/power.yaml", "nats-2.10.23")
 	for _, bug := range []struct {
 		faulty, control setup
 		symptom         string
 	}{
 		{withClient("etcd/lost-write.yaml", "etcd-3.5.0"), withClient("etcd/lost-write.yaml", "etcd"), "has lost a write"},
 		{withClient("etcd/divergence.yaml", "etcd-3.5.0"), withClient("etcd/divergence.yaml", "etcd"), "have diverged"},
-		{withClient("nats/kills.yaml", "nats-2.10.22"), withClient("nats/kills.yaml", "nats"), "the stream does not exist"},
+		{withClient("nats/kills.yaml", "nats-2.10.22"), withClient("nats/kills.yaml", "nats-2.10.23"), "the stream does not exist"},
 		{power, power.withSettings("sync", "INTERVAL=always"), "confirmed data is lost"},
 	} {
 		t.Run(filepath.Base(bug.faulty.scenario), func(t *testing.T) {
