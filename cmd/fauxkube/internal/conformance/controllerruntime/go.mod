@@ -3,6 +3,7 @@ module github.com/fauxkube/fauxkube/cmd/fauxkube/internal/conformance/controller
 go 1.27.0
 
 require (
+	// Later releases require a newer github.com/google/pprof than the main module has.
 	github.com/onsi/ginkgo/v2 v2.40.4
 	github.com/onsi/gomega v1.47.9
 	go.uber.org/goleak v1.3.0

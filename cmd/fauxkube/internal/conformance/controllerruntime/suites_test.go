@@ -33,9 +33,9 @@ var suites = []struct {
 	name  string
 	tests int
 }{
-	{"builder", 73}, {"cache", 282}, {"client", 301}, {"client/apiutil", 4}, {"cluster", 16}, {"controller", 33},
+	{"builder", 73}, {"cache", 286}, {"client", 319}, {"client/apiutil", 4}, {"cluster", 16}, {"controller", 33},
 	{"controller/controllerutil", 61}, {"envtest", 30}, {"handler", 97}, {"internal/controller", 76}, {"internal/recorder", 6},
-	{"internal/testing/controlplane", 42}, {"manager", 108}, {"manager/internal/integration", 3}, {"metrics/filters", 3},
+	{"internal/testing/controlplane", 42}, {"manager", 109}, {"manager/internal/integration", 3}, {"metrics/filters", 3},
 	{"reconcile", 11}, {"source", 20}, {"webhook", 9},
 }
 

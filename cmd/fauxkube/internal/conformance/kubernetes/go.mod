@@ -1,3 +1,4 @@
+// The tests are those of the version of Kubernetes that is simulated by default, with the Ginkgo and Gomega of that release.
 module github.com/fauxkube/fauxkube/cmd/fauxkube/internal/conformance/kubernetes
 
 go 1.27.0

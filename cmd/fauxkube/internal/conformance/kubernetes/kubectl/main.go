@@ -1,4 +1,4 @@
-// Command kubectl is kubectl v1.36, which some of the tests run.
+// Command kubectl is kubectl v1.37, which some of the tests run.
 package main
 
 import (
