@@ -3,13 +3,10 @@ module github.com/fauxkube/fauxkube/cmd/internal/dist
 
 go 1.27.0
 
-require github.com/google/go-containerregistry v0.20.7
+require github.com/google/go-containerregistry v0.22.1
 
 require (
-	github.com/containerd/stargz-snapshotter/estargz v0.18.1 // indirect
-	github.com/klauspost/compress v1.18.1 // indirect
+	github.com/klauspost/compress v1.19.2 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
-	github.com/vbatts/tar-split v0.12.2 // indirect
-	golang.org/x/sync v0.18.0 // indirect
 )

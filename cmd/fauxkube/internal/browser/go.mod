@@ -3,8 +3,8 @@ module github.com/fauxkube/fauxkube/cmd/fauxkube/internal/browser
 go 1.27.0
 
 require (
-	github.com/chromedp/cdproto v0.162.1
-	github.com/chromedp/chromedp v0.24.8
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 )
 
 require github.com/go-json-experiment/json v0.0.0-20260213210345-44df1a37e875 // indirect
