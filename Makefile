@@ -65,7 +65,7 @@ dist: ## the files of a release, in dist/
 	GO=$(GO) $(GO) run -C cmd/internal/dist . -out '$(CURDIR)/dist' $(TARGETS)
 
 # The commit that is checked out, as users get it: the README's commands from an archive and after go install, the recipe for a plugin,
-# and the manual's Go samples with Kubernetes' modules v0.37. RUN chooses tests, as in RUN=NewerModules.
+# and the manual's Go samples in a user's module. RUN chooses tests, as in RUN=Samples.
 installed: ## the README's commands after installing from an archive and with go install
 	GOGC=400 $(GO) test -C cmd/internal/dist -count 1 -v -tags long,$(TAGS) -timeout 1h -run '$(RUN)' .
 
@@ -278,7 +278,7 @@ lint-conformance: ## golangci-lint on the suites of conformance tests
 # ONLY is an expression that chooses tests by name.
 conformance-kubernetes: build ## Kubernetes' conformance tests against serve
 	$(BUILD) -o bin/tools/ ./cmd/internal/isolate
-	$(BUILD) -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.36.8' \
+	$(BUILD) -C $(CONFORMANCE)/kubernetes -ldflags '-s -X k8s.io/component-base/version.gitVersion=v1.37.4' \
 	  -o $(CURDIR)/bin/conformance/kubernetes/ ./suite ./kubectl
 	$(GO) test -C $(CONFORMANCE)/kubernetes -count 1 -v -timeout 1h -exec $(CURDIR)/bin/tools/isolate . \
 	  -program $(CURDIR)/bin/fauxkube -tools $(CURDIR)/bin/conformance/kubernetes -only '$(ONLY)'
@@ -337,7 +337,7 @@ lint-kubernetes: ## golangci-lint on cmd/kubernetes
 SERVICES_BIN = $(CURDIR)/bin/services
 .PHONY: services hunt-services lint-services
 services: build ## build etcd, NATS and their clients
-	scenarios/services/build $(CURDIR)/bin/fauxkube $(SERVICES_BIN) etcd etcd-client etcd-3.5.0 nats nats-client nats-2.10.22
+	scenarios/services/build $(CURDIR)/bin/fauxkube $(SERVICES_BIN) etcd etcd-client etcd-3.5.0 nats nats-client nats-2.10.22 nats-2.10.23
 
 # Those programs under faults, and the speed of three idle members of etcd. See scenarios/services/README.md.
 long-services: services ## those programs under faults, with four of their known bugs
@@ -374,8 +374,9 @@ measure: ## measure a real control plane; needs an idle machine
 	FAUXKUBE_REAL_PLANE=$(abspath $(REAL_PLANE)) $(GO) test -count 1 -v -tags long,$(TAGS) -timeout 1h -exec $(CURDIR)/bin/tools/isolate \
 	  ./cmd/fauxkube/internal/realplane -run '^TestMeasure$$/$(if $(ONLY),($(ONLY)))' -recordings accuracy/testdata
 
-# The comparisons with published results, on data that is not in this repository. FAUXKUBE_OPENB_TRACES, LUBLIN_SWF, CLUSTERLOADER2 and
-# KUBE_BURNER_WORKLOADS say where it is, as in .github/workflows/nightly.yaml. A skipped test fails. ONLY chooses tests by name.
+# The comparisons with published results, on data that is not in this repository. FAUXKUBE_OPENB_TRACES, LUBLIN_SWF, CLUSTERLOADER2,
+# KUBE_BURNER_WORKLOADS and SCHEDULER_PERF say where it is, as in .github/workflows/nightly.yaml. A skipped test fails.
+# ONLY chooses tests by name.
 PUBLISHED = ./workloads ./workloads/gpu/... ./scenarios/compare/alone ./scenarios/benchmark/clusterloader ./scenarios/benchmark/kubeburner
 .PHONY: published
 published: SKIPPED = $(CURDIR)/bin/tools/skipped-published.txt

@@ -1,9 +1,11 @@
+// Kubernetes' modules have the versions of the main module, whose go.mod says why.
 module github.com/fauxkube/fauxkube/scenarios/operatortest
 
 go 1.27.0
 
 require (
 	github.com/fauxkube/fauxkube v0.0.0
+	// Later releases require a newer github.com/google/pprof than the main module has.
 	github.com/onsi/ginkgo/v2 v2.40.4
 	github.com/onsi/gomega v1.47.9
 	github.com/pmezard/go-difflib v1.0.1-0.20181226105442-5d4384ee4fb2
