@@ -255,3 +255,6 @@ replace (
 
 // The descheduler requires this version, which does not exist.
 exclude k8s.io/kube-openapi v0.31.0
+
+// The descheduler does not compile with the main module's version, in which a query has another result.
+replace github.com/prometheus/client_golang => github.com/prometheus/client_golang v1.23.2
