@@ -33,7 +33,6 @@ func missing(method string) { panic(missingError{method}) }
 // state.
 type handle struct {
 	*framework.Handle
-	otherHandleMethods
 	key      framework.StateKey
 	snapshot *framework.Snapshot // of the current attempt
 	cycle    *framework.Cycle
@@ -56,7 +55,7 @@ func (h *handle) state(c *framework.Cycle) fwk.CycleState {
 	return s
 }
 
-func (h *handle) node(n *framework.NodeInfo) fwk.NodeInfo { return newNodeInfo(n, h.Symbols) }
+func (h *handle) node(n *framework.NodeInfo) fwk.NodeInfo { return &nodeInfo{n, h.Symbols} }
 
 func (h *handle) nodes(s *framework.Snapshot, slots []int32) []fwk.NodeInfo {
 	list := make([]fwk.NodeInfo, len(slots))
@@ -68,17 +67,23 @@ func (h *handle) nodes(s *framework.Snapshot, slots []int32) []fwk.NodeInfo {
 
 // Methods that read the snapshot.
 
-// lister implements fwk.SharedLister. The embedded interface is nil: see modules.go.
-type lister struct {
-	fwk.SharedLister
-	h *handle
-}
+// lister implements fwk.SharedLister.
+type lister struct{ h *handle }
 
 func (l lister) NodeInfos() fwk.NodeInfoLister           { return l.h }
 func (l lister) StorageInfos() fwk.StorageInfoLister     { return l.h }
 func (l lister) PodGroupStates() fwk.PodGroupStateLister { missing("PodGroupStates"); return nil }
+func (l lister) PodGroups() fwk.PodGroupLister           { missing("PodGroups"); return nil }
+func (l lister) CompositePodGroups() fwk.CompositePodGroupLister {
+	missing("CompositePodGroups")
+	return nil
+}
+func (l lister) CompositePodGroupStates() fwk.CompositePodGroupStateLister {
+	missing("CompositePodGroupStates")
+	return nil
+}
 
-func (h *handle) SnapshotSharedLister() fwk.SharedLister { return lister{h: h} }
+func (h *handle) SnapshotSharedLister() fwk.SharedLister { return lister{h} }
 func (h *handle) List() ([]fwk.NodeInfo, error)          { return h.nodes(h.snapshot, h.snapshot.Order), nil }
 func (h *handle) HavePodsWithAffinityList() ([]fwk.NodeInfo, error) {
 	return h.listOf(h.snapshot.WithAffinity), nil
@@ -212,6 +217,10 @@ func (h *handle) RejectWaitingPod(pod types.UID) bool {
 
 // Unsupported methods.
 
+func (h *handle) MutableSnapshotSharedLister() fwk.MutableSnapshotSharedLister {
+	missing("MutableSnapshotSharedLister")
+	return nil
+}
 func (h *handle) AddPodInPreBind(types.UID, context.CancelCauseFunc) { missing("AddPodInPreBind") }
 func (h *handle) GetPodInPreBind(types.UID) fwk.PodInPreBind {
 	missing("GetPodInPreBind")
@@ -235,38 +244,38 @@ func (h *handle) APICacher() fwk.APICacher                              { missin
 func (h *handle) PodGroupManager() fwk.PodGroupManager                  { missing("PodGroupManager"); return nil }
 func (h *handle) SignPod(context.Context, *corev1.Pod) fwk.PodSignature { return nil }
 
-// queuedPod implements fwk.QueuedPodInfo of v0.36, and fwk.QueuedEntityInfo of v0.37, where K is fwk.EntityKeyType.
-type queuedPod[K ~string] struct {
+// queuedPod implements fwk.QueuedEntityInfo. Plugins reach the pod by asserting that it has GetPodInfo.
+type queuedPod struct {
 	q       *framework.QueuedPodInfo
 	symbols *framework.Symbols
 }
 
-func (p *queuedPod[K]) Type() K                         { return "pod" }
-func (p *queuedPod[K]) GetPriority() int32              { return corev1helpers.PodPriority(p.q.Pod) }
-func (p *queuedPod[K]) GetPodInfo() fwk.PodInfo         { return podInfo{p.q.PodInfo, p.symbols} }
-func (p *queuedPod[K]) GetTimestamp() time.Time         { return wall(p.q.Timestamp) }
-func (p *queuedPod[K]) GetAttempts() int                { return p.q.Attempts }
-func (p *queuedPod[K]) GetBackoffExpiration() time.Time { return wall(p.q.BackoffExpiration) }
-func (p *queuedPod[K]) GetUnschedulableCount() int      { return p.q.UnschedulableCount }
-func (p *queuedPod[K]) GetConsecutiveErrorsCount() int  { return p.q.ConsecutiveErrors }
-func (p *queuedPod[K]) GetInitialAttemptTimestamp() *time.Time {
+func (p *queuedPod) Type() fwk.EntityKeyType         { return fwk.PodKeyType }
+func (p *queuedPod) GetPriority() int32              { return corev1helpers.PodPriority(p.q.Pod) }
+func (p *queuedPod) GetPodInfo() fwk.PodInfo         { return podInfo{p.q.PodInfo, p.symbols} }
+func (p *queuedPod) GetTimestamp() time.Time         { return wall(p.q.Timestamp) }
+func (p *queuedPod) GetAttempts() int                { return p.q.Attempts }
+func (p *queuedPod) GetBackoffExpiration() time.Time { return wall(p.q.BackoffExpiration) }
+func (p *queuedPod) GetUnschedulableCount() int      { return p.q.UnschedulableCount }
+func (p *queuedPod) GetConsecutiveErrorsCount() int  { return p.q.ConsecutiveErrors }
+func (p *queuedPod) GetInitialAttemptTimestamp() *time.Time {
 	if p.q.InitialAttempt == 0 {
 		return nil
 	}
 	t := wall(p.q.InitialAttempt)
 	return &t
 }
-func (p *queuedPod[K]) GetUnschedulablePlugins() sets.Set[string] {
-	missing("QueuedPodInfo.GetUnschedulablePlugins")
+func (p *queuedPod) GetUnschedulablePlugins() sets.Set[string] {
+	missing("QueuedEntityInfo.GetUnschedulablePlugins")
 	return nil
 }
-func (p *queuedPod[K]) GetPendingPlugins() sets.Set[string] {
-	missing("QueuedPodInfo.GetPendingPlugins")
+func (p *queuedPod) GetPendingPlugins() sets.Set[string] {
+	missing("QueuedEntityInfo.GetPendingPlugins")
 	return nil
 }
-func (p *queuedPod[K]) GetGatingPlugin() string { missing("QueuedPodInfo.GetGatingPlugin"); return "" }
-func (p *queuedPod[K]) GetGatingPluginEvents() []fwk.ClusterEvent {
-	missing("QueuedPodInfo.GetGatingPluginEvents")
+func (p *queuedPod) GetGatingPlugin() string { missing("QueuedEntityInfo.GetGatingPlugin"); return "" }
+func (p *queuedPod) GetGatingPluginEvents() []fwk.ClusterEvent {
+	missing("QueuedEntityInfo.GetGatingPluginEvents")
 	return nil
 }
 

@@ -13,12 +13,7 @@ import (
 // nodeInfo implements fwk.NodeInfo.
 type nodeInfo struct {
 	*framework.NodeInfo
-	otherNodeMethods
 	symbols *framework.Symbols
-}
-
-func newNodeInfo(n *framework.NodeInfo, symbols *framework.Symbols) *nodeInfo {
-	return &nodeInfo{n, otherNodeMethods{withoutClaims}, symbols}
 }
 
 func (n *nodeInfo) Node() *corev1.Node { return n.NodeInfo.Node }
@@ -82,7 +77,7 @@ func (n *nodeInfo) GetGeneration() int64            { return n.Generation }
 func (n *nodeInfo) GetNodeDeclaredFeatures() ndf.FeatureSet {
 	return ndf.DefaultFramework.TryMap(n.NodeInfo.Node.Status.DeclaredFeatures)
 }
-func (n *nodeInfo) Snapshot() fwk.NodeInfo { return newNodeInfo(n.Clone(), n.symbols) }
+func (n *nodeInfo) Snapshot() fwk.NodeInfo { return &nodeInfo{n.Clone(), n.symbols} }
 func (n *nodeInfo) String() string         { return "&NodeInfo{" + n.Name() + "}" }
 
 // AddPodInfo, RemovePod and SetNode modify a copy that the plugin created with Snapshot.

@@ -117,7 +117,7 @@ func (p *Plugin) Fragments() []framework.SignFragment {
 func (p *Plugin) Less(a, b *framework.QueuedPodInfo) bool {
 	defer p.failOnPanic()
 	symbols := p.handle.Symbols
-	return p.within.(fwk.QueueSortPlugin).Less(queued(probe.GetType, a, symbols), queued(probe.GetType, b, symbols))
+	return p.within.(fwk.QueueSortPlugin).Less(&queuedPod{a, symbols}, &queuedPod{b, symbols})
 }
 
 func (p *Plugin) EventsToRegister() []framework.ClusterEventWithHint {

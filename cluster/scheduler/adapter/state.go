@@ -8,10 +8,8 @@ import (
 // cycleState is the state that adapted plugins store during an attempt. Changing the sets of skipped plugins has no
 // effect, because the runtime tracks these itself.
 type cycleState struct {
-	otherStateMethods
 	data                             map[fwk.StateKey]fwk.StateData
 	filter, score, preBind, parallel sets.Set[string]
-	group                            fwk.PodGroupCycleState
 }
 
 func newState() *cycleState { return &cycleState{data: map[fwk.StateKey]fwk.StateData{}} }
@@ -41,16 +39,16 @@ func (s *cycleState) Clone() fwk.CycleState { return s.copy() }
 // CloneState implements framework.Cloner.
 func (s *cycleState) CloneState() any { return s.copy() }
 
-func (s *cycleState) ShouldRecordPluginMetrics() bool                         { return false }
-func (s *cycleState) GetSkipFilterPlugins() sets.Set[string]                  { return s.filter }
-func (s *cycleState) SetSkipFilterPlugins(plugins sets.Set[string])           { s.filter = plugins }
-func (s *cycleState) GetSkipScorePlugins() sets.Set[string]                   { return s.score }
-func (s *cycleState) SetSkipScorePlugins(plugins sets.Set[string])            { s.score = plugins }
-func (s *cycleState) GetSkipPreBindPlugins() sets.Set[string]                 { return s.preBind }
-func (s *cycleState) SetSkipPreBindPlugins(plugins sets.Set[string])          { s.preBind = plugins }
-func (s *cycleState) GetParallelPreBindPlugins() sets.Set[string]             { return s.parallel }
-func (s *cycleState) SetParallelPreBindPlugins(plugins sets.Set[string])      { s.parallel = plugins }
-func (s *cycleState) ShouldSkipAllPostFilterPlugins() bool                    { return false }
-func (s *cycleState) IsPodGroupSchedulingCycle() bool                         { return s.group != nil }
-func (s *cycleState) GetPodGroupSchedulingCycle() fwk.PodGroupCycleState      { return s.group }
-func (s *cycleState) SetPodGroupSchedulingCycle(cycle fwk.PodGroupCycleState) { s.group = cycle }
+func (s *cycleState) ShouldRecordPluginMetrics() bool                    { return false }
+func (s *cycleState) GetSkipFilterPlugins() sets.Set[string]             { return s.filter }
+func (s *cycleState) SetSkipFilterPlugins(plugins sets.Set[string])      { s.filter = plugins }
+func (s *cycleState) GetSkipScorePlugins() sets.Set[string]              { return s.score }
+func (s *cycleState) SetSkipScorePlugins(plugins sets.Set[string])       { s.score = plugins }
+func (s *cycleState) GetSkipPreBindPlugins() sets.Set[string]            { return s.preBind }
+func (s *cycleState) SetSkipPreBindPlugins(plugins sets.Set[string])     { s.preBind = plugins }
+func (s *cycleState) GetParallelPreBindPlugins() sets.Set[string]        { return s.parallel }
+func (s *cycleState) SetParallelPreBindPlugins(plugins sets.Set[string]) { s.parallel = plugins }
+func (s *cycleState) ShouldSkipAllPostFilterPlugins() bool               { return false }
+func (s *cycleState) IsPodGroupSchedulingCycle() bool                    { return false }
+func (s *cycleState) GetPodGroupSchedulingCycle() fwk.PodGroupCycleState { return nil }
+func (s *cycleState) GetPlacementCycleState() fwk.PlacementCycleState    { return nil }
