@@ -94,7 +94,7 @@ func (t *Topology) workerConfig(n *Node, p *NodePool) kubelet.Config {
 	return kubelet.Config{
 		NodeName: n.Name, Labels: t.located(labels, n.zone, p.region()), Taints: p.Taints, ExternalCloud: t.InCloud(),
 		Capacity: p.FullCapacity(), Allocatable: p.Allocatable, Settings: p.Kubelet, DeviceDrivers: p.DeviceDrivers,
-		AllowedSysctls: t.AllowedSysctls,
+		AllowedSysctls: t.AllowedSysctls, Gates: t.Gates,
 	}
 }
 
@@ -119,6 +119,6 @@ func (t *Topology) hostConfig(i int) kubelet.Config {
 	}
 	return kubelet.Config{
 		NodeName: t.hostName(i), Labels: t.located(labels, plane.zone(i), plane.Region), Taints: taints, ExternalCloud: t.InCloud(),
-		Capacity: controlPlaneCapacity(*plane), Settings: plane.Kubelet, AllowedSysctls: t.AllowedSysctls,
+		Capacity: controlPlaneCapacity(*plane), Settings: plane.Kubelet, AllowedSysctls: t.AllowedSysctls, Gates: t.Gates,
 	}
 }

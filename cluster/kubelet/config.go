@@ -55,6 +55,8 @@ type Config struct {
 	Settings *Settings
 	// AllowedSysctls is the argument --allowed-unsafe-sysctls, without patterns.
 	AllowedSysctls []string
+	// Gates are the result of api.GatesOf.
+	Gates map[string]bool
 
 	// OnEviction, if set, is called before a pod is evicted because the node is short of a resource. It gets all pods from which the
 	// kubelet has chosen, and must not change the simulation.

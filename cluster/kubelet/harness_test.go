@@ -79,7 +79,7 @@ func newWorldFrom(t testing.TB, config sim.Config, images map[string]runtime.Ima
 		m := host.NewMachine(s, host.Config{Name: fmt.Sprint("node-", i), Zone: "a", Cores: 4})
 		w.nodes = append(w.nodes, kubelet.Spawn(m, kubelet.Config{
 			NodeName: m.Name(), Network: w.network, Server: apiAddress, NodeIP: fmt.Sprintf("172.16.%d.%d", (i+1)/256, (i+1)%256), PodCIDR: fmt.Sprintf("10.%d.%d.0/24", 128+i/256, i%256),
-			Capacity: c.Capacity, Settings: c.Settings,
+			Capacity: c.Capacity, Settings: c.Settings, Gates: c.Gates,
 			Runtime: runtime.Config{Catalogue: catalogue, OnDevices: func(u runtime.DeviceUse) { w.devices = append(w.devices, u) }},
 		}))
 	}

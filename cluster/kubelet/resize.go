@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -35,8 +36,13 @@ type resizer struct {
 	timer   sim.Timer
 }
 
-// resizeState contains the conditions PodResizePending and PodResizeInProgress of a pod, or nil.
-type resizeState struct{ pending, inProgress *corev1.PodCondition }
+// resizeState is the state of a pod's resize.
+type resizeState struct {
+	// pending and inProgress are the conditions PodResizePending and PodResizeInProgress, or nil.
+	pending, inProgress *corev1.PodCondition
+	// reevaluate means that the node still lacks room, although the scheduler has found that it does not.
+	reevaluate bool
+}
 
 func newResizer(k *Kubelet) resizer {
 	return resizer{kubelet: k, states: map[types.UID]*resizeState{}, retried: k.started, period: firstResizeRetry}
@@ -109,8 +115,26 @@ func asksForOthers(old, pod *corev1.Pod) bool {
 		!sameCompute(old.Spec.Resources, pod.Spec.Resources)
 }
 
+// schedulerPreempts reports whether making room for a resize is the scheduler's job.
+func (r *resizer) schedulerPreempts() bool {
+	return api.Enabled(r.kubelet.config.Gates, "InPlacePodVerticalScalingSchedulerPreemption")
+}
+
+// dropsEvaluation reports whether the pod has a condition of the scheduler that is outdated. Without it, the scheduler evaluates a
+// deferred resize again.
+func (r *resizer) dropsEvaluation(pod *corev1.Pod) bool {
+	if !slices.ContainsFunc(pod.Status.Conditions, podstatus.IsResizeEvaluation) || !r.schedulerPreempts() {
+		return false
+	}
+	s := r.states[pod.UID]
+	return s == nil || s.pending == nil || s.reevaluate
+}
+
 // reconciled retries pending resizes if a pod has terminated, or if its containers have shrunk.
 func (r *resizer) reconciled(old, pod *corev1.Pod) {
+	if s := r.states[pod.UID]; s != nil && !slices.ContainsFunc(pod.Status.Conditions, podstatus.IsResizeEvaluation) {
+		s.reevaluate = false
+	}
 	if len(r.pending) == 0 {
 		return
 	}
@@ -146,7 +170,7 @@ func less(a, b corev1.ResourceList) bool {
 }
 
 // push adds a pod to the pending ones. First come those that do not ask for more, then those with the highest priority,
-// then Guaranteed pods, then those that have waited longest.
+// then those that may preempt others, then Guaranteed pods, then those that have waited longest.
 func (r *resizer) push(uid types.UID) {
 	if slices.Contains(r.pending, uid) {
 		return
@@ -160,7 +184,7 @@ func (r *resizer) push(uid types.UID) {
 }
 
 // rank returns the position of a pending pod: the lowest is first.
-func (r *resizer) rank(uid types.UID) (rank [4]int64) {
+func (r *resizer) rank(uid types.UID) (rank [5]int64) {
 	pod := r.kubelet.source.pods[uid]
 	allocated, _ := r.kubelet.machine.allocated(pod)
 	if less(resource.PodRequests(allocated, resource.PodResourcesOptions{}), resource.PodRequests(pod, resource.PodResourcesOptions{})) {
@@ -169,12 +193,15 @@ func (r *resizer) rank(uid types.UID) (rank [4]int64) {
 	if p := pod.Spec.Priority; p != nil {
 		rank[1] = -int64(*p)
 	}
-	if podstatus.QOS(pod) != corev1.PodQOSGuaranteed {
+	if r.schedulerPreempts() && api.Deref(pod.Spec.PreemptionPolicy, "") == corev1.PreemptNever {
 		rank[2] = 1
 	}
-	rank[3] = 1 << 62 // It is not deferred yet.
+	if podstatus.QOS(pod) != corev1.PodQOSGuaranteed {
+		rank[3] = 1
+	}
+	rank[4] = 1 << 62 // It is not deferred yet.
 	if s := r.states[uid]; s != nil && s.pending != nil {
-		rank[3] = s.pending.LastTransitionTime.UnixNano()
+		rank[4] = s.pending.LastTransitionTime.UnixNano()
 	}
 	return rank
 }
@@ -241,6 +268,10 @@ func (r *resizer) allocate(pod *corev1.Pod) bool {
 		if before == nil || before.Reason != s.pending.Reason || before.ObservedGeneration != s.pending.ObservedGeneration {
 			k.event(pod, corev1.EventTypeWarning, "ResizeDeferred", resizeMessage("Pod resize Deferred", pod, pod.Generation, refused.message))
 		}
+		if strings.HasPrefix(refused.reason, "OutOf") && slices.ContainsFunc(pod.Status.Conditions, podstatus.IsResizeEvaluation) {
+			s.reevaluate = true
+			k.statuses.compare(pod.UID)
+		}
 		return false
 	}
 	k.machine.setAllocation(pod)
@@ -257,6 +288,9 @@ func (r *resizer) refuse(pod *corev1.Pod) (refused *rejection, waits bool) {
 		return refused, false
 	}
 	refused, missing := admit(k.ownNode(), pod, k.source.active(pod))
+	if len(missing) > 0 && r.schedulerPreempts() {
+		return missing[0].why, false
+	}
 	if len(missing) > 0 {
 		refused = k.preempt(pod, missing, func() {})
 		return refused, refused == nil

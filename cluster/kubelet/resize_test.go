@@ -12,7 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 func (w *world) patchPod(name, subresource, patch string) error {
@@ -144,4 +146,49 @@ func TestMemoryLimitsStayAboveUsage(t *testing.T) {
 	if got := w.resizeEvents("p"); !strings.HasPrefix(got, "ResizeStarted ResizeError ") || !strings.HasSuffix(got, " ResizeCompleted") {
 		t.Errorf("events %s", got)
 	}
+}
+
+// resizeWorld has the running pods p and other, with 1 and 2 of the node's 4 CPUs. p is critical, and has just asked for 3.
+func resizeWorld(t *testing.T, minor int) *world {
+	w := newWorldFrom(t, sim.Config{Seed: 7}, nil, 1, kubelet.Config{
+		Capacity: api.Quantities("cpu", "4", "memory", "8Gi"), Gates: api.GatesOf(minor, nil),
+	})
+	w.run(30 * time.Second)
+	critical := bound("p", "node-0", sized("1", "1Gi"))
+	critical.Spec.PriorityClassName = "system-node-critical"
+	w.create(critical)
+	w.create(bound("other", "node-0", sized("2", "1Gi")))
+	w.eventually(time.Minute, "ready", func() bool { return w.running("p") && w.running("other") })
+	w.resize("p", `{"requests":{"cpu":"3"}}`)
+	return w
+}
+
+func TestTheKubeletPreemptsForACriticalResizeOnlyBeforeVersion38(t *testing.T) {
+	for minor, want := range map[int]string{37: "3 1Gi of 3", 38: "1 1Gi of 1"} {
+		w := resizeWorld(t, minor)
+		w.run(time.Minute)
+		if got := w.actual("p"); got != want || w.running("other") != (minor == 38) {
+			t.Errorf("v1.%d: p has %s, want %s; other runs: %v", minor, got, want, w.running("other"))
+		}
+	}
+}
+
+func TestTheKubeletRemovesAnOutdatedEvaluationOfAResize(t *testing.T) {
+	w := resizeWorld(t, 38)
+	evaluated := func() bool { return api.PodCondition(w.pod("p"), "SchedulerEvaluationCompleted") != nil }
+	evaluate := func() {
+		const patch = `{"status":{"conditions":[{"type":"SchedulerEvaluationCompleted","status":"True","reason":"DeferredPodResize"}]}}`
+		if err := w.patchPod("p", "status", patch); err != nil {
+			t.Fatal(err)
+		}
+		if w.run(20 * time.Second); !evaluated() {
+			t.Fatal("the condition is gone before the kubelet has tried again")
+		}
+	}
+	w.run(5 * time.Second)
+	evaluate()
+	w.eventually(3*time.Minute, "the periodic attempt fails and removes the condition", func() bool { return !evaluated() })
+	evaluate()
+	w.delete("other")
+	w.eventually(time.Minute, "the resize ends without the condition", func() bool { return w.actual("p") == "3 1Gi of 3" && !evaluated() })
 }

@@ -237,6 +237,9 @@ func (m *statusManager) compareAndPatch(e *statusEntry, version uint64, pod *cor
 		return
 	}
 	merged := podstatus.Merge(pod, &pod.Status, &e.status, k.mayRun(e.uid) && !k.bugs.endsEarly, k.wall())
+	if k.resizes.dropsEvaluation(pod) {
+		merged.Conditions = slices.DeleteFunc(merged.Conditions, podstatus.IsResizeEvaluation)
+	}
 	if api.Equal(&pod.Status, &merged) && api.Same(&pod.Status, &merged) { // Most differ, which their encodings show fastest.
 		m.sent(e, version, pod)
 		return
@@ -291,6 +294,8 @@ func (m *statusManager) deletable(e *statusEntry, pod *corev1.Pod) bool {
 // statusPatch returns the strategic merge patch that changes the pod's status. The pod's UID is a precondition.
 func statusPatch(pod *corev1.Pod, next corev1.PodStatus) *api.PatchBody {
 	uid := pod.UID
+	dropsEvaluation := slices.ContainsFunc(pod.Status.Conditions, podstatus.IsResizeEvaluation) &&
+		!slices.ContainsFunc(next.Conditions, podstatus.IsResizeEvaluation)
 	return &api.PatchBody{
 		Type: types.StrategicMergePatchType, SizeBytes: patchSize(&pod.Status, &next),
 		Apply: func(o api.Object) (api.Object, error) {
@@ -302,6 +307,9 @@ func statusPatch(pod *corev1.Pod, next corev1.PodStatus) *api.PatchBody {
 			p := api.Shallow(old)
 			p.Status = next
 			p.Status.Conditions = foreignAndOwned(old.Status.Conditions, next.Conditions)
+			if dropsEvaluation {
+				p.Status.Conditions = slices.DeleteFunc(p.Status.Conditions, podstatus.IsResizeEvaluation)
+			}
 			return p, nil
 		},
 	}
@@ -402,5 +410,5 @@ func (m *statusManager) outdated(e *statusEntry) bool {
 	if mirror := m.kubelet.source.mirrorOf(pod); mirror != nil {
 		pod = mirror
 	}
-	return m.deletable(e, pod) || !podstatus.Equal(&pod.Status, &e.status)
+	return m.deletable(e, pod) || !podstatus.Equal(&pod.Status, &e.status) || m.kubelet.resizes.dropsEvaluation(pod)
 }

@@ -168,3 +168,8 @@ func Owned(t corev1.PodConditionType) bool {
 func Disrupt(pod *corev1.Pod, s *corev1.PodStatus, message string) {
 	s.Conditions = SetCondition(s.Conditions, condition(pod, corev1.DisruptionTarget, corev1.ConditionTrue, corev1.PodReasonTerminationByKubelet, message))
 }
+
+// IsResizeEvaluation reports whether a condition is the scheduler's answer that a deferred resize needs no preemption.
+func IsResizeEvaluation(c corev1.PodCondition) bool {
+	return c.Type == "SchedulerEvaluationCompleted" && c.Reason == "DeferredPodResize"
+}
