@@ -34,6 +34,10 @@ type attempt struct {
 func (s *Scheduler) scheduleOne(t *sim.Task, pod *framework.QueuedPodInfo) {
 	s.process.Because(pod.Cause)
 	s.process.Rejoin(pod.Path, activeQueue)
+	if framework.IsResizeDeferred(pod.Pod) {
+		s.evaluateResize(t, pod)
+		return
+	}
 	if s.inGroup(pod.Pod) {
 		s.scheduleGroup(t, pod)
 		return

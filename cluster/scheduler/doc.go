@@ -18,7 +18,9 @@
 // scheduler updates its PodScheduled condition. Like upstream, the loop waits for this update.
 //
 // Informers update cache and queue (handlers.go). Changes that may make a waiting pod schedulable return it to the
-// active queue.
+// active queue. From v1.38, the queue also holds running pods whose resize is deferred, so that they can preempt (resize.go).
+//
+// Plugins find the simulated version in framework.Handle.Minor.
 //
 // # Without a control plane
 //
@@ -39,7 +41,7 @@
 //
 // # Fidelity
 //
-// The results equal those of kube-scheduler v1.36 with a single worker. This includes filter results, reasons, scores,
+// The results equal those of kube-scheduler v1.37 with a single worker. This includes filter results, reasons, scores,
 // normalisation, weights, the order and number of nodes examined, the choice among equal scores, preemption victims,
 // messages and retries. The nested module oracle compares them with upstream's code. The differences are:
 //

@@ -34,3 +34,22 @@ func Outcomes(t tester, c Config, cluster []api.Object, pods ...*corev1.Pod) (al
 	}
 	return all
 }
+
+// Play runs a scheduler of a minor version, and stores groups of objects, each followed by ten seconds. It returns a function that
+// finds a pod at the end, and the notes of all events.
+func Play(t tester, c Config, minor int, steps ...[]api.Object) (pod func(name string) *corev1.Pod, notes string) {
+	w := newWorldOf(t, minor, c)
+	w.api.graceful = true
+	w.run(time.Second)
+	for _, objects := range steps {
+		for _, o := range objects {
+			w.put(o)
+			w.run(10 * time.Millisecond)
+		}
+		w.run(10 * time.Second)
+	}
+	for _, e := range w.api.events {
+		notes += e.Note + "\n"
+	}
+	return w.api.pod, notes
+}

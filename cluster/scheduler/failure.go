@@ -19,7 +19,7 @@ import (
 const noteLimit = 1024
 
 // fail ends an attempt in the scheduling loop. The loop waits for the status update, unless SchedulerAsyncAPICalls is
-// enabled (it is disabled by default in v1.36).
+// enabled (it is disabled by default).
 func (a *attempt) fail(t *sim.Task, status *framework.Status, nominate *framework.NominatingInfo) {
 	if a.s.config.AsyncAPICalls || a.s.alone != nil {
 		a.failBeside(status, nominate)

@@ -182,8 +182,14 @@ const fakeAddress network.Address = "cp-1:6443"
 
 func newWorld(t tester, c Config, objects ...api.Object) *world {
 	t.Helper()
+	return newWorldOf(t, api.DefaultMinor, c, objects...)
+}
+
+func newWorldOf(t tester, minor int, c Config, objects ...api.Object) *world {
+	t.Helper()
 	w := &world{t: t, s: sim.New(sim.Config{Seed: 1}), metrics: metrics.NewRegistry()}
 	t.Cleanup(w.s.Close)
+	api.TableOf(w.s).SetMinor(minor)
 	n := network.New(w.s, network.Config{})
 	w.api = &fakeAPI{objects: map[*api.Resource]map[string]api.Object{}, watches: map[*api.Resource][]*network.ServerStream{}}
 	host.NewMachine(w.s, host.Config{Name: "cp-1", Cores: 4}).Spawn("kube-apiserver", func(p *host.Process) {

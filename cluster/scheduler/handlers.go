@@ -63,6 +63,7 @@ func (s *Scheduler) nodeUpdated(before, after *corev1.Node) {
 	for _, event := range framework.NodeUpdates(before, after) {
 		s.queue.Move(event, before, after, nil)
 	}
+	s.retryResizes(before, after)
 }
 
 func (s *Scheduler) nodeDeleted(node *corev1.Node) {
@@ -142,6 +143,7 @@ func (s *Scheduler) podVanished(last *corev1.Pod) {
 func (s *Scheduler) assignedAdded(pod *corev1.Pod) {
 	_ = s.cache.AddPod(pod) // an error means that it is there already
 	s.queue.Move(framework.EventAssignedPodAdd, nil, pod, nil)
+	s.followResize(nil, pod)
 }
 
 func (s *Scheduler) assignedUpdated(before, after *corev1.Pod) {
@@ -153,10 +155,12 @@ func (s *Scheduler) assignedUpdated(before, after *corev1.Pod) {
 	for _, event := range framework.PodUpdates(before, after) {
 		s.queue.Move(event, before, after, nil)
 	}
+	s.followResize(before, after)
 }
 
 func (s *Scheduler) assignedDeleted(pod *corev1.Pod) {
 	_ = s.cache.RemovePod(pod) // an error means that it was not there
+	s.followResize(pod, nil)
 	s.queue.Move(framework.EventAssignedPodDelete, pod, nil, nil)
 }
 

@@ -87,7 +87,7 @@ func clusterObjects(t *testing.T) (all []api.Object) {
 
 func configure(t rapid.TB, profile string) (c scheduler.Config) {
 	file := "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{" + profile + "}]}"
-	gates := map[string]bool{"GenericWorkload": true, "GangScheduling": true}
+	gates := map[string]bool{"GenericWorkload": true}
 	loaded, err := config.Load("test", []byte("---\n"+file), config.Options{Gates: gates})
 	must(t, err)
 	loaded.Apply(&c)
@@ -105,7 +105,7 @@ func only(point, plugin string) string {
 	return fmt.Sprintf("%s: {disabled: [{name: '*'}], enabled: [{name: %s}]}, ", point, plugin)
 }
 
-// The results are those of pkg/scheduler/framework/plugins in Kubernetes v1.36.
+// The results are those of pkg/scheduler/framework/plugins in Kubernetes v1.37.
 func TestPluginsWithoutTheirEarlierPoints(t *testing.T) {
 	cluster := clusterObjects(t)
 	unprepared := func(plugin string) string { return off("*", "preScore") + only("score", plugin) }
@@ -131,8 +131,9 @@ func TestPluginsWithoutTheirEarlierPoints(t *testing.T) {
 		{off("NodeDeclaredFeatures", "preFilter"), "plain", `error reading "PreFilterNodeDeclaredFeatures" from cycle-state: not found`},
 		{off("VolumeRestrictions", "preFilter"), "plain", `cannot read "PreFilterVolumeRestrictions" from cycleState`},
 		{off("VolumeBinding", "preFilter"), "plain", `"VolumeBinding" filter plugin: not found`},
-		{off("VolumeBinding", "preFilter", "filter"), "plain", `Reserve plugin "VolumeBinding": not found`},
-		{off("VolumeBinding", "preFilter", "filter", "reserve"), "plain", `PreBindPreFlight "VolumeBinding": not found`},
+		{off("VolumeBinding", "preFilter", "filter"), "plain", `PreScore plugin "VolumeBinding": not found`},
+		{off("VolumeBinding", "preFilter", "filter"), "selector", `Reserve plugin "VolumeBinding": not found`},
+		{off("VolumeBinding", "preFilter", "filter", "reserve"), "selector", `PreBindPreFlight "VolumeBinding": not found`},
 		{off("VolumeBinding", "reserve"), "selector", `no pod volume found for node "n3"`},
 		{off("VolumeBinding", "reserve"), "bound", `failed to get cached bindings for pod "default/bound0"`},
 		{off("DynamicResources", "preFilter"), "plain", `"DynamicResources" filter plugin: not found`},

@@ -26,7 +26,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/volumezone"
 )
 
-// DefaultPlugins returns the plugins of the default profile, with upstream's order and weights
+// DefaultPlugins returns the plugins of the default version's default profile, with upstream's order and weights
 // (pkg/scheduler/apis/config/v1/default_plugins.go).
 func DefaultPlugins(h *framework.Handle) ([]runtime.Enabled, error) {
 	affinity, err := nodeaffinity.New(h, nodeaffinity.Args{})
@@ -40,8 +40,8 @@ func DefaultPlugins(h *framework.Handle) ([]runtime.Enabled, error) {
 	return []runtime.Enabled{
 		{Plugin: schedulinggates.SchedulingGates{}},
 		{Plugin: prioritysort.PrioritySort{}},
-		{Plugin: nodeunschedulable.NodeUnschedulable{}},
 		{Plugin: nodename.NodeName{}},
+		{Plugin: nodeunschedulable.NodeUnschedulable{}},
 		{Plugin: tainttoleration.TaintToleration{}, Weight: 3},
 		{Plugin: affinity, Weight: 2},
 		{Plugin: nodeports.NodePorts{}},

@@ -205,7 +205,8 @@ func (s *Scheduler) buildQueue() {
 		Phase:   queue.LeftoverPeriod - s.process.FirstWait("leftover", queue.LeftoverPeriod),
 		Metrics: s.metrics, PodGroups: s.config.PodGroups, MissesEvents: s.bugs.missesEventsInFlight, DemandOf: demandOf,
 		// The planted bug is from before this retry, which would hide it. A scheduler without a control plane must become idle.
-		FlushesGated: api.TableOf(s.process).Minor() >= 36 && !s.bugs.plugins.MissesVictims && s.alone == nil,
+		FlushesGated:   api.TableOf(s.process).Minor() >= 36 && !s.bugs.plugins.MissesVictims && s.alone == nil,
+		NominatesGated: api.TableOf(s.process).Minor() >= 37,
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // The test follows the recording golden/unschedulable: three pods with 3 CPUs and one with 100 on two nodes with 4
-// CPUs. Then a third node is added, which is initially tainted.
+// CPUs. Then a third node is added, which is initially tainted. From v1.37, the messages lack the reason of DynamicResources.
 func TestMessagesAndRetriesOfTheUnschedulableRecording(t *testing.T) {
 	w := newWorld(t, Config{}, testNode("node-0", "4"), testNode("node-1", "4"))
 	w.run(time.Second)
@@ -30,20 +30,23 @@ func TestMessagesAndRetriesOfTheUnschedulableRecording(t *testing.T) {
 	const noHelp = "Preemption is not helpful for scheduling."
 	expect("big-1", "True")
 	expect("big-2", "True")
-	expect("huge", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. no new claims to deallocate, preemption: 0/2 nodes are available: 2 "+noHelp)
-	expect("big-3", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. no new claims to deallocate, preemption: 0/2 nodes are available: 2 No preemption victims found for incoming pod.")
+	expect("huge", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. preemption: 0/2 nodes are available: 2 "+noHelp)
+	expect("big-3", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. "+
+		"preemption: 0/2 nodes are available: 2 No preemption victims found for incoming pod.")
 
 	w.run(10 * time.Second)
 	w.put(testNode("node-2", "4", notReady))
 	w.run(300 * time.Millisecond)
-	expect("big-3", "False Unschedulable 0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 1 Preemption is not helpful for scheduling, 2 No preemption victims found for incoming pod.")
-	expect("huge", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. no new claims to deallocate, preemption: 0/2 nodes are available: 2 "+noHelp)
+	expect("big-3", "False Unschedulable 0/3 nodes are available: 1 node(s) had untolerated taint(s), 2 Insufficient cpu. "+
+		"preemption: 0/3 nodes are available: 1 Preemption is not helpful for scheduling, "+
+		"2 No preemption victims found for incoming pod.")
+	expect("huge", "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. preemption: 0/2 nodes are available: 2 "+noHelp)
 
 	// After the taint is removed, the small pod fits. The huge pod is also retried, although no hint requested it.
 	w.put(testNode("node-2", "4"))
 	w.run(300 * time.Millisecond)
 	expect("big-3", "True")
-	expect("huge", "False Unschedulable 0/3 nodes are available: 3 Insufficient cpu. no new claims to deallocate, preemption: 0/3 nodes are available: 3 "+noHelp)
+	expect("huge", "False Unschedulable 0/3 nodes are available: 3 Insufficient cpu. preemption: 0/3 nodes are available: 3 "+noHelp)
 
 	want := []string{
 		"create /api/v1/namespaces/default/pods/big-1/binding",
@@ -144,8 +147,7 @@ func TestTransientErrorsOfABindingAreRetriedFromVersion37(t *testing.T) {
 		{37, 4, unavailable, 4, false},
 		{37, 1, apierrors.NewConflict(corev1.Resource("pods/binding"), "p", errors.New("taken")), 1, false},
 	} {
-		w := newWorld(t, Config{}, testNode("node-0", "4"))
-		api.TableOf(w.s).SetMinor(c.minor)
+		w := newWorldOf(t, c.minor, Config{}, testNode("node-0", "4"))
 		w.run(time.Second)
 		requests := 0
 		w.api.refuse = func(r *api.Request) error {
@@ -202,7 +204,8 @@ func TestPreemption(t *testing.T) {
 	if high.Status.NominatedNodeName != "node-1" {
 		t.Errorf("nominated node %q", high.Status.NominatedNodeName)
 	}
-	if message := w.conditionOf("high"); message != "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu." {
+	const found = "preemption: found a potential placement for pod on node node-1, preempting 1 victims"
+	if message := w.conditionOf("high"); message != "False Unschedulable 0/2 nodes are available: 2 Insufficient cpu. "+found {
 		t.Errorf("condition %s", message)
 	}
 	c := api.PodCondition(victim, corev1.DisruptionTarget)

@@ -133,7 +133,7 @@ func (r *resolved) start(s *scenarios.Scenario, o scenarios.Options, watch *sche
 		return e, err
 	}
 	// kube-scheduler v1.36 can compute without a pause while a gang waits. Simulated time then stands still, and the run would fail.
-	if c := e.Cluster().Topology().Scheduler; c != nil && c.Gates()["GangScheduling"] {
+	if c := e.Cluster().Topology().Scheduler; c != nil && c.SchedulesGangs() {
 		e.Close()
 		return nil, cluster.OnlyModel("comparing on gangs", foreign.Scheduler)
 	}

@@ -99,7 +99,7 @@ func (j Jobs) prepare(p *Preparation, step *Planned) (Operation, error) {
 	}
 	j.WithoutPodGroups = j.WithoutPodGroups && !p.variation.PodGroups
 	needs.Gangs = needs.Gangs && !j.WithoutPodGroups
-	for _, gate := range replay.GangGates {
+	for _, gate := range []string{"GenericWorkload", "GangScheduling"} {
 		if on, set := spec.Scheduler.FeatureGates[gate]; needs.Gangs && set && !on {
 			return nil, problem("", fmt.Errorf("jobs with several members need the feature gate %s, which is switched off: set withoutPodGroups", gate))
 		}
@@ -265,7 +265,7 @@ func (j *replayedJobs) notes() (all []reports.Note) {
 		add(reports.Skipped, "gangs-not-mapped", installed.Name+" gets the members of a job one by one: its manifests define neither the PodGroups of Volcano nor those of scheduler-plugins")
 	}
 	if j.needs.Gangs && installed.Name == "" {
-		add(reports.Assumed, "jobs-need-gangs", "jobs with several members are PodGroups, so the feature gates GenericWorkload and GangScheduling are on")
+		add(reports.Assumed, "jobs-need-gangs", "jobs with several members are PodGroups, so the feature gates for gangs are on")
 	}
 	if j.needs.Devices {
 		add(reports.Assumed, "jobs-need-devices", "jobs ask for GPUs by annotations, so the scheduler gets the plugin GPUShare unless another one assigns GPUs")

@@ -118,7 +118,7 @@ func (run *Run) HasPodGroups() bool { return run.gates[api.PodGroups.Gate] }
 func (c *Case) configuration(gates map[string]bool) (*config.Configuration, error) {
 	arguments := scheduler.DefaultSettings()
 	arguments.Client = rate
-	o := config.Options{Gates: gates, Settings: &arguments, Minor: api.DefaultMinor}
+	o := config.Options{Gates: gates, Settings: &arguments, Minor: config.MinorFor(gates)}
 	if c.SchedulerConfigPath == "" {
 		return config.Default(o)
 	}

@@ -63,7 +63,7 @@ type decisions struct {
 	last     *corev1.Pod
 	seen     *tally
 	extended bool
-	// simple clusters have equal empty nodes and pods with a host port: each fills its node, as batching likes it.
+	// simple clusters have equal empty nodes and small pods, which batching likes. Those with a host port fill their node.
 	simple bool
 	// Signatures of one side by the other's.
 	ourSignature, theirSignature map[string]string
@@ -195,7 +195,8 @@ func (d *decisions) pod(i int) *corev1.Pod {
 	} else {
 		d.last = drawPod(d.t, i)
 		if d.simple {
-			d.last = smallPod(i, func(p *corev1.Pod) { p.Spec.Containers[0].Ports = []corev1.ContainerPort{{HostPort: 80}} })
+			ports := testcluster.Pick(d.t, "ports", [][]corev1.ContainerPort{{{HostPort: 80}}, nil})
+			d.last = smallPod(i, func(p *corev1.Pod) { p.Spec.Containers[0].Ports = ports })
 			d.last.Name = fmt.Sprintf("p%d", i)
 			d.last.UID = types.UID(d.last.Name)
 		}
@@ -211,13 +212,13 @@ func (d *decisions) pod(i int) *corev1.Pod {
 // pop takes a pod through kube-scheduler's queue.
 func (d *decisions) pop(pod *corev1.Pod) *uframework.QueuedPodInfo {
 	d.sched.SchedulingQueue.Add(context.Background(), pod)
-	info, err := d.sched.NextPod(klog.Background())
+	entity, err := d.sched.NextEntity(klog.Background())
 	if err != nil {
 		d.t.Fatal(err)
 	}
 	d.sched.SchedulingQueue.Done(pod.UID)
 	d.number++
-	return info
+	return entity.(*uframework.QueuedPodInfo)
 }
 
 // sameSignature: ours is of other bytes, but the pods that we can't tell apart must be those that upstream can't.

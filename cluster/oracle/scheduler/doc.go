@@ -1,4 +1,4 @@
-// Package scheduler holds the scheduler equal to kube-scheduler's own code, k8s.io/kubernetes v1.36, on random clusters.
+// Package scheduler holds the scheduler equal to kube-scheduler's own code, k8s.io/kubernetes v1.37, on random clusters.
 //
 // It is in a module of its own, cluster/oracle, so that nothing else depends on k8s.io/kubernetes, whose first build takes about five minutes of CPU
 // (22 MB to download; seconds from then on). Nothing here runs in the simulator.
@@ -31,6 +31,7 @@
 //   - A PodGroup that does not fit waits out its back-off; upstream's idle scheduler pops it again at once (not compared here).
 //   - After PreFilter has narrowed the nodes to a set of names, upstream goes through them in the order of a Go map; we go by
 //     name. The set is compared.
+//   - For a pod without claims to bind, our VolumeBinding skips scoring. Upstream's must then give 0 to every node.
 //   - DynamicResources is left out upstream: ours passes pods without claims and refuses the others by name.
 //   - A reason list is compared as a set: upstream's follows a Go map where several scalar resources are short.
 //   - NodeVolumeLimits and VolumeBinding: in-tree volumes that a CSI driver has taken over are not translated by ours; none are drawn.

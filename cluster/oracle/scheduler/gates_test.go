@@ -26,7 +26,7 @@ func TestGates(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if known < 30 {
+	if known < 45 {
 		t.Errorf("only %d gates are known", known)
 	}
 }

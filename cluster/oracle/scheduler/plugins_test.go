@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/internal/testcluster"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/adapter"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // TestPlugins compares every plugin's answers about every node of random clusters.
@@ -88,14 +89,18 @@ func (c *comparison) same(what, ours, theirs string) {
 func (c *comparison) preFilter(nodes []fwk.NodeInfo) bool {
 	theirs, is := c.theirs.(fwk.PreFilterPlugin)
 	ours, isToo := at[framework.PreFilterPlugin](c.ours, "PreFilter")
-	if is != isToo {
-		c.t.Fatalf("%s: PreFilter is only on one side", c.ours.Name())
+	if isToo && !is {
+		c.t.Fatalf("%s: PreFilter is only on our side", c.ours.Name())
 	}
 	if !is {
 		return true
 	}
 	theirResult, theirStatus := theirs.PreFilter(context.Background(), c.state, c.pod, nodes)
-	ourResult, ourStatus := ours.PreFilter(c.cycle)
+	var ourResult *framework.PreFilterResult
+	var ourStatus *framework.Status
+	if isToo { // Otherwise upstream's must succeed and leave all nodes.
+		ourResult, ourStatus = ours.PreFilter(c.cycle)
+	}
 	c.same("PreFilter", ourVerdict(ourStatus), theirVerdict(theirStatus))
 	c.count("PreFilter", ourStatus)
 	them, us := "all", "all"
@@ -146,8 +151,15 @@ func (c *comparison) preScore(nodes []fwk.NodeInfo) bool {
 		return them.IsSuccess() // ours needs no preparation
 	}
 	us := ours.PreScore(c.cycle, c.w.snapshot.Order)
-	c.same("PreScore", ourVerdict(us), theirVerdict(them))
 	c.count("PreScore", us)
+	if us.IsSkip() && them.IsSuccess() && c.ours.Name() == names.VolumeBinding {
+		for _, node := range nodes {
+			score, status := c.theirs.(fwk.ScorePlugin).Score(context.Background(), c.state, c.pod, node)
+			c.same("skipped score", "0 "+ourVerdict(nil), fmt.Sprint(score, " ", theirVerdict(status)))
+		}
+		return false
+	}
+	c.same("PreScore", ourVerdict(us), theirVerdict(them))
 	return them.IsSuccess()
 }
 

@@ -92,7 +92,7 @@ func (a *attempt) hopeless(each func(func(string, *fwk.Status))) string {
 		lines = append(lines, fmt.Sprintf("%d %s", n, reason))
 	}
 	slices.Sort(lines)
-	return fmt.Sprintf("no new claims to deallocate, preemption: 0/%d nodes are available: %s.", len(a.order), strings.Join(lines, ", "))
+	return fmt.Sprintf("preemption: 0/%d nodes are available: %s.", len(a.order), strings.Join(lines, ", "))
 }
 
 // tries is how often upstream is asked to choose: its map order then shows nearly all of at most seven candidates.

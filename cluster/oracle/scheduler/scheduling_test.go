@@ -15,6 +15,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // TestScheduling schedules pods onto random clusters that change meanwhile, and compares each attempt from end to end.
@@ -157,10 +158,13 @@ func (a *attempt) sameScores() {
 	}
 	var want, got strings.Builder
 	ours := a.w.algorithm.Scores()
+	scoresVolumes := slices.ContainsFunc(ours.Plugin, func(p runtime.PluginScores) bool { return p.Name == names.VolumeBinding })
 	for i, node := range theirs {
 		fmt.Fprintf(&want, "\n%s %d", node.Name, node.TotalScore)
 		for _, part := range node.Scores {
-			fmt.Fprintf(&want, " %s=%d", part.Name, part.Score)
+			if part.Name != names.VolumeBinding || scoresVolumes || part.Score != 0 {
+				fmt.Fprintf(&want, " %s=%d", part.Name, part.Score)
+			}
 		}
 		fmt.Fprintf(&got, "\n%s %d", a.w.name(ours.Slots[i]), ours.Total[i])
 		for _, part := range ours.Plugin {

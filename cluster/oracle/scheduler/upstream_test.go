@@ -46,7 +46,9 @@ var leftOut = map[string]bool{"DynamicResources": true}
 func newUpstream(fakes *testcluster.Fakes) *upstream {
 	ctx := context.Background()
 	client := fake.NewClientset()
-	u := &upstream{snapshot: icache.NewEmptySnapshot(), cache: icache.New(ctx, nil, false), known: informers.NewSharedInformerFactory(client, 0)}
+	u := &upstream{
+		snapshot: icache.NewEmptySnapshot(), cache: icache.New(ctx, nil, false, false), known: informers.NewSharedInformerFactory(client, 0),
+	}
 	enabled := defaults.PluginsV1.DeepCopy()
 	var keep []config.Plugin
 	for _, p := range enabled.MultiPoint.Enabled {
@@ -59,7 +61,8 @@ func newUpstream(fakes *testcluster.Fakes) *upstream {
 	registry := plugins.NewInTreeRegistry()
 	fw, err := uruntime.NewFramework(ctx, registry,
 		&config.KubeSchedulerProfile{SchedulerName: "default-scheduler", Plugins: enabled, PluginConfig: defaults.PluginConfigsV1},
-		uruntime.WithSnapshotSharedLister(u.snapshot), uruntime.WithInformerFactory(u.known), uruntime.WithClientSet(client),
+		uruntime.WithSnapshotSharedLister(u.snapshot), uruntime.WithMutableSnapshotLister(u.snapshot),
+		uruntime.WithInformerFactory(u.known), uruntime.WithClientSet(client),
 		uruntime.WithSharedCSIManager(nodevolumelimits.NewCSIManager(u.known.Storage().V1().CSINodes().Lister())),
 		uruntime.WithParallelism(1), uruntime.WithPodNominator(iqueue.NewSchedulingQueue(nil, u.known)))
 	if err != nil {

@@ -71,6 +71,10 @@ func drawPod(t *rapid.T, i int) *corev1.Pod {
 	if testcluster.Pick(t, "mounts volumes", []bool{false, false, true}) {
 		testcluster.Mount(t, pod)
 	}
+	if testcluster.Pick(t, "mounts an image", []bool{false, false, false, true}) {
+		source := corev1.VolumeSource{Image: &corev1.ImageVolumeSource{Reference: "redis:7"}}
+		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: "image", VolumeSource: source})
+	}
 	return pod
 }
 

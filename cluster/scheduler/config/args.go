@@ -161,8 +161,8 @@ func validateVolumeBinding(at *field.Path, a *configv1.VolumeBindingArgs) (errs 
 	if a.BindTimeoutSeconds != nil && *a.BindTimeoutSeconds < 0 {
 		errs = append(errs, field.Invalid(at.Child("bindTimeoutSeconds"), *a.BindTimeoutSeconds, "invalid BindTimeoutSeconds, should not be a negative value"))
 	}
-	if a.Shape != nil {
-		errs = append(errs, field.Invalid(at.Child("shape"), a.Shape, "unexpected field `shape`, remove it or turn on the feature gate StorageCapacityScoring"))
+	if len(a.Shape) > 0 {
+		errs = append(errs, validateShape(at.Child("shape"), a.Shape)...)
 	}
 	return errs
 }

@@ -48,13 +48,14 @@ func TestDefault(t *testing.T) {
 	want := map[string]string{
 		"PreEnqueue": "SchedulingGates DynamicResources DefaultPreemption",
 		"QueueSort":  "PrioritySort",
-		"Filter": "NodeUnschedulable NodeName TaintToleration NodeAffinity NodePorts NodeResourcesFit VolumeRestrictions NodeVolumeLimits VolumeBinding " +
-			"VolumeZone PodTopologySpread InterPodAffinity DynamicResources NodeDeclaredFeatures",
+		"Filter": "NodeName NodeUnschedulable TaintToleration NodeAffinity NodePorts NodeResourcesFit VolumeRestrictions " +
+			"NodeVolumeLimits VolumeBinding VolumeZone PodTopologySpread InterPodAffinity DynamicResources NodeDeclaredFeatures",
 		"PostFilter": "DynamicResources DefaultPreemption",
-		"Score":      "TaintToleration*3 NodeAffinity*2 NodeResourcesFit*1 PodTopologySpread*2 InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1",
-		"Reserve":    "VolumeBinding DynamicResources",
-		"PreBind":    "VolumeBinding DynamicResources",
-		"Bind":       "DefaultBinder",
+		"Score": "TaintToleration*3 NodeAffinity*2 NodeResourcesFit*1 VolumeBinding*1 PodTopologySpread*2 " +
+			"InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1",
+		"Reserve": "VolumeBinding DynamicResources",
+		"PreBind": "VolumeBinding DynamicResources",
+		"Bind":    "DefaultBinder",
 	}
 	for point, plugins := range want {
 		if got := strings.Join(f.At(point), " "); got != plugins {
@@ -68,11 +69,14 @@ func TestProfiles(t *testing.T) {
 	for _, test := range []struct{ name, plugins, point, want string }{
 		{"nothing but one", "multiPoint: {disabled: [{name: '*'}], enabled: [{name: PrioritySort}, {name: DefaultBinder}, {name: NodeName}]}", "Filter", "NodeName"},
 		{"disabled at Score", "score: {disabled: [{name: NodeResourcesFit}, {name: PodTopologySpread}]}", "Score",
-			"TaintToleration*3 NodeAffinity*2 InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1"},
+			"TaintToleration*3 NodeAffinity*2 VolumeBinding*1 " +
+				"InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1"},
 		{"another weight, first in order", "score: {enabled: [{name: ImageLocality, weight: 9}]}", "Score",
-			"ImageLocality*9 TaintToleration*3 NodeAffinity*2 NodeResourcesFit*1 PodTopologySpread*2 InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1"},
+			"ImageLocality*9 TaintToleration*3 NodeAffinity*2 NodeResourcesFit*1 VolumeBinding*1 PodTopologySpread*2 " +
+				"InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1"},
 		{"another weight everywhere, in its place", "multiPoint: {enabled: [{name: NodeAffinity, weight: 7}]}", "Score",
-			"TaintToleration*3 NodeAffinity*7 NodeResourcesFit*1 PodTopologySpread*2 InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1"},
+			"TaintToleration*3 NodeAffinity*7 NodeResourcesFit*1 VolumeBinding*1 PodTopologySpread*2 " +
+				"InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1"},
 		{"all disabled at Filter but one", "filter: {disabled: [{name: '*'}], enabled: [{name: NodePorts}]}", "Filter", "NodePorts"},
 		{"no preemption", "postFilter: {disabled: [{name: DefaultPreemption}]}", "PostFilter", "DynamicResources"},
 	} {
@@ -148,13 +152,15 @@ func TestComplaints(t *testing.T) {
 			t.Errorf("%s\n got %v\nwant %s", test.file, err, test.want)
 		}
 	}
-	for gate, want := range map[string]string{"StorageCapacityScoring": "only the default, false, is", "Nonsense": "does not affect the scheduler"} {
+	for gate, want := range map[string]string{
+		"DRAListTypeAttributes": "only the default, false, is", "Nonsense": "does not affect the scheduler",
+	} {
 		if _, err := config.Load("f", []byte(header), config.Options{Gates: map[string]bool{gate: true}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", gate, err)
 		}
 	}
 	// The allocator's features are fixed, so another value would have no effect.
-	for gate, value := range map[string]bool{"DRAPrioritizedList": false, "DRADeviceTaints": false, "DRADeviceTaintRules": true} {
+	for gate, value := range map[string]bool{"DRAPrioritizedList": false, "DRADeviceTaints": false, "DRADerivedAttributes": true} {
 		_, err := config.Default(config.Options{Gates: map[string]bool{gate: value}})
 		if err == nil || !strings.Contains(err.Error(), "is not supported") {
 			t.Errorf("%s=%v: %v", gate, value, err)
@@ -202,5 +208,57 @@ func TestAnArgumentAtItsDefaultGoesBeforeTheFile(t *testing.T) {
 	s, _ := built(t, file, config.Options{Settings: new(scheduler.DefaultSettings()), Given: []string{"podMaxBackoffSeconds"}})
 	if s.MaxBackoff != 10*time.Second || s.Settings.LeaderElection.RetryPeriod != 3*time.Second {
 		t.Errorf("got the back-off %v and the election %+v", s.MaxBackoff, s.Settings.LeaderElection)
+	}
+}
+
+func TestGatesPluginsAndFieldsFollowTheVersion(t *testing.T) {
+	type gates = map[string]bool
+	const resize = "InPlacePodVerticalScalingSchedulerPreemption"
+	plugins := func(text string) string { return "profiles: [{plugins: {" + text + "}}]" }
+	const shape = "profiles: [{pluginConfig: [{name: VolumeBinding, args: {shape: [{utilization: 0, score: 0}]}}]}]"
+	for _, c := range []struct {
+		minor      int
+		gates      gates
+		file, want string // want is a part of the error
+	}{
+		{38, gates{resize: false, "SchedulerPreQueueingHints": false, "DRAListTypeAttributes": true}, "", ""},
+		{37, gates{resize: true}, "", "only the default, false, is"},
+		{36, gates{resize: false}, "", "no feature gate " + resize + " in Kubernetes v1.36"},
+		{36, gates{"GenericWorkload": true, "GangScheduling": true, "SchedulerQueueingHints": false}, "", ""},
+		{36, gates{"GangScheduling": true}, "", "requires GenericWorkload=true"},
+		{0, gates{"GenericWorkload": true, "GangScheduling": true}, "", "no feature gate GangScheduling in Kubernetes v1.37"},
+		{38, nil, plugins("multiPoint: {enabled: [{name: DeferredPodScheduling}]}"), ""},
+		{36, nil, plugins("multiPoint: {enabled: [{name: DeferredPodScheduling}]}"), "does not exist"},
+		{37, nil, plugins("preFilter: {enabled: [{name: TaintToleration}]}"), ""},
+		{36, nil, plugins("preFilter: {enabled: [{name: TaintToleration}]}"), "does not extend"},
+		{37, nil, plugins("podGroupPostFilter: {enabled: [{name: DefaultPreemption}]}"), "is not simulated"},
+		{38, nil, plugins("placementFeasible: {}"), ""},
+		{38, nil, plugins("placementFeasible: {enabled: [{name: GangScheduling}]}"), "are not simulated"},
+		{38, nil, plugins("placementFeasible: {}, scoring: {}"), `unknown field "profiles[0].plugins.scoring"`},
+		{37, nil, plugins("placementFeasible: {}"), "unknown field"},
+		{38, nil, "percentageOfPlacementsToScore: 50", "needs the feature gate TopologyAwareWorkloadScheduling"},
+		{37, nil, "percentageOfPlacementsToScore: 50", "unknown field"},
+		{37, nil, shape, ""},
+		{36, nil, shape, "unexpected field `shape`"},
+	} {
+		_, err := config.Load("f", []byte(header+c.file), config.Options{Minor: c.minor, Gates: c.gates})
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+func TestGangsGetTheGatesOfTheirVersion(t *testing.T) {
+	c, err := config.Default(config.Options{})
+	if err == nil {
+		c, err = c.Over(config.Base{Gangs: true})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for minor, gates := range map[int]int{36: 2, 37: 1, 38: 1} {
+		if other, err := c.ForVersion(minor); err != nil || !other.SchedulesGangs() || len(other.Gates()) != gates {
+			t.Errorf("v1.%d: %+v, %v", minor, other, err)
+		}
 	}
 }

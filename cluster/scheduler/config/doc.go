@@ -1,5 +1,5 @@
 // Package config reads KubeSchedulerConfiguration files (kubescheduler.config.k8s.io/v1) with the strict decoding,
-// defaults, plugin order and error messages of kube-scheduler v1.36.
+// defaults, plugin order and error messages of kube-scheduler. Options.Minor selects its version.
 //
 //	c, err := config.Load("scheduler.yaml", data, config.Options{})
 //	c.Apply(&schedulerConfig)
@@ -13,5 +13,5 @@
 //   - supported: profiles, plugins, weights, arguments, percentageOfNodesToScore, back-offs, client limits, leader
 //     election, extenders, and parallelism (for the time of a decision; its result is that of a single worker)
 //   - ignored: debugging, kubeconfig, content types, and the TLS settings of extenders
-//   - rejected: delayCacheUntilActive, placements of pod groups, and the feature gates listed in gates.go
+//   - rejected: delayCacheUntilActive, the extension points for pod groups (groups.go), and some values of feature gates (gates.go)
 package config

@@ -55,7 +55,7 @@ func (c *Configuration) has(name string) bool {
 type Options struct {
 	// Gates contains feature gates.
 	Gates map[string]bool
-	// Minor is the minor version of Kubernetes, which sets the defaults of gates; 0 means 36.
+	// Minor is the minor version of Kubernetes, which decides the gates, plugins and fields; 0 means api.DefaultMinor.
 	Minor int
 	// OutOfTree contains the factories of additional plugins by name.
 	OutOfTree map[string]Factory
@@ -73,6 +73,8 @@ type Options struct {
 	Given []string
 	// ForProgram says that a real scheduler gets the configuration. Its plugins and feature gates are then left to that program.
 	ForProgram bool
+
+	gangs bool // see Base.Gangs
 }
 
 // Factory creates a plugin. args is nil if the file contains no arguments for it.
@@ -110,6 +112,9 @@ func load(data []byte, o Options) (*Configuration, error) {
 	}
 	decoder := codecs.UniversalDeserializer()
 	object, _, err := decoder.Decode(data, nil, nil)
+	if o.minor() >= 38 {
+		err = checkFieldsOfVersion38(data, err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +131,7 @@ func load(data []byte, o Options) (*Configuration, error) {
 // finish applies defaults and validates the configuration. It also creates all plugins once, so that errors are
 // reported now instead of when the scheduler starts.
 func finish(file *configv1.KubeSchedulerConfiguration, o Options) (*Configuration, error) {
-	if err := checkGates(o.Gates); err != nil && !o.ForProgram {
+	if err := o.checkGates(); err != nil && !o.ForProgram {
 		return nil, err
 	}
 	given := source{file.DeepCopy(), o}

@@ -16,10 +16,19 @@ func defaultPlugins(o Options) []configv1.Plugin {
 		return configv1.Plugin{Name: name, Weight: new(weight)}
 	}
 	list := []configv1.Plugin{
-		plain(names.SchedulingGates), plain(names.PrioritySort), plain(names.NodeUnschedulable), plain(names.NodeName),
+		plain(names.SchedulingGates), plain(names.PrioritySort), plain(names.NodeName), plain(names.NodeUnschedulable),
 		weighing(names.TaintToleration, 3), weighing(names.NodeAffinity, 2), plain(names.NodePorts), weighing(names.NodeResourcesFit, 1),
 		plain(names.VolumeRestrictions), plain(names.NodeVolumeLimits), plain(names.VolumeBinding), plain(names.VolumeZone),
 		weighing(names.PodTopologySpread, 2), weighing(names.InterPodAffinity, 2),
+	}
+	at := func(name string) int {
+		return slices.IndexFunc(list, func(p configv1.Plugin) bool { return p.Name == name })
+	}
+	if i := at(names.NodeName); o.minor() < 37 {
+		list[i], list[i+1] = list[i+1], list[i]
+	}
+	if o.enabled(resizePreemption) {
+		list = slices.Insert(list, at(names.NodeResourcesFit), plain(names.DeferredPodScheduling))
 	}
 	if o.enabled("DynamicResourceAllocation") {
 		list = append(list, weighing(names.DynamicResources, 2))

@@ -23,8 +23,8 @@ type source struct {
 type Base struct {
 	// Configuration may be nil. If it is a policy, its scores are not inherited.
 	Configuration *Configuration
-	// Gates go before those of Configuration.
-	Gates map[string]bool
+	// Gangs turns on the feature gates that gangs need in the scheduler's version.
+	Gangs bool
 	// SharedGPUs adds the plugin GPUShare to each profile in which no plugin assigns GPUs.
 	SharedGPUs bool
 	// Ties, unless it is empty, replaces the rule for equal scores.
@@ -34,7 +34,7 @@ type Base struct {
 // Over returns the configuration with everything that it does not name taken from a base: feature gates, arguments, extenders, profiles,
 // plugins, and the fields of their arguments.
 func (c *Configuration) Over(b Base) (*Configuration, error) {
-	if b.Configuration == nil && len(b.Gates) == 0 && !b.SharedGPUs && b.Ties == "" {
+	if b.Configuration == nil && !b.Gangs && !b.SharedGPUs && b.Ties == "" {
 		return c, nil
 	}
 	file, o := c.source.file.DeepCopy(), c.source.options
@@ -43,7 +43,7 @@ func (c *Configuration) Over(b Base) (*Configuration, error) {
 	if c.tie != nil {
 		o.Ties = c.tie.String()
 	}
-	o.Policy, o.Ties, o.Gates = "", cmp.Or(b.Ties, o.Ties), union(b.Gates, o.Gates)
+	o.Policy, o.Ties, o.gangs = "", cmp.Or(b.Ties, o.Ties), o.gangs || b.Gangs
 	if base := b.Configuration; base != nil {
 		inheritOptions(&o, base)
 		inheritFields(file, &base.file)
@@ -98,6 +98,7 @@ func inheritOptions(o *Options, base *Configuration) {
 	given := &base.source.options
 	o.Gates, o.OutOfTree = union(given.Gates, o.Gates), union(given.OutOfTree, o.OutOfTree)
 	orZero(&o.Minor, given.Minor)
+	orZero(&o.gangs, given.gangs)
 	if len(o.Workload) == 0 {
 		o.Workload = given.Workload
 	}

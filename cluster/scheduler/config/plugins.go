@@ -1,6 +1,8 @@
 package config
 
 import (
+	"errors"
+
 	corev1 "k8s.io/api/core/v1"
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 	configv1 "k8s.io/kube-scheduler/config/v1"
@@ -8,8 +10,10 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/defaultbinder"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/defaultpreemption"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/deferredresize"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/dynamicresources"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/gangscheduling"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/imagelocality"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/interpodaffinity"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
@@ -53,6 +57,7 @@ var inTree = map[string]builder{
 	names.ImageLocality:                   plain(func(h *framework.Handle) framework.Plugin { return imagelocality.New(h) }),
 	names.DefaultBinder:                   plain(func(h *framework.Handle) framework.Plugin { return defaultbinder.New(h) }),
 	names.NodeDeclaredFeatures:            plain(func(h *framework.Handle) framework.Plugin { return nodedeclaredfeatures.New(h) }),
+	names.DeferredPodScheduling:           plain(func(*framework.Handle) framework.Plugin { return deferredresize.Plugin{} }),
 	names.GangScheduling:                  plain(func(h *framework.Handle) framework.Plugin { return gangscheduling.New(h) }),
 }
 
@@ -75,13 +80,18 @@ func nodeResourcesFit(args apiruntime.Object, h *framework.Handle) (framework.Pl
 		if s := given.ScoringStrategy; s != nil {
 			a.Strategy = noderesources.Strategy{Type: noderesources.StrategyType(s.Type), Resources: weights(s.Resources)}
 			if s.RequestedToCapacityRatio != nil {
-				for _, corner := range s.RequestedToCapacityRatio.Shape {
-					a.Strategy.Shape = append(a.Strategy.Shape, noderesources.ShapePoint{Utilization: int64(corner.Utilization), Score: int64(corner.Score)})
-				}
+				a.Strategy.Shape = shapeOf(s.RequestedToCapacityRatio.Shape)
 			}
 		}
 	}
 	return noderesources.NewFit(h, a)
+}
+
+func shapeOf(corners []configv1.UtilizationShapePoint) (shape helper.Shape) {
+	for _, corner := range corners {
+		shape = append(shape, helper.ShapePoint{Utilization: int64(corner.Utilization), Score: int64(corner.Score)})
+	}
+	return shape
 }
 
 func weights(specs []configv1.ResourceSpec) []noderesources.ResourceWeight {
@@ -102,8 +112,11 @@ func balancedAllocation(args apiruntime.Object, h *framework.Handle) (framework.
 
 func volumeBinding(args apiruntime.Object, h *framework.Handle) (framework.Plugin, error) {
 	var a volumebinding.Args
-	if given, ok := args.(*configv1.VolumeBindingArgs); ok && given.BindTimeoutSeconds != nil {
-		a.BindTimeoutSeconds = given.BindTimeoutSeconds
+	if given, ok := args.(*configv1.VolumeBindingArgs); ok {
+		if given.Shape != nil && h.WithoutStorageScores {
+			return nil, errors.New("unexpected field `shape`, remove it or turn on the feature gate StorageCapacityScoring")
+		}
+		a.BindTimeoutSeconds, a.Shape = given.BindTimeoutSeconds, shapeOf(given.Shape)
 	}
 	return volumebinding.New(h, a), nil
 }

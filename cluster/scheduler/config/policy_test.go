@@ -41,9 +41,11 @@ func points(t *testing.T, c *Configuration) string {
 
 func TestPolicies(t *testing.T) {
 	for name, want := range map[string]string{
-		"fgd":         "FGD*1 VolumeBinding,DynamicResources,FGD FGD,DefaultBinder ties name",
-		"gpupacking":  "GpuPacking*1 VolumeBinding,DynamicResources,GpuPacking GpuPacking,DefaultBinder ties name",
-		DefaultPolicy: "TaintToleration*3,NodeAffinity*2,NodeResourcesFit*1,PodTopologySpread*2,InterPodAffinity*2,DynamicResources*2,NodeResourcesBalancedAllocation*1,ImageLocality*1 VolumeBinding,DynamicResources,GPUShare GPUShare,DefaultBinder ties upstream",
+		"fgd":        "FGD*1 VolumeBinding,DynamicResources,FGD FGD,DefaultBinder ties name",
+		"gpupacking": "GpuPacking*1 VolumeBinding,DynamicResources,GpuPacking GpuPacking,DefaultBinder ties name",
+		DefaultPolicy: "TaintToleration*3,NodeAffinity*2,NodeResourcesFit*1,VolumeBinding*1,PodTopologySpread*2,InterPodAffinity*2," +
+			"DynamicResources*2,NodeResourcesBalancedAllocation*1,ImageLocality*1 " +
+			"VolumeBinding,DynamicResources,GPUShare GPUShare,DefaultBinder ties upstream",
 	} {
 		c, err := Default(Options{Policy: name})
 		if err != nil {

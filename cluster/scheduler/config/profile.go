@@ -12,6 +12,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework/runtime"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/gpushare"
 	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/jobqueue"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // entry is a plugin that a profile enables, either at all extension points or only at those that list it.
@@ -28,11 +29,8 @@ func buildProfile(p *configv1.KubeSchedulerProfile, o Options) (scheduler.Profil
 	var multiPoint configv1.PluginSet
 	if p.Plugins != nil {
 		multiPoint = p.Plugins.MultiPoint
-		if s := p.Plugins.PlacementGenerate; len(s.Enabled) > 0 {
-			return profile, fmt.Errorf("profile %s: placementGenerate plugin %q: placements of pod groups are not simulated", *p.SchedulerName, s.Enabled[0].Name)
-		}
-		if s := p.Plugins.PlacementScore; len(s.Enabled) > 0 {
-			return profile, fmt.Errorf("profile %s: placementScore plugin %q: placements of pod groups are not simulated", *p.SchedulerName, s.Enabled[0].Name)
+		if err := checkGroupPoints(p.Plugins, o); err != nil {
+			return profile, fmt.Errorf("profile %s: %w", *p.SchedulerName, err)
 		}
 	}
 	entries := entriesOf(p, merge(defaultPlugins(o), multiPoint))
@@ -48,9 +46,9 @@ func buildProfile(p *configv1.KubeSchedulerProfile, o Options) (scheduler.Profil
 	bindFirst(entries, profile.Enabled)
 	keepPreFilter(entries, &profile)
 	profile.Plugins = func(h *framework.Handle) ([]runtime.Enabled, error) {
-		h.ScoresResultingBalance = o.Minor != 0 && o.Minor < 36
-		h.EmptyBudgetsProtect = o.Minor >= 38
+		h.Minor, h.WithoutStorageScores = o.minor(), !o.enabled("StorageCapacityScoring")
 		h.SynchronousPreemption = !o.enabled("SchedulerAsyncPreemption")
+		h.PreemptsForResizes = o.enabled(resizePreemption)
 		return build(entries, o, h)
 	}
 	return profile, nil
@@ -125,7 +123,7 @@ func (e *entry) build(o Options, h *framework.Handle) (framework.Plugin, error) 
 		return jobQueue(e, h)
 	}
 	build := inTree[e.name]
-	if build == nil {
+	if build == nil || e.name == names.DeferredPodScheduling && o.minor() < 37 {
 		return nil, fmt.Errorf("plugin %q %w", e.name, runtime.ErrNoSuchPlugin)
 	}
 	var args apiruntime.Object

@@ -25,8 +25,11 @@ func (c *Configuration) OnlyModel() string {
 	return ""
 }
 
-// Gates returns the feature gates that were given. Do not change them.
-func (c *Configuration) Gates() map[string]bool { return c.source.options.Gates }
+// Gates returns the feature gates that were given, and those of Base.Gangs. Do not change them.
+func (c *Configuration) Gates() map[string]bool { return c.source.options.givenGates() }
+
+// SchedulesGangs reports whether the feature gates for gangs are on.
+func (c *Configuration) SchedulesGangs() bool { return c.gangs }
 
 // File returns the configuration for a real scheduler: as it was written, with the rate of its client and the path of its kubeconfig.
 func (c *Configuration) File(kubeconfig string) ([]byte, error) {

@@ -14,6 +14,9 @@ type Cycle struct {
 	Signature string
 	Number    int64
 
+	// Resize means that the pod already runs on its node, and that the attempt makes room for its deferred resize.
+	Resize bool
+
 	// WholeGroup means that all pods of the pod's group are being tried, so that none has to be activated.
 	WholeGroup bool
 

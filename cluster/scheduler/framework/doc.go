@@ -1,4 +1,4 @@
-// Package framework defines the scheduling framework of Kubernetes v1.36: the extension points, the data that plugins
+// Package framework defines the scheduling framework of Kubernetes v1.37: the extension points, the data that plugins
 // get, and the results that they return.
 //
 // # Extension points

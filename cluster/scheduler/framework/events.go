@@ -8,7 +8,7 @@ import (
 	resourcehelper "k8s.io/component-helpers/resource"
 )
 
-// ActionType is a set of changes to a resource, with the values of k8s.io/kube-scheduler/framework v0.36.
+// ActionType is a set of changes to a resource. The names are those of k8s.io/kube-scheduler/framework.
 type ActionType int64
 
 const (

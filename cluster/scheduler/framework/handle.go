@@ -32,12 +32,12 @@ type Handle struct {
 	// SynchronousPreemption makes the scheduling loop wait until victims are deleted (feature gate
 	// SchedulerAsyncPreemption disabled).
 	SynchronousPreemption bool
-	// ScoresResultingBalance makes NodeResourcesBalancedAllocation ignore the balance without the pod, as it did before v1.36
-	// (kubernetes/kubernetes pull request 135573).
-	ScoresResultingBalance bool
-	// EmptyBudgetsProtect makes preemption respect budgets with an empty selector, and budgets of pods without labels, as it does from
-	// v1.38 (kubernetes/kubernetes pull request 141785).
-	EmptyBudgetsProtect bool
+	// Minor is the minor version of Kubernetes whose behaviour the plugins have.
+	Minor int
+	// WithoutStorageScores disables the feature gate StorageCapacityScoring.
+	WithoutStorageScores bool
+	// PreemptsForResizes enables the feature gate InPlacePodVerticalScalingSchedulerPreemption.
+	PreemptsForResizes bool
 	// Bugs selects planted bugs of plugins.
 	Bugs PluginBugs
 	// Now returns the time of the machine's wall clock.
@@ -78,9 +78,11 @@ func (h *Handle) Shared(key string, make func() any) any {
 	return h.shared[key]
 }
 
-// NewHandle returns a handle for a cluster without volumes and devices.
+// NewHandle returns a handle for a cluster of the default version without volumes and devices.
 func NewHandle(profile string, symbols *Symbols) *Handle {
-	return &Handle{Profile: profile, Symbols: symbols, Storage: NoStorage{}, Devices: NoDevices{}, stateKeys: new(StateKey)}
+	return &Handle{
+		Profile: profile, Symbols: symbols, Minor: api.DefaultMinor, Storage: NoStorage{}, Devices: NoDevices{}, stateKeys: new(StateKey),
+	}
 }
 
 // NewStateKey returns a new key for Cycle.Write and Cycle.Read.

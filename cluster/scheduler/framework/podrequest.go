@@ -214,3 +214,15 @@ func orderedScalars(list corev1.ResourceList) []corev1.ResourceName {
 	slices.Sort(scalars)
 	return scalars
 }
+
+// IsResizeDeferred reports whether the pod's kubelet has deferred its resize.
+func IsResizeDeferred(pod *corev1.Pod) bool {
+	return pod.Spec.NodeName != "" && resourcehelper.IsPodResizeDeferred(pod)
+}
+
+// ScoredRequest is like Request.Containers, except that the pod's own requests go before those of its containers.
+func (s *Symbols) ScoredRequest(pod *corev1.Pod) Vector {
+	options := resourcehelper.PodResourcesOptions{NonMissingContainerRequests: defaultRequests()}
+	amounts, _ := s.Vector(resourcehelper.PodRequests(pod, options))
+	return amounts
+}

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // strategy determines how soon a pod is retried.
@@ -29,7 +30,11 @@ func (q *Queue) requeue(i *item, s strategy, event string) place {
 
 // toActive makes a pod active, unless a PreEnqueue plugin gates it. Pods from backoff are not checked again.
 func (q *Queue) toActive(i *item, event string, fromBackoff bool) {
+	isNew := event == framework.EventUnscheduledPodAdd.Label() || event == framework.EventUnscheduledPodUpdate.Label()
 	if !fromBackoff && !q.preEnqueue(i.info) {
+		if isNew && i.place == nowhere && q.config.NominatesGated {
+			q.nominator.add(i.info.PodInfo, nil)
+		}
 		if i.place == nowhere || i.isHeld() {
 			q.toUnschedulable(i, event)
 		}
@@ -43,7 +48,7 @@ func (q *Queue) toActive(i *item, event string, fromBackoff bool) {
 		i.info.InitialAttempt = q.config.Now()
 	}
 	q.enter(i, inActive, Active, event)
-	if event == framework.EventUnscheduledPodAdd.Label() || event == framework.EventUnscheduledPodUpdate.Label() {
+	if isNew {
 		q.nominator.add(i.info.PodInfo, nil)
 	}
 	q.config.Ready()
@@ -109,7 +114,7 @@ func (q *Queue) preEnqueue(info *framework.QueuedPodInfo) bool {
 }
 
 func (q *Queue) passes(p framework.PreEnqueuePlugin, info *framework.QueuedPodInfo) bool {
-	if p.PreEnqueue(info.Pod).IsSuccess() {
+	if framework.IsResizeDeferred(info.Pod) && !names.ConcernsResizes(p.Name()) || p.PreEnqueue(info.Pod).IsSuccess() {
 		return true
 	}
 	id := q.config.Plugins.ID(p.Name())

@@ -48,6 +48,8 @@ type Config struct {
 	Moves func(pod *framework.QueuedPodInfo, event string)
 	// FlushesGated makes the periodic retry ask the PreEnqueue plugins of gated pods again (kubernetes/kubernetes pull request 139162).
 	FlushesGated bool
+	// NominatesGated lets a new pod keep the room on its nominated node while it is gated (kubernetes/kubernetes pull request 139057).
+	NominatesGated bool
 	// MissesEvents plants a bug: the events during a pod's attempt are ignored.
 	MissesEvents bool
 	// PodGroups means that pods of a PodGroup are scheduled together. Such pods wait for the end of their back-off even
@@ -165,7 +167,7 @@ func keyOf(pod *corev1.Pod) types.NamespacedName {
 }
 
 func (q *Queue) inGroup(pod *corev1.Pod) bool {
-	return q.config.PodGroups && framework.GroupOf(pod) != ""
+	return q.config.PodGroups && framework.GroupOf(pod) != "" && !framework.IsResizeDeferred(pod)
 }
 
 // Len returns the numbers of waiting pods.

@@ -28,7 +28,7 @@ profiles:
 			}
 		}
 		var err error
-		gates := map[string]bool{"GenericWorkload": true, "GangScheduling": true}
+		gates := map[string]bool{"GenericWorkload": true}
 		if c.Scheduler, err = config.Load("test", []byte(file), config.Options{Gates: gates}); err != nil {
 			t.Fatal(err)
 		}

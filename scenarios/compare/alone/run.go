@@ -113,11 +113,7 @@ func schedulerConfig(c *Config, needs jobs.Needs) (s scheduler.Config, err error
 	if !slices.Contains(given.SchedulerNames(), scheduler.DefaultName) {
 		return s, errors.New("no profile is called " + scheduler.DefaultName + ", so none would schedule the jobs: choose one with FILE#PROFILE")
 	}
-	base := config.Base{SharedGPUs: needs.Devices}
-	if needs.Gangs {
-		base.Gates = map[string]bool{"GenericWorkload": true, "GangScheduling": true}
-	}
-	if given, err = given.Over(base); err != nil {
+	if given, err = given.Over(config.Base{SharedGPUs: needs.Devices, Gangs: needs.Gangs}); err != nil {
 		return s, err
 	}
 	given.Apply(&s)

@@ -11,6 +11,7 @@ import (
 
 // gang is a group of which at least three must run, on two nodes with room for two of its pods each.
 const gang = `
+  kubernetes: "1.36"
   cluster:
     controlPlane: {apiservers: 2, etcd: 1}
     nodePools: [{name: node, count: 2, capacity: {cpu: "2"}}]
@@ -84,7 +85,7 @@ func TestGangIsOffByDefault(t *testing.T) {
   expect:
   - {name: running, eventually: "list('Pod', 'default').exists(p, p.status.phase == 'Running' && !has(p.spec.schedulingGroup))", within: 60s}
 `)
-	s := decode(t, "  cluster: {scheduler: {featureGates: {GangScheduling: true}}}\n")
+	s := decode(t, "  kubernetes: \"1.36\"\n  cluster: {scheduler: {featureGates: {GangScheduling: true}}}\n")
 	if err := planning.Check(s); err == nil || !strings.Contains(err.Error(), "requires GenericWorkload=true") {
 		t.Error(err)
 	}

@@ -13,8 +13,7 @@ import (
 )
 
 // betaGang is gang for v1.37.
-var betaGang = `
-  kubernetes: "1.37"` + strings.NewReplacer("GENERIC, GangScheduling: GANG", "true", "v1alpha2", "v1beta1",
+var betaGang = strings.NewReplacer("1.36", "1.37", "GENERIC, GangScheduling: GANG", "true", "v1alpha2", "v1beta1",
 	"spec: {", "spec: {disruptionMode: {single: {}}, workloadRef: {workloadName: w, templateName: t}, ").Replace(gang)
 
 func TestGenericWorkloadAloneTurnsGangsOnFromVersion37(t *testing.T) {

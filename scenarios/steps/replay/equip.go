@@ -12,9 +12,6 @@ import (
 // Image is that of the members' containers.
 const Image = "fauxkube.dev/job"
 
-// GangGates are the feature gates that gangs need.
-var GangGates = []string{"GenericWorkload", "GangScheduling"}
-
 // Equip adds the image, the feature gates and the plugin that jobs need. The image runs until a Player ends it. Unless it is described
 // already, it takes no time to pull, start or stop: a trace's durations include that.
 func Equip(t *cluster.Topology, needs jobs.Needs) (err error) {
@@ -24,18 +21,15 @@ func Equip(t *cluster.Topology, needs jobs.Needs) (err error) {
 	}
 	program.RunFor, program.TermExitCode = -1, 143
 	t.Images = with(t.Images, Image, program)
-	base := config.Base{SharedGPUs: needs.Devices}
 	if needs.Gangs {
-		for _, gate := range GangGates {
-			t.Gates, base.Gates = with(t.Gates, gate, true), with(base.Gates, gate, true)
-		}
+		t.Gates = with(t.Gates, "GenericWorkload", true)
 	}
 	if t.Scheduler == nil {
 		if t.Scheduler, err = config.Default(config.Options{}); err != nil {
 			return err
 		}
 	}
-	t.Scheduler, err = t.Scheduler.Over(base)
+	t.Scheduler, err = t.Scheduler.Over(config.Base{SharedGPUs: needs.Devices, Gangs: needs.Gangs})
 	return err
 }
 

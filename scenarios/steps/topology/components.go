@@ -113,7 +113,9 @@ func featureGates(arguments map[string]configs.Gates, written map[string]bool, m
 	forAPI, forScheduler = map[string]bool{}, map[string]bool{}
 	maps.Copy(forScheduler, arguments["kube-scheduler"])
 	for _, name := range api.VersionedGates() {
-		delete(forScheduler, name)
+		if name != "InPlacePodVerticalScalingSchedulerPreemption" { // The scheduler has this one too.
+			delete(forScheduler, name)
+		}
 		byDefault := api.Enabled(api.GatesOf(int(minor), nil), name)
 		isOff := func(program string) bool {
 			on, given := arguments[program][name]

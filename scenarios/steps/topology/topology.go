@@ -308,7 +308,7 @@ func (b *Builder) nodePool(n *format.NodePool) (cluster.NodePool, error) {
 // scheduler reads the scheduler's configuration; nil is the default.
 func (b *Builder) scheduler(given format.Scheduler) (*config.Configuration, error) {
 	options := config.Options{Gates: b.schedulerGates, Policy: given.Policy, Ties: given.Ties, Settings: &b.schedulerSettings}
-	options.ForProgram = b.Programs.Scheduler != ""
+	options.ForProgram, options.Minor = b.Programs.Scheduler != "", int(b.Minor().Simulated())
 	arguments := b.given["kube-scheduler"]
 	for i := range arguments {
 		options.Given = append(options.Given, arguments[i].Name)

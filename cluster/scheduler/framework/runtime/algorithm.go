@@ -270,7 +270,13 @@ func (a *Algorithm) selectNode(f *Framework, c *framework.Cycle, work *Work) (Re
 		}
 		winner = a.best(f, c)
 		if others = unkept; c.Signature != "" {
-			others = newOrder(c, a.feasible, a.Scores().Total, a.Tie).without(winner)
+			others = newOrder(c, a.feasible, a.Scores().Total, a.Tie)
+			if f.rescores() {
+				if status := f.fillRawScores(c.Clone(), a.feasible, others.raw); status != nil {
+					return Result{}, status.AsError()
+				}
+			}
+			others = others.without(winner)
 		}
 	}
 	slot := a.feasible[winner]

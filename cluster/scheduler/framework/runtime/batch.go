@@ -2,6 +2,7 @@ package runtime
 
 import (
 	"container/heap"
+	"slices"
 	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
@@ -18,6 +19,8 @@ const (
 	batchHintNotUsed = "hint_not_used"
 
 	flushPodSkipped      = "pod_skipped"
+	flushPodNominated    = "pod_nominated"
+	flushRescoreError    = "rescore_error"
 	flushNodeMissing     = "node_missing"
 	flushNodeNotFull     = "node_not_full"
 	flushEmptyList       = "empty_list"
@@ -27,7 +30,7 @@ const (
 )
 
 // batch implements opportunistic batching (KEP-5598). It reuses the sorted nodes of one pod's attempt for the following
-// pods, as long as they have the same signature, follow directly, and each fills its node.
+// pods, as long as they have the same signature and follow directly. Before v1.37, each must also fill its node.
 type batch struct {
 	f *Framework
 
@@ -42,7 +45,7 @@ type batch struct {
 
 // hint returns the node to try first for the pod, or "".
 func (b *batch) hint(c *framework.Cycle) string {
-	if why := b.unusable(c); why != "" {
+	if why := b.refresh(c); why != "" {
 		if why != flushNothing {
 			b.f.observe().BatchFlushed(b.f.ProfileName(), why)
 		}
@@ -55,14 +58,16 @@ func (b *batch) hint(c *framework.Cycle) string {
 // flushNothing means that there is no node order to discard.
 const flushNothing = "nothing"
 
-// unusable returns the reason why the node order cannot be used for the pod, or "". The order is kept, but usually
-// replaced by the next attempt that finds a node.
-func (b *batch) unusable(c *framework.Cycle) string {
+// refresh brings the node order up to date for the pod. It returns the reason why the order cannot be used, or "". The order is
+// then kept, but usually replaced by the next attempt that finds a node.
+func (b *batch) refresh(c *framework.Cycle) string {
 	switch {
 	case b.order == nil || b.order.Len() == 0:
 		return flushNothing
 	case c.Number != b.number+1:
 		return flushPodSkipped // The previous pod belonged to another profile, or its attempt failed.
+	case b.f.rescores() && c.Pod.Pod.Status.NominatedNodeName != "":
+		return flushPodNominated
 	case c.Signature == "" || c.Signature != b.signature:
 		return flushPodIncompatible
 	case b.f.monotonic()-b.created > maxBatchAge:
@@ -72,11 +77,14 @@ func (b *batch) unusable(c *framework.Cycle) string {
 	if last == nil {
 		return flushNodeMissing
 	}
-	// If the pod fits on the previous pod's node, that node's new score is unknown, and it may still be the best.
-	if !b.f.Filter(c, last).IsRejected() {
-		return flushNodeNotFull
+	// If the pod fits on the previous pod's node, that node may still be the best.
+	switch status := b.f.Filter(c, last); {
+	case status.IsRejected():
+		return ""
+	case status.IsSuccess() && b.f.rescores():
+		return b.rescore(c, last.Slot)
 	}
-	return ""
+	return flushNodeNotFull
 }
 
 // store records the node chosen in an attempt, whether it was the hinted one, and the order of the other nodes, if any.
@@ -107,6 +115,8 @@ type order struct {
 	tie    Tie
 	names  []string
 	totals []int64
+	// raw has the raw scores of each node by scorer. Its rows are nil before v1.37.
+	raw    [][]int64
 	sorted bool // whether the heap has been initialised
 }
 
@@ -115,7 +125,7 @@ var unkept = &order{}
 
 // newOrder copies the scores of an attempt.
 func newOrder(c *framework.Cycle, slots []int32, totals []int64, tie Tie) *order {
-	o := &order{tie: tie, names: make([]string, len(slots)), totals: append([]int64(nil), totals...)}
+	o := &order{tie: tie, names: make([]string, len(slots)), totals: slices.Clone(totals), raw: make([][]int64, len(slots))}
 	for i, slot := range slots {
 		o.names[i] = c.Snapshot.Name(slot)
 	}
@@ -152,17 +162,18 @@ func (o *order) remove(i int) string {
 }
 
 // Len implements heap.Interface. The heap must be the same as upstream's, because it decides ties (nodeScoreHeap in
-// pkg/scheduler/schedule_one.go).
+// pkg/scheduler/framework/sorted_nodes.go).
 func (o *order) Len() int           { return len(o.names) }
 func (o *order) Less(i, j int) bool { return o.totals[i] > o.totals[j] }
 func (o *order) Swap(i, j int) {
 	o.names[i], o.names[j] = o.names[j], o.names[i]
 	o.totals[i], o.totals[j] = o.totals[j], o.totals[i]
+	o.raw[i], o.raw[j] = o.raw[j], o.raw[i]
 }
 func (o *order) Push(any) { panic("scheduler: an order of nodes does not grow") }
 func (o *order) Pop() any {
 	last := o.Len() - 1
 	name := o.names[last]
-	o.names, o.totals = o.names[:last], o.totals[:last]
+	o.names, o.totals, o.raw = o.names[:last], o.totals[:last], o.raw[:last]
 	return name
 }

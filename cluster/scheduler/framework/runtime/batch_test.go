@@ -23,6 +23,7 @@ import (
 
 // batchCluster has four nodes and a profile that can sign pods. Nodes with more memory have higher scores.
 type batchCluster struct {
+	handle    *framework.Handle
 	fakes     *testcluster.Fakes
 	symbols   *framework.Symbols
 	cache     *cache.Cache
@@ -36,6 +37,7 @@ func newBatchCluster(t *testing.T, batching bool) *batchCluster {
 	b := &batchCluster{fakes: testcluster.NewFakes(), symbols: framework.NewSymbols(), snapshot: framework.NewSnapshot()}
 	b.cache = cache.New(b.symbols)
 	h := b.fakes.Handle(b.symbols)
+	b.handle = h
 	fit, err := noderesources.NewFit(h, noderesources.FitArgs{})
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +104,7 @@ func TestBatchGivesItsOrderUp(t *testing.T) {
 		"the pod is of another kind": {func(*batchCluster) {}, 81, "n3 pod_incompatible,no_hint"},
 		"the node is gone":           {func(b *batchCluster) { b.remove("n4") }, 80, "n3 node_missing,no_hint"},
 		"the hinted node is gone":    {func(b *batchCluster) { b.remove("n3") }, 80, "n2 hint_not_used"},
-		"the last pod left already":  {func(b *batchCluster) { b.forget("first", "n4") }, 80, "n4 node_not_full,no_hint"},
+		"the last pod left already":  {func(b *batchCluster) { b.forget("first", "n4") }, 80, "n4 hint_used"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBatchCluster(t, true)
@@ -112,6 +114,21 @@ func TestBatchGivesItsOrderUp(t *testing.T) {
 				t.Errorf("%s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+func TestBatchScoresThePreviousNodeAgainFromVersion37(t *testing.T) {
+	for minor, want := range map[int][]string{
+		36: {"n4 no_hint", "n3 node_not_full,no_hint", "n2 node_not_full,no_hint", "n4 node_not_full,no_hint"},
+		37: {"n4 no_hint", "n3 hint_used", "n2 hint_used", "n4 hint_used"},
+	} {
+		b := newBatchCluster(t, true)
+		b.handle.Minor = minor
+		for i := range want {
+			if got := b.try(t, fmt.Sprintf("p%d", i), 0); got != want[i] {
+				t.Errorf("v1.%d, pod %d: %s, want %s", minor, i, got, want[i])
+			}
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/names"
 )
 
 // PreFilter runs the PreFilter plugins. If nodes is not nil, only these nodes need to be filtered; narrowed contains
@@ -14,6 +15,9 @@ import (
 func (f *Framework) PreFilter(c *framework.Cycle) (nodes map[string]bool, narrowed framework.PluginSet, status *framework.Status) {
 	var refused *framework.Status
 	for _, p := range f.preFilters {
+		if c.Resize && !names.ConcernsResizes(p.plugin.Name()) {
+			continue
+		}
 		result, s := p.plugin.PreFilter(c)
 		switch {
 		case s.IsSkip():
@@ -258,6 +262,9 @@ func (f *Framework) PostFilter(c *framework.Cycle, statuses *framework.NodeStatu
 	var reasons []string
 	rejector := ""
 	for _, p := range f.postFilter {
+		if c.Resize && !names.ConcernsResizes(p.Name()) {
+			continue
+		}
 		r, s := p.PostFilter(c, statuses)
 		var nominate *framework.NominatingInfo
 		if r != nil {

@@ -145,13 +145,25 @@ func (f *Framework) enableAt(p point, byName map[string]Enabled) error {
 			return fmt.Errorf("%s plugin %q %w", p.name, name, ErrNoSuchPlugin)
 		case slices.Contains(order[:i], name):
 			return fmt.Errorf("plugin %q already registered as %q", name, p.name+"Plugin")
-		case name == names.VolumeBinding && (p.name == "PreScore" || p.name == "Score"):
-			// Upstream's plugin has these, but they do nothing without the feature gate StorageCapacityScoring.
+		case f.isIdle(name, p.name):
 		case !(framework.Has(e.Plugin, p.name) && p.add(f, e)) && slices.Contains(named, name):
 			return fmt.Errorf("plugin %q does not extend %s plugin", name, p.name+"Plugin")
 		}
 	}
 	return nil
+}
+
+// isIdle reports whether upstream's plugin has an extension point at which it does nothing for a pod that waits for a node.
+func (f *Framework) isIdle(plugin, point string) bool {
+	switch plugin {
+	case names.VolumeBinding:
+		return f.handle.WithoutStorageScores && (point == "PreScore" || point == "Score")
+	case names.NodeName:
+		return f.handle.Minor >= 37 && point == "PreFilter"
+	case names.NodeUnschedulable, names.TaintToleration:
+		return f.handle.Minor == 37 && point == "PreFilter"
+	}
+	return false
 }
 
 // At returns the names of the plugins of an extension point in order. Those of Score include their weights.

@@ -13,7 +13,8 @@ import (
 type budgets struct {
 	list func() []*policyv1.PodDisruptionBudget // nil once it has been called
 	all  []budget
-	// emptyProtects: see Handle.EmptyBudgetsProtect.
+	// emptyProtects respects budgets with an empty selector, and budgets of pods without labels, as from v1.38 (kubernetes/kubernetes
+	// pull request 141785).
 	emptyProtects bool
 }
 

@@ -45,6 +45,8 @@ var (
 	errRunning   = framework.Rejection(names.DefaultPreemption, framework.UnschedulableAndUnresolvable, "waiting for the preemption for this pod to be finished")
 	errNoVictims = framework.NewStatus(framework.UnschedulableAndUnresolvable, "No preemption victims found for incoming pod")
 	errNoHelp    = framework.NewStatus(framework.UnschedulableAndUnresolvable, "Preemption is not helpful for scheduling")
+
+	errNoVictimsForResize = framework.NewStatus(framework.UnschedulableAndUnresolvable, "No preemption victims found for pod resize")
 )
 
 // PreEnqueue rejects a pod while its victims are being deleted.
@@ -93,8 +95,10 @@ func (p *DefaultPreemption) preempt(c *framework.Cycle, statuses *framework.Node
 		return &framework.PostFilterResult{Nominate: &framework.NominatingInfo{}},
 			framework.NewStatus(framework.Unschedulable, d.Message(c.Snapshot.Len()))
 	}
-	if candidates, err = p.askExtenders(c, candidates); err != nil {
-		return nil, framework.AsStatus(err)
+	if !c.Resize {
+		if candidates, err = p.askExtenders(c, candidates); err != nil {
+			return nil, framework.AsStatus(err)
+		}
 	}
 	if len(candidates) == 0 {
 		return nil, framework.NewStatus(framework.Unschedulable, "no candidate node for preemption")
@@ -102,22 +106,38 @@ func (p *DefaultPreemption) preempt(c *framework.Cycle, statuses *framework.Node
 	best := p.pick(candidates)
 	c.Victims = best.victims
 	c.AfterCharge(func() { p.execute(c, best, pod) })
-	return &framework.PostFilterResult{Nominate: &framework.NominatingInfo{Node: best.node}}, nil
+	return &framework.PostFilterResult{Nominate: &framework.NominatingInfo{Node: best.node}}, p.success(c, best)
+}
+
+// success is the status of a preemption that has found victims. From v1.37, it is a part of the pod's message.
+func (p *DefaultPreemption) success(c *framework.Cycle, best candidate) *framework.Status {
+	if p.handle.Minor < 37 {
+		return nil
+	}
+	found := "a potential placement for pod"
+	if c.Resize {
+		found = "potential victims for pod resize"
+	}
+	message := fmt.Sprintf("found %s on node %s, preempting %d victims", found, best.node, len(best.victims))
+	return framework.NewStatus(framework.Success, message)
 }
 
 // ineligible returns the reason why a pod may not preempt others, or "": its preemption policy, or pods that it has
-// already preempted and that are still terminating on its nominated node.
+// already preempted and that are still terminating on its nominated node, or on its own if it is resized.
 func (p *DefaultPreemption) ineligible(c *framework.Cycle, pod *corev1.Pod, statuses *framework.NodeStatuses) string {
 	if policy := pod.Spec.PreemptionPolicy; policy != nil && *policy == corev1.PreemptNever {
 		return "not eligible due to preemptionPolicy=Never."
 	}
-	node := c.Snapshot.Node(pod.Status.NominatedNodeName)
+	node, which := c.Snapshot.Node(pod.Status.NominatedNodeName), "nominated"
+	if c.Resize {
+		node, which = c.Snapshot.Node(pod.Spec.NodeName), "assigned"
+	}
 	if node == nil || statuses.Get(node.Slot).Code() == framework.UnschedulableAndUnresolvable {
 		return ""
 	}
 	for _, other := range node.Pods {
 		if other.Priority() < framework.Priority(pod) && isLeavingForPreemption(other.Pod) {
-			return "not eligible due to a terminating pod on the nominated node."
+			return "not eligible due to a terminating pod on the " + which + " node."
 		}
 	}
 	return ""

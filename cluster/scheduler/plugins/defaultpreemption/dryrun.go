@@ -23,7 +23,7 @@ func (p *DefaultPreemption) findCandidates(c *framework.Cycle, statuses *framewo
 	if len(full) == 0 {
 		return nil, refused, nil
 	}
-	budgets := &budgets{list: p.handle.Listers.PodDisruptionBudgets, emptyProtects: p.handle.EmptyBudgetsProtect}
+	budgets := &budgets{list: p.handle.Listers.PodDisruptionBudgets, emptyProtects: p.handle.Minor >= 38}
 	enough := p.enough(len(full))
 	var gentle, violating []candidate
 	var failed []error
@@ -67,6 +67,9 @@ func (p *DefaultPreemption) tryNode(c *framework.Cycle, slot int32, b *budgets, 
 	if n := p.handle.Nominator; n != nil && len(n.NominatedPods(d.node.Name())) > 0 {
 		c.Spend(framework.StagePostFilter, framework.StepNominated, d.tests)
 		*copies += d.tests
+	}
+	if status == errNoVictims && c.Resize {
+		status = errNoVictimsForResize
 	}
 	if status.IsSuccess() && len(victims) == 0 {
 		status = framework.AsStatus(fmt.Errorf("expected at least one victim pod on node %q", d.node.Name()))

@@ -13,14 +13,15 @@ import (
 // execution is a preemption in progress. It deletes all victims except one concurrently, and then the last one. The pod
 // is gated until the last deletion has been requested or observed.
 type execution struct {
-	plugin  *DefaultPreemption
-	pod     *corev1.Pod
-	node    string
-	victims []*corev1.Pod
-	left    int // the number of pending requests before the last victim
-	failed  bool
-	last    *corev1.Pod // set when its deletion has been requested
-	release func()      // lets the scheduling loop continue, if it waits
+	plugin   *DefaultPreemption
+	pod      *corev1.Pod
+	node     string
+	victims  []*corev1.Pod
+	left     int // the number of pending requests before the last victim
+	failed   bool
+	last     *corev1.Pod // set when its deletion has been requested
+	requeued bool        // the last victim was only returned to the queue
+	release  func()      // lets the scheduling loop continue, if it waits
 }
 
 // execute starts a preemption. The scheduler waits for it only if the feature gate SchedulerAsyncPreemption is
@@ -119,10 +120,11 @@ func (e *execution) deleteLast() {
 	})
 }
 
-// end ends the gating of the pod. After a failure it also activates the pod, because no further event may do so.
+// end ends the gating of the pod. It also activates the pod if no further event may do so: after a failure, and from v1.37 if the last
+// victim was not deleted.
 func (e *execution) end() {
 	delete(e.plugin.preempting, e.pod.UID)
-	if e.failed {
+	if e.failed || e.requeued && e.plugin.handle.Minor >= 37 {
 		e.plugin.handle.Actions.Activate(e.pod)
 	}
 }
@@ -152,6 +154,7 @@ func (e *execution) delete(victim *corev1.Pod, done func(error)) {
 	note := fmt.Sprintf("Preempted by pod %v on node %v", e.pod.UID, e.node)
 	if actions.PreemptWaiting(victim.UID, names.DefaultPreemption) {
 		e.report(victim, note+" (in kube-scheduler memory).")
+		e.requeued = victim == e.last
 		done(nil)
 		return
 	}

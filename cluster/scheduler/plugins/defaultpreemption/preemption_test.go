@@ -167,11 +167,14 @@ func TestWhyPreemptionDoesNotHelp(t *testing.T) {
 		new   *corev1.Pod
 		want  string
 	}{
-		"nobody is less important":         {pod("a", "n0", "3", 10), pod("new", "", "3", 10), "no new claims to deallocate, preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod."},
-		"not even the empty node would do": {pod("a", "n0", "3", 0), pod("new", "", "5", 10), "no new claims to deallocate, preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling."},
-		"its policy":                       {pod("a", "n0", "3", 0), pod("new", "", "3", 10, func(p *corev1.Pod) { p.Spec.PreemptionPolicy = &never }), "no new claims to deallocate, preemption: not eligible due to preemptionPolicy=Never."},
+		"nobody is less important": {pod("a", "n0", "3", 10), pod("new", "", "3", 10),
+			"preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod."},
+		"not even the empty node would do": {pod("a", "n0", "3", 0), pod("new", "", "5", 10),
+			"preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling."},
+		"its policy": {pod("a", "n0", "3", 0), pod("new", "", "3", 10, func(p *corev1.Pod) { p.Spec.PreemptionPolicy = &never }),
+			"preemption: not eligible due to preemptionPolicy=Never."},
 		"it has preempted already": {pod("a", "n0", "3", 0, leaving), pod("new", "", "3", 10, func(p *corev1.Pod) { p.Status.NominatedNodeName = "n0" }),
-			"no new claims to deallocate, preemption: not eligible due to a terminating pod on the nominated node."},
+			"preemption: not eligible due to a terminating pod on the nominated node."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cl := newCluster(t, 1, c.there)

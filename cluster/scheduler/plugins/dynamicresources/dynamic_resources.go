@@ -62,8 +62,7 @@ type claimState struct {
 
 var (
 	skip        = framework.NewStatus(framework.Skip)
-	errNothing  = framework.Rejection(names.DynamicResources, framework.Unschedulable, "no new claims to deallocate")
-	errStill    = framework.Rejection(names.DynamicResources, framework.Unschedulable, "still not schedulable")
+	errNoHelp   = framework.Rejection(names.DynamicResources, framework.Unschedulable)
 	errNotFound = framework.AsStatus(errors.New("not found")) // upstream's error if the CycleState has no entry
 )
 

@@ -121,7 +121,7 @@ func (p *DynamicResources) PostFilter(c *framework.Cycle, _ *framework.NodeStatu
 		return nil, errNotFound
 	}
 	if len(s.claims) == 0 {
-		return nil, errNothing
+		return nil, p.noHelp("no new claims to deallocate")
 	}
 	var useless []*resourcev1.ResourceClaim
 	for i := range s.claims {
@@ -131,7 +131,7 @@ func (p *DynamicResources) PostFilter(c *framework.Cycle, _ *framework.NodeStatu
 		}
 	}
 	if len(useless) == 0 {
-		return nil, errStill
+		return nil, p.noHelp("still not schedulable")
 	}
 	claim := api.Shallow(useless[p.handle.Draw(len(useless))])
 	claim.Status = resourcev1.ResourceClaimStatus{}
@@ -140,4 +140,12 @@ func (p *DynamicResources) PostFilter(c *framework.Cycle, _ *framework.NodeStatu
 		p.handle.Devices.UpdateResourceClaim(claim, "status", func(*resourcev1.ResourceClaim, error) { release() })
 	})
 	return nil, framework.Rejection(p.Name(), framework.Unschedulable, "deallocation of ResourceClaim completed")
+}
+
+// noHelp is the result of a PostFilter that has done nothing. From v1.37, it adds no reason to the pod's message.
+func (p *DynamicResources) noHelp(reason string) *framework.Status {
+	if p.handle.Minor >= 37 {
+		return errNoHelp
+	}
+	return framework.Rejection(p.Name(), framework.Unschedulable, reason)
 }

@@ -3,7 +3,7 @@ package helper
 import corev1 "k8s.io/api/core/v1"
 
 // Tolerates reports whether any toleration matches the taint. The operators Lt and Gt never match, because their
-// feature gate (TaintTolerationComparisonOperators) is disabled in v1.36.
+// feature gate (TaintTolerationComparisonOperators) is disabled by default.
 func Tolerates(tolerations []corev1.Toleration, taint *corev1.Taint) bool {
 	for i := range tolerations {
 		if tolerates(&tolerations[i], taint) {

@@ -25,26 +25,35 @@ const (
 type ImageLocality struct {
 	symbols *framework.Symbols
 	state   framework.StateKey
+	// countsVolumes raises the upper bound for each image volume too (kubernetes/kubernetes pull request 138951).
+	countsVolumes bool
 }
 
 // New returns the plugin.
 func New(h *framework.Handle) *ImageLocality {
-	return &ImageLocality{symbols: h.Symbols, state: h.NewStateKey()}
+	return &ImageLocality{symbols: h.Symbols, state: h.NewStateKey(), countsVolumes: h.Minor >= 37}
 }
 
 func (*ImageLocality) Name() string { return names.ImageLocality }
 
 // wanted contains those of the pod's images that exist on any node.
-type wanted struct{ images []framework.ImageID }
+type wanted struct {
+	images []framework.ImageID
+	count  int64 // of the images that raise the upper bound, on a node or not
+}
 
 // PreScore looks up the pod's images. It never returns Skip: without images, the plugin's score is 0.
 func (p *ImageLocality) PreScore(c *framework.Cycle, _ []int32) *framework.Status {
 	w := &wanted{}
 	framework.ImageNames(c.Pod.Pod, func(name string) {
+		w.count++
 		if id := p.symbols.LookupImage(name); id != 0 {
 			w.images = append(w.images, id)
 		}
 	})
+	if spec := &c.Pod.Pod.Spec; !p.countsVolumes {
+		w.count = int64(len(spec.InitContainers) + len(spec.Containers))
+	}
 	c.Write(p.state, w)
 	return nil
 }
@@ -53,7 +62,7 @@ func (p *ImageLocality) PreScore(c *framework.Cycle, _ []int32) *framework.Statu
 // have the image.
 func (p *ImageLocality) Score(c *framework.Cycle, node *framework.NodeInfo) (int64, *framework.Status) {
 	w := framework.StateOf[wanted](c, p.state)
-	return score(c, w.images, node), nil
+	return score(c, w, node), nil
 }
 
 // ScoreSlots implements framework.ColumnScorer.
@@ -63,33 +72,31 @@ func (p *ImageLocality) ScoreSlots(c *framework.Cycle, slots []int32, scores []i
 		return // The scores are already zero.
 	}
 	for i, slot := range slots {
-		scores[i] = score(c, w.images, c.Snapshot.Nodes[slot])
+		scores[i] = score(c, w, c.Snapshot.Nodes[slot])
 	}
 }
 
 // AppendLocalScoreClass implements framework.LocalScorer.
 func (p *ImageLocality) AppendLocalScoreClass(key []byte, c *framework.Cycle) []byte {
-	images := framework.StateOf[wanted](c, p.state).images
-	if key = binary.AppendUvarint(key, uint64(len(images))); len(images) == 0 {
+	w := framework.StateOf[wanted](c, p.state)
+	if key = binary.AppendUvarint(key, uint64(len(w.images))); len(w.images) == 0 {
 		return key
 	}
-	for _, id := range images {
+	for _, id := range w.images {
 		key = binary.AppendUvarint(key, uint64(id))
 	}
-	spec := &c.Pod.Pod.Spec
-	key = binary.AppendUvarint(key, uint64(len(spec.InitContainers)+len(spec.Containers)))
+	key = binary.AppendUvarint(key, uint64(w.count))
 	return binary.AppendUvarint(key, uint64(c.Snapshot.Len()))
 }
 
-func score(c *framework.Cycle, images []framework.ImageID, node *framework.NodeInfo) int64 {
+func score(c *framework.Cycle, w *wanted, node *framework.NodeInfo) int64 {
 	var sum int64
-	for _, id := range images {
+	for _, id := range w.images {
 		if i, found := slices.BinarySearchFunc(node.Images, id, byID); found {
 			sum += scaled(&node.Images[i], c.Snapshot.Len())
 		}
 	}
-	spec := &c.Pod.Pod.Spec
-	return priority(sum, int64(len(spec.InitContainers)+len(spec.Containers)))
+	return priority(sum, w.count)
 }
 
 func byID(i framework.ImageSummary, id framework.ImageID) int { return int(i.ID) - int(id) }

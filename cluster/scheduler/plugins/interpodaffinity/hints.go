@@ -49,24 +49,49 @@ func (p *InterPodAffinity) afterPodChange(pod *corev1.Pod, before, after any) (f
 	}
 	switch {
 	case was == nil:
-		return queueIf(framework.MatchesAll(terms.Affinity, is))
+		return queueIf(p.attracts(terms, is))
 	case is == nil:
-		return leftHelps(pod, was, terms)
+		return p.leftHelps(pod, was, terms)
 	}
-	return queueIf(!framework.MatchesAll(terms.Affinity, was) && framework.MatchesAll(terms.Affinity, is) ||
-		framework.MatchesAll(terms.AntiAffinity, was) && !framework.MatchesAll(terms.AntiAffinity, is))
+	return queueIf(!p.attracts(terms, was) && p.attracts(terms, is) || p.repels(terms, was) && !p.repels(terms, is))
+}
+
+// matching returns the number of terms that select a pod. Before v1.38, hints take namespaces to have no labels
+// (kubernetes/kubernetes pull request 143261).
+func (p *InterPodAffinity) matching(terms []framework.AffinityTerm, pod *corev1.Pod) (n int) {
+	var namespace map[string]string
+	if p.minor >= 38 && len(terms) > 0 {
+		namespace = p.listers.NamespaceLabels(pod.Namespace)
+	}
+	for i := range terms {
+		if terms[i].Matches(pod, namespace) {
+			n++
+		}
+	}
+	return n
+}
+
+// attracts reports whether all terms of affinity select a pod.
+func (p *InterPodAffinity) attracts(terms framework.RequiredTerms, pod *corev1.Pod) bool {
+	return p.matching(terms.Affinity, pod) >= max(len(terms.Affinity), 1)
+}
+
+// repels reports whether a term of anti-affinity selects a pod. Before v1.37, hints require that all do.
+func (p *InterPodAffinity) repels(terms framework.RequiredTerms, pod *corev1.Pod) bool {
+	n := p.matching(terms.AntiAffinity, pod)
+	return n > 0 && (p.minor >= 37 || n == len(terms.AntiAffinity))
 }
 
 // leftHelps reports whether the anti-affinity of the deleted pod or of the pending pod concerned the other.
-func leftHelps(pod, left *corev1.Pod, terms framework.RequiredTerms) (framework.Hint, error) {
-	if framework.MatchesAll(terms.AntiAffinity, left) {
+func (p *InterPodAffinity) leftHelps(pod, left *corev1.Pod, terms framework.RequiredTerms) (framework.Hint, error) {
+	if p.repels(terms, left) {
 		return framework.Queue, nil
 	}
 	of, err := framework.ParseTerms(left)
 	if err != nil {
 		return framework.Queue, err
 	}
-	return queueIf(framework.MatchesAll(of.AntiAffinity, pod))
+	return queueIf(p.repels(of, pod))
 }
 
 func (p *InterPodAffinity) afterNodeChange(pod *corev1.Pod, before, after any) (framework.Hint, error) {

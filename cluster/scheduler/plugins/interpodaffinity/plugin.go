@@ -21,6 +21,7 @@ type Args struct {
 // InterPodAffinity is a PreFilter, Filter, PreScore and Score plugin.
 type InterPodAffinity struct {
 	listers       framework.Listers
+	minor         int
 	hardWeight    int64
 	ignoreOthers  bool
 	filterState   framework.StateKey
@@ -40,7 +41,7 @@ var (
 // New returns the plugin.
 func New(h *framework.Handle, args Args) *InterPodAffinity {
 	p := &InterPodAffinity{
-		listers: h.Listers, hardWeight: 1, ignoreOthers: args.IgnorePreferredTermsOfExistingPods,
+		listers: h.Listers, minor: h.Minor, hardWeight: 1, ignoreOthers: args.IgnorePreferredTermsOfExistingPods,
 		filterState: h.NewStateKey(), scoreState: h.NewStateKey(), topologies: topologies{},
 	}
 	if args.HardPodAffinityWeight != nil {

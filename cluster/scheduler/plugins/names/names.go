@@ -1,10 +1,11 @@
-// Package names contains the names of the plugins in Kubernetes v1.36.
+// Package names contains the names of the plugins of kube-scheduler.
 package names
 
 const (
 	PrioritySort                    = "PrioritySort"
 	DefaultBinder                   = "DefaultBinder"
 	DefaultPreemption               = "DefaultPreemption"
+	DeferredPodScheduling           = "DeferredPodScheduling"
 	DynamicResources                = "DynamicResources"
 	GangScheduling                  = "GangScheduling"
 	ImageLocality                   = "ImageLocality"
@@ -29,4 +30,9 @@ const (
 var Scoring = []string{
 	TaintToleration, NodeAffinity, NodeResourcesFit, VolumeBinding, PodTopologySpread, InterPodAffinity, DynamicResources,
 	NodeResourcesBalancedAllocation, ImageLocality,
+}
+
+// ConcernsResizes reports whether a plugin runs for a pod whose resize is deferred. The others only concern the choice of a node.
+func ConcernsResizes(plugin string) bool {
+	return plugin == DeferredPodScheduling || plugin == NodeResourcesFit || plugin == DefaultPreemption
 }

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster/scheduler/framework"
+	"github.com/fauxkube/fauxkube/cluster/scheduler/plugins/helper"
 )
 
 // StrategyType is the scoring strategy of NodeResourcesFit.
@@ -23,7 +24,7 @@ const (
 type Strategy struct {
 	Type      StrategyType
 	Resources []ResourceWeight
-	Shape     []ShapePoint // RequestedToCapacityRatio only
+	Shape     helper.Shape // RequestedToCapacityRatio only
 }
 
 // ResourceWeight is the weight of a resource in the score.
@@ -31,12 +32,6 @@ type ResourceWeight struct {
 	Name   corev1.ResourceName
 	Weight int64
 }
-
-// ShapePoint is a point of the function that maps utilisation (0 to 100) to a score (0 to 10).
-type ShapePoint struct{ Utilization, Score int64 }
-
-// maxShapeScore is the maximum score of a ShapePoint (pkg/scheduler/apis/config/types.go: MaxCustomPriorityScore).
-const maxShapeScore = 10
 
 var defaultResources = []ResourceWeight{{corev1.ResourceCPU, 1}, {corev1.ResourceMemory, 1}}
 
@@ -85,7 +80,7 @@ func newAllocationScorer(h *framework.Handle, s Strategy) (*allocationScorer, er
 		if len(s.Shape) == 0 {
 			return nil, fmt.Errorf("at least one point must be specified in scoringStrategy.requestedToCapacityRatio.shape")
 		}
-		scorer.one, scorer.ratio = requestedToCapacity(s.Shape), true
+		scorer.one, scorer.ratio = s.Shape.Score, true
 	default:
 		return nil, fmt.Errorf("scoring strategy %s is not supported", s.Type)
 	}
@@ -102,33 +97,6 @@ func leastRequested(requested, allocatable int64) int64 {
 // mostRequested limits requested to allocatable, because default values are used for pods without requests.
 func mostRequested(requested, allocatable int64) int64 {
 	return min(requested, allocatable) * framework.MaxNodeScore / allocatable
-}
-
-func requestedToCapacity(shape []ShapePoint) func(requested, allocatable int64) int64 {
-	return func(requested, allocatable int64) int64 {
-		utilization := int64(100)
-		if requested <= allocatable {
-			utilization = requested * 100 / allocatable
-		}
-		return interpolate(shape, utilization)
-	}
-}
-
-// interpolate interpolates linearly between the points. Outside their range the function is constant.
-func interpolate(shape []ShapePoint, at int64) int64 {
-	const scale = framework.MaxNodeScore / maxShapeScore
-	for i, p := range shape {
-		if at > p.Utilization {
-			continue
-		}
-		if i == 0 {
-			return p.Score * scale
-		}
-		before := shape[i-1]
-		rise := (p.Score - before.Score) * scale
-		return before.Score*scale + rise*(at-before.Utilization)/(p.Utilization-before.Utilization)
-	}
-	return shape[len(shape)-1].Score * scale
 }
 
 // scoreState contains the columns that are relevant for the pod, and its requests.

@@ -12,14 +12,14 @@ type Balanced struct {
 	signedByRequests
 	columns   []scoredColumn
 	state     framework.StateKey
-	resulting bool // see Handle.ScoresResultingBalance
+	resulting bool // ignore the balance without the pod, as before v1.36 (kubernetes/kubernetes pull request 135573)
 }
 
 var skip = framework.NewStatus(framework.Skip)
 
 // NewBalanced returns the plugin. By default it considers CPU and memory.
 func NewBalanced(h *framework.Handle, resources []ResourceWeight) *Balanced {
-	return &Balanced{columns: columnsOf(h, resources), state: h.NewStateKey(), resulting: h.ScoresResultingBalance}
+	return &Balanced{columns: columnsOf(h, resources), state: h.NewStateKey(), resulting: h.Minor < 36}
 }
 
 func (*Balanced) Name() string { return names.NodeResourcesBalancedAllocation }

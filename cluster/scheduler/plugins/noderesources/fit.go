@@ -1,7 +1,9 @@
 package noderesources
 
 import (
+	"cmp"
 	"encoding/binary"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -80,6 +82,9 @@ func (f *Fit) ignores(name corev1.ResourceName) bool {
 // Filter rejects nodes with insufficient free resources.
 func (f *Fit) Filter(c *framework.Cycle, node *framework.NodeInfo) *framework.Status {
 	state := framework.StateOf[fitState](c, f.demands)
+	if c.Resize {
+		return f.filterResize(c.Pod, state.demands, node)
+	}
 	var lack lack
 	if int64(len(node.Pods))+1 > node.AllowedPods {
 		lack.pods = true
@@ -190,7 +195,11 @@ func (r *refusals) build(l *lack) *framework.Status {
 
 // PreScore determines the resources to score.
 func (f *Fit) PreScore(c *framework.Cycle, _ []int32) *framework.Status {
-	c.Write(f.scores, f.scorer.prepare(c.Pod.Containers))
+	requests := c.Pod.Containers
+	if pod := c.Pod.Pod; pod.Spec.Resources != nil && f.handle.Minor >= 38 { // kubernetes/kubernetes pull request 143765
+		requests = f.handle.Symbols.ScoredRequest(pod)
+	}
+	c.Write(f.scores, f.scorer.prepare(requests))
 	return nil
 }
 
@@ -224,6 +233,7 @@ func (f *Fit) afterPodEvent(pod *corev1.Pod, before, after any) (framework.Hint,
 	}
 	freed := false
 	switch {
+	case framework.IsResizeDeferred(pod) && cmp.Or(was.Spec.NodeName, was.Status.NominatedNodeName) != pod.Spec.NodeName:
 	case is == nil:
 		freed = was.Spec.NodeName != "" || was.Status.NominatedNodeName != ""
 	case is.UID == pod.UID:
@@ -253,9 +263,15 @@ func (f *Fit) afterNodeChange(pod *corev1.Pod, before, after any) (framework.Hin
 	if err != nil {
 		return framework.Queue, err
 	}
+	if framework.IsResizeDeferred(pod) && is.Name != pod.Spec.NodeName {
+		return framework.QueueSkip, nil
+	}
 	request := f.handle.Symbols.RequestOf(pod)
 	capacity, pods := f.handle.Symbols.Vector(is.Status.Allocatable)
 	if pods < 1 || !fitsEmpty(request.Demands, capacity) {
+		if was != nil && f.outgrewNominated(pod, request.Demands, was, capacity) {
+			return framework.Queue, nil
+		}
 		return framework.QueueSkip, nil
 	}
 	if was == nil {
@@ -271,6 +287,18 @@ func (f *Fit) afterNodeChange(pod *corev1.Pod, before, after any) (framework.Hin
 		}
 	}
 	return framework.QueueSkip, nil
+}
+
+// outgrewNominated reports whether the pod's nominated node has just become too small for it, so that it should preempt elsewhere. Scalar
+// resources do not count, because they vanish while a device plugin restarts (kubernetes/kubernetes pull request 142595).
+func (f *Fit) outgrewNominated(pod *corev1.Pod, demands []framework.Demand, was *corev1.Node, capacity framework.Vector) bool {
+	if f.handle.Minor < 38 || pod.Spec.SchedulingGroup != nil || pod.Status.NominatedNodeName != was.Name {
+		return false
+	}
+	earlier, pods := f.handle.Symbols.Vector(was.Status.Allocatable)
+	return pods > 0 && fitsEmpty(demands, earlier) && slices.ContainsFunc(demands, func(d framework.Demand) bool {
+		return d.Column <= framework.ColumnEphemeralStorage && d.Amount > capacity.At(d.Column)
+	})
 }
 
 func fitsEmpty(demands []framework.Demand, capacity framework.Vector) bool {

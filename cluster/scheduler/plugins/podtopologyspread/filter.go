@@ -56,7 +56,7 @@ func (p *PodTopologySpread) PreFilter(c *framework.Cycle) (*framework.PreFilterR
 		s.lowest[i] = part.lowest()
 		// Upstream's calPreFilterState counts on all nodes.
 		c.Spend(framework.StagePreFilter, framework.StepSpreadNode, int64(c.Snapshot.Len()))
-		spend(c, framework.StagePreFilter, constraints[i].selector, part.pods)
+		spend(c, framework.StagePreFilter, &constraints[i], part.pods)
 	}
 	c.Write(p.filterState, s)
 	return nil, nil

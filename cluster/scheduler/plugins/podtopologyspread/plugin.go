@@ -29,6 +29,7 @@ type PodTopologySpread struct {
 	listers     framework.Listers
 	defaults    []corev1.TopologySpreadConstraint
 	system      bool
+	emptyCounts bool // an empty selector counts all pods, and not none (kubernetes/kubernetes pull request 141340)
 	filterState framework.StateKey
 	scoreState  framework.StateKey
 	layouts     helper.Recent[layout]
@@ -52,7 +53,7 @@ var (
 // New returns the plugin.
 func New(h *framework.Handle, args Args) *PodTopologySpread {
 	p := &PodTopologySpread{
-		listers: h.Listers, defaults: systemDefaults, system: true,
+		listers: h.Listers, defaults: systemDefaults, system: true, emptyCounts: h.Minor >= 38,
 		filterState: h.NewStateKey(), scoreState: h.NewStateKey(), selectors: selectors{},
 	}
 	if args.ListDefaulting {
@@ -72,6 +73,7 @@ type constraint struct {
 	honorNodes    bool // count only nodes that the pod's node affinity allows
 	honorTaints   bool // count only nodes whose taints the pod tolerates
 	matchesItself bool
+	countsPods    bool // false for an empty selector before v1.38
 }
 
 // constraints returns the pod's constraints with the given action. If the pod has no constraints at all, it returns the
@@ -89,7 +91,7 @@ func (p *PodTopologySpread) constraints(pod *corev1.Pod, kind corev1.Unsatisfiab
 		return nil, nil
 	}
 	for i := range defaults {
-		defaults[i].selector = selector
+		defaults[i].selector, defaults[i].countsPods = selector, true
 		defaults[i].matchesItself = selector.Matches(labels.Set(pod.Labels))
 	}
 	return defaults, nil
@@ -112,6 +114,7 @@ func (p *PodTopologySpread) parse(list []corev1.TopologySpreadConstraint, pod *c
 			honorNodes:    c.NodeAffinityPolicy == nil || *c.NodeAffinityPolicy == corev1.NodeInclusionPolicyHonor,
 			honorTaints:   c.NodeTaintsPolicy != nil && *c.NodeTaintsPolicy == corev1.NodeInclusionPolicyHonor,
 			matchesItself: selector.Matches(labels.Set(pod.Labels)),
+			countsPods:    p.emptyCounts || !selector.Empty(),
 		}
 		if c.MinDomains != nil {
 			one.minDomains = *c.MinDomains

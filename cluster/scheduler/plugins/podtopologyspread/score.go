@@ -50,11 +50,11 @@ func (s *scoreState) ignores(slot int32) bool { return s.ignored != nil && s.ign
 // It also records upstream's work for the constraint. Its PreScore visits all nodes, and counts pods in these domains. For hostnames,
 // its Score counts the pods of the feasible nodes instead.
 func (p *PodTopologySpread) size(c *framework.Cycle, s *scoreState, i int, feasible []int32) (n int) {
-	part, selector := &s.tally.parts[i], s.constraints[i].selector
+	part, of := &s.tally.parts[i], &s.constraints[i]
 	c.Spend(framework.StagePreScore, framework.StepSpreadNode, int64(c.Snapshot.Len()))
 	if part.hosts {
 		n, pods := s.hosts(c.Snapshot.PodCount, feasible)
-		spend(c, framework.StageScore, selector, pods)
+		spend(c, framework.StageScore, of, pods)
 		return n
 	}
 	p.seen = helper.Zeroed(p.seen, len(part.members)+1) // The additional element is for nodes without the label.
@@ -67,7 +67,7 @@ func (p *PodTopologySpread) size(c *framework.Cycle, s *scoreState, i int, feasi
 			}
 		}
 	}
-	spend(c, framework.StagePreScore, selector, part.pods*int64(min(int32(n), part.counted))/int64(max(part.counted, 1)))
+	spend(c, framework.StagePreScore, of, part.pods*int64(min(int32(n), part.counted))/int64(max(part.counted, 1)))
 	return n
 }
 

@@ -36,7 +36,7 @@ func (p *PodTopologySpread) tally(c *framework.Cycle, constraints []constraint, 
 	t, found := p.tallies.Find(p.key)
 	follow := func(cohort *framework.Cohort, slot, pods int32) {
 		for i := range constraints {
-			if counts(cohort, constraints[i].selector, namespace) {
+			if constraints[i].counts(cohort, namespace) {
 				t.parts[i].add(slot, pods)
 			}
 		}
@@ -63,7 +63,7 @@ func (t *tally) recount(s *framework.Snapshot, l *layout, constraints []constrai
 			matching: helper.Zeroed(p.matching, len(topology.places)), sums: helper.Zeroed(p.sums, len(topology.members)),
 		}
 		s.EachCandidate(namespace, selector, func(cohort *framework.Cohort) {
-			if counts(cohort, selector, namespace) {
+			if constraints[i].counts(cohort, namespace) {
 				cohort.Each(p.add)
 			}
 		})
@@ -71,9 +71,9 @@ func (t *tally) recount(s *framework.Snapshot, l *layout, constraints []constrai
 }
 
 // counts reports whether pods are in a namespace, match the selector, and are not terminating.
-func counts(c *framework.Cohort, selector labels.Selector, namespace string) bool {
-	pod := c.Example.Pod
-	return pod.DeletionTimestamp == nil && pod.Namespace == namespace && !selector.Empty() && selector.Matches(labels.Set(pod.Labels))
+func (c *constraint) counts(cohort *framework.Cohort, namespace string) bool {
+	pod := cohort.Example.Pod
+	return pod.DeletionTimestamp == nil && pod.Namespace == namespace && c.countsPods && c.selector.Matches(labels.Set(pod.Labels))
 }
 
 func (p *part) add(slot, pods int32) {
@@ -117,8 +117,8 @@ func (p *part) lowest() lowest {
 
 // spend records what upstream's countPodsMatchSelector does for a number of pods: it passes each, and tests the selector on those in
 // the namespace that are not terminating. Their share is taken to be the same on all nodes.
-func spend(c *framework.Cycle, stage framework.Stage, selector labels.Selector, pods int64) {
-	if pods == 0 || selector.Empty() {
+func spend(c *framework.Cycle, stage framework.Stage, of *constraint, pods int64) {
+	if pods == 0 || !of.countsPods {
 		return
 	}
 	own := c.Snapshot.CensusOf(c.Pod.Pod.Namespace)

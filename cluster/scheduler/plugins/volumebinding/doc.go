@@ -3,6 +3,7 @@
 //
 //	PreFilter   divides the pod's claims into bound ones and those to bind now; others make the pod unschedulable
 //	Filter      checks that the node can access the bound volumes, and finds or can provision volumes for the other claims
+//	Score       prefers nodes whose storage has more room (feature gate StorageCapacityScoring)
 //	Reserve     reserves the chosen volumes in memory
 //	PreBind     writes the reservations, and waits until the volume controller has bound all claims
 //

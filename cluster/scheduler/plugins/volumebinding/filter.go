@@ -92,7 +92,7 @@ func (p *VolumeBinding) choose(s *state, node *corev1.Node) (*choice, []string, 
 		found.bindings = append(found.bindings, binding{pvc, pv})
 	}
 	found.provisions = provision
-	reason, err := p.cannotProvision(provision, node)
+	reason, err := p.cannotProvision(found, node)
 	if reason != "" || err != nil {
 		return nil, []string{reason}, err
 	}
@@ -104,9 +104,9 @@ func bySize(a, b *corev1.PersistentVolumeClaim) int {
 	return x.Cmp(y)
 }
 
-// cannotProvision returns the reason why claims cannot be provisioned on a node, or "".
-func (p *VolumeBinding) cannotProvision(unbound []*corev1.PersistentVolumeClaim, node *corev1.Node) (string, error) {
-	for _, pvc := range unbound {
+// cannotProvision returns the reason why claims cannot be provisioned on a node, or "". It sets found.pools.
+func (p *VolumeBinding) cannotProvision(found *choice, node *corev1.Node) (string, error) {
+	for _, pvc := range found.provisions {
 		name := claims.Class(pvc)
 		if name == "" {
 			return "", fmt.Errorf("no class for claim %q", keyOf(pvc))
@@ -119,8 +119,15 @@ func (p *VolumeBinding) cannotProvision(unbound []*corev1.PersistentVolumeClaim,
 			!allows(class.AllowedTopologies, node.Labels) {
 			return reasonBindConflict, nil
 		}
-		if !p.hasSpace(class, pvc, node) {
+		pool, fits := p.findSpace(class, pvc, node)
+		if !fits {
 			return reasonNotEnoughSpace, nil
+		}
+		if pool != nil {
+			if found.pools == nil {
+				found.pools = map[string]*storagev1.CSIStorageCapacity{}
+			}
+			found.pools[pvc.Name] = pool
 		}
 	}
 	return "", nil
@@ -139,19 +146,25 @@ func allows(terms []corev1.TopologySelectorTerm, labels map[string]string) bool 
 	})
 }
 
-// hasSpace reports whether the driver of a class can create a claim's volume for a node. Only drivers that ask for it are checked.
-func (p *VolumeBinding) hasSpace(class *storagev1.StorageClass, pvc *corev1.PersistentVolumeClaim, node *corev1.Node) bool {
+// findSpace reports whether the driver of a class can create a claim's volume for a node, and in which pool. Only drivers that ask for
+// it are checked. Of several pools, upstream takes any.
+func (p *VolumeBinding) findSpace(
+	class *storagev1.StorageClass, pvc *corev1.PersistentVolumeClaim, node *corev1.Node,
+) (pool *storagev1.CSIStorageCapacity, fits bool) {
 	size, asks := pvc.Spec.Resources.Requests[corev1.ResourceStorage]
 	if driver := p.handle.Storage.CSIDriver(class.Provisioner); !asks || driver == nil || !api.Deref(driver.Spec.StorageCapacity, false) {
-		return true
+		return nil, true
 	}
-	return slices.ContainsFunc(p.handle.Storage.CSIStorageCapacities(class), func(c *storagev1.CSIStorageCapacity) bool {
+	for _, c := range p.handle.Storage.CSIStorageCapacities(class) {
 		if largestVolume(c) < size.Value() {
-			return false
+			continue
 		}
 		nodes, err := metav1.LabelSelectorAsSelector(c.NodeTopology) // nil selects no node
-		return err == nil && nodes.Matches(labels.Set(node.Labels))
-	})
+		if err == nil && nodes.Matches(labels.Set(node.Labels)) {
+			return c, true
+		}
+	}
+	return nil, false
 }
 
 // largestVolume returns the size in bytes of the largest volume that fits, or -1 if that is not known.

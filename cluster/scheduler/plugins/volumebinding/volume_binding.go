@@ -20,16 +20,19 @@ import (
 type Args struct {
 	// BindTimeoutSeconds is how long PreBind waits for the volume controller; nil means 600.
 	BindTimeoutSeconds *int64
+	// Shape scores nodes by the utilization of their storage; empty means that less is better.
+	Shape helper.Shape
 }
 
 const defaultBindTimeoutSeconds = 600 // pkg/scheduler/apis/config/v1/defaults.go
 
-// VolumeBinding is a PreFilter, Filter, Reserve and PreBind plugin.
+// VolumeBinding is a PreFilter, Filter, PreScore, Score, Reserve and PreBind plugin.
 type VolumeBinding struct {
 	helper.SignedByVolumes
 	handle  *framework.Handle
 	assumed *assumed
 	timeout time.Duration
+	shape   helper.Shape
 	key     framework.StateKey
 }
 
@@ -39,7 +42,12 @@ func New(h *framework.Handle, args Args) *VolumeBinding {
 	if args.BindTimeoutSeconds != nil {
 		seconds = *args.BindTimeoutSeconds
 	}
-	return &VolumeBinding{handle: h, assumed: newAssumed(h.Storage), timeout: time.Duration(seconds) * time.Second, key: h.NewStateKey()}
+	if len(args.Shape) == 0 {
+		args.Shape = defaultShape
+	}
+	return &VolumeBinding{
+		handle: h, assumed: newAssumed(h.Storage), timeout: time.Duration(seconds) * time.Second, shape: args.Shape, key: h.NewStateKey(),
+	}
 }
 
 func (*VolumeBinding) Name() string { return names.VolumeBinding }
@@ -58,7 +66,9 @@ type state struct {
 type choice struct {
 	bindings   []binding
 	provisions []*corev1.PersistentVolumeClaim
-	reserved   bool
+	// pools has the reported capacity from which a claim is provisioned, by the claim's name.
+	pools    map[string]*storagev1.CSIStorageCapacity
+	reserved bool
 }
 
 // binding assigns a volume to a claim.

@@ -5,11 +5,11 @@ spec:
   acceptUnready: [job/default/*, pod/default/*]
   cluster:
     nodePools: [{name: gpu, count: 2, capacity: {cpu: "32", memory: 128Gi, nvidia.com/gpu: "8"}}]
-    scheduler: {featureGates: {GenericWorkload: true, GangScheduling: true}}
+    scheduler: {featureGates: {GenericWorkload: true}}
   steps:
   - kubectl: apply -f -
     manifest: |
-      apiVersion: scheduling.k8s.io/v1alpha2
+      apiVersion: scheduling.k8s.io/v1beta1
       kind: PodGroup
       metadata: {name: train}
       spec: {schedulingPolicy: {gang: {minCount: 3}}}

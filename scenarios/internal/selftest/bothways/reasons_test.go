@@ -53,7 +53,6 @@ var reasons = []reason{
 var reasonsOfNewer = []reason{
 	{".*", `persistentvolumeclaims \S+ .status.conditions\[Unused\].*`, "PersistentVolumeClaimUnusedSinceTime is listed as not simulated"},
 	{".*", `horizontalpodautoscalers \S+ .status.observedGeneration`, "HPAGeneration is listed as not simulated"},
-	{"grafana-2019", `pods \S+ .status.conditions\[PodScheduled\].message`, `v1.37 no longer says "no new claims to deallocate"`},
 }
 
 func hasReason(test string, d Difference) bool {

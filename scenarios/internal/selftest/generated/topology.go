@@ -235,7 +235,7 @@ func (d *draft) scheduler() {
 		s.Config, s.Extenders = "scheduler.yaml", []format.Extender{d.extender()}
 	}
 	ties := pick(d, "upstream", "random", "name")
-	gates := pick(d, map[string]bool{"GenericWorkload": true, "GangScheduling": true}, map[string]bool{"GenericWorkload": true})
+	gates := pick(d, map[string]bool{"GenericWorkload": true}, map[string]bool{"StorageCapacityScoring": false})
 	if d.maybe() {
 		s.Ties = ties
 	}
