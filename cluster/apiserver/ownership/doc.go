@@ -11,6 +11,7 @@
 // How a list is merged is declared in comments of upstream's source, so reflection cannot find it. client-go has the
 // schemas, but only behind 129 more packages. builtin.yaml therefore holds those of the served kinds. It is generated and
 // checked by cluster/oracle/schemas, and parsed on first use. The schemas of custom resources come from their definitions.
+// podgroup.yaml has that of PodGroups, whose version upstream no longer has.
 //
 // # Determinism
 //

@@ -22,9 +22,12 @@ import (
 //go:embed builtin.yaml
 var builtInYAML []byte
 
+//go:embed podgroup.yaml
+var podGroupYAML []byte
+
 var builtIn = sync.OnceValue(func() *typed.Parser {
 	p := &typed.Parser{}
-	if err := yaml.Unmarshal(builtInYAML, &p.Schema.Types); err != nil {
+	if err := yaml.Unmarshal(slices.Concat(builtInYAML, podGroupYAML), &p.Schema.Types); err != nil {
 		panic(fmt.Sprintf("ownership: builtin.yaml: %v", err))
 	}
 	return p
