@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -105,53 +103,4 @@ func compareGates(t *testing.T, path string) {
 		}
 	}
 	t.Logf("compared v1.%d to v1.%d; not in the list: %v", oldestMinor, newest, rows)
-}
-
-type definition struct {
-	Properties map[string]json.RawMessage
-	Kinds      []struct{ Group, Version, Kind string } `json:"x-kubernetes-group-version-kind"`
-}
-
-func definitions(t *testing.T, path string) map[string]definition {
-	var swagger struct{ Definitions map[string]definition }
-	if err := json.Unmarshal([]byte(read(t, path)), &swagger); err != nil {
-		t.Fatal(err)
-	}
-	return swagger.Definitions
-}
-
-// additions returns a row of newer.txt for each kind and field that a stable API adds.
-func additions(before, after map[string]definition) (rows []string) {
-	stable := regexp.MustCompile(`\.v\d+\.(\w+)$`)
-	for name, d := range after {
-		m := stable.FindStringSubmatch(name)
-		old, existed := before[name]
-		if m == nil {
-			continue
-		}
-		if !existed && len(d.Kinds) > 0 && !strings.HasSuffix(name, "List") {
-			rows = append(rows, fmt.Sprintf("kind %s/%s %s", d.Kinds[0].Group, d.Kinds[0].Version, d.Kinds[0].Kind))
-		}
-		for field := range d.Properties {
-			if existed && old.Properties[field] == nil {
-				rows = append(rows, "field "+m[1]+" "+field)
-			}
-		}
-	}
-	return slices.Compact(slices.Sorted(slices.Values(rows)))
-}
-
-func TestTheTableHasEveryNewKindAndField(t *testing.T) {
-	const swagger = "api/openapi-spec/swagger.json"
-	want := additions(definitions(t, upstream(t, swagger)), definitions(t, newer(t, swagger)))
-	var got []string
-	for line := range strings.Lines(read(t, tables+"newer.txt")) {
-		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
-			got = append(got, strings.Join(words, " "))
-		}
-	}
-	slices.Sort(got)
-	if !slices.Equal(got, want) {
-		t.Errorf("the table has\n%s\n\nand %s adds\n%s", strings.Join(got, "\n"), *newerRelease, strings.Join(want, "\n"))
-	}
 }

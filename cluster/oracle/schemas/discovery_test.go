@@ -3,6 +3,7 @@ package schemas
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -17,6 +18,7 @@ import (
 
 	_ "github.com/fauxkube/fauxkube/cluster/apiserver/registry" // It says which resources have a status.
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
@@ -39,12 +41,21 @@ func TestDiscoveryMatchesUpstream(t *testing.T) {
 		}
 		return reply.Body
 	}
+	// simulated leaves out the kinds of which users are told that they are not simulated.
+	simulated := func(path string) map[string]metav1.APIResource {
+		all := resourcesIn(t, theirs(path))
+		maps.DeleteFunc(all, func(_ string, r metav1.APIResource) bool {
+			return versions.KindAddedIn(strings.TrimPrefix(path, "apis/"), r.Kind) == versions.Default
+		})
+		return all
+	}
 	want := slices.DeleteFunc(versionsIn(t, theirs("apis")), func(path string) bool { return !stable.MatchString(path) })
+	want = slices.DeleteFunc(want, func(path string) bool { return len(simulated(path)) == 0 })
 	if diff := gocmp.Diff(want, versionsIn(t, ours("apis"))); diff != "" {
 		t.Fatalf("versions (-upstream +ours):\n%s", diff)
 	}
 	for _, path := range append(want, "api/v1") {
-		resources := resourcesIn(t, theirs(path))
+		resources := simulated(path)
 		if namespaces, ok := resources["namespaces"]; ok { // The only difference: a route that was released stays.
 			namespaces.Verbs = slices.Sorted(slices.Values(append(namespaces.Verbs, "deletecollection")))
 			resources["namespaces"] = namespaces

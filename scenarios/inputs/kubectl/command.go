@@ -189,7 +189,7 @@ type Files struct {
 	FromCluster bool
 	// Resources are what manifests may hold. The definitions in them are added. Nil means the built-in ones.
 	Resources *api.Table
-	// Minor is the minor version of Kubernetes; 0 is 36. Fields that a later version adds are dropped with a note.
+	// Minor is the minor version of Kubernetes; 0 is the default. Fields that it has and our types lack are dropped with a note.
 	Minor int
 }
 

@@ -29,8 +29,8 @@ func (e entry) decodeNewer(strict error, namespace string, explicit bool, files 
 		return Manifest{}, fmt.Errorf("%w; it requires Kubernetes %s or later: see --kubernetes-version", strict, versions.Default+1)
 	case minor <= versions.Default:
 		return Manifest{}, strict
-	case minor > versions.Complete && runtime.IsStrictDecodingError(err):
-		return m, fmt.Errorf("%w; Fauxkube knows the fields of Kubernetes up to %s", err, versions.Complete)
+	case minor > versions.Newest && runtime.IsStrictDecodingError(err):
+		return m, fmt.Errorf("%w; Fauxkube knows the fields of Kubernetes up to %s", err, versions.Newest)
 	case err == nil:
 		subject := title(r, u.GetName()) + ": " + dropped
 		files.note([]reports.Note{{Kind: reports.Skipped, Code: versions.CodeField, Subject: subject, Message: "ignored, because it is not simulated: " + subject}})
@@ -38,9 +38,10 @@ func (e entry) decodeNewer(strict error, namespace string, explicit bool, files 
 	return m, err
 }
 
-// hasNewerKind reports whether the cluster's version serves a kind that our types lack.
+// hasNewerKind reports whether the cluster's version has a kind that the simulated API does not serve.
 func (f *Files) hasNewerKind(kind *api.ErrNotServed) bool {
-	return versions.Minor(f.Minor) > versions.Default && versions.IsNewerKind(kind.APIVersion, kind.Kind)
+	added := versions.KindAddedIn(kind.APIVersion, kind.Kind)
+	return added != 0 && versions.Minor(f.Minor).Simulated() >= added
 }
 
 func (f *Files) noteNewerKind(e entry, kind *api.ErrNotServed) {

@@ -34,6 +34,7 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 	problem := e.origin.fieldError("kind", kind.Error())
 	group, _, _ := strings.Cut(kind.APIVersion, "/")
 	cause := unserved{ErrNotServed: kind}
+	added := versions.KindAddedIn(kind.APIVersion, kind.Kind)
 	switch meant := meantKind(kind, resources); {
 	case kind.APIVersion == format.APIVersion && kind.Kind == format.Kind:
 		problem.What = "this is a scenario, not a manifest: name it without -f, as in fauxkube run " + e.origin.path
@@ -41,8 +42,8 @@ func (e entry) unservedError(kind *api.ErrNotServed, resources *api.Table) error
 		problem.What = kind.Kind + " is a fault, not an object of the cluster: give its file to a step of its own, as in chaos: {file: faults.yaml}"
 	case strings.HasSuffix(group, ".config.k8s.io") || group == "kubeadm.k8s.io" || group == "kind.x-k8s.io":
 		problem.What = kind.Kind + " is a configuration file, not an object of the cluster: a scenario names such files in spec.cluster"
-	case versions.IsNewerKind(kind.APIVersion, kind.Kind):
-		problem.What += fmt.Sprintf("; it requires Kubernetes %s or later: see --kubernetes-version", versions.Default+1)
+	case added != 0:
+		problem.What += fmt.Sprintf("; it requires Kubernetes %s or later: see --kubernetes-version", added)
 	case kind.Served() != nil:
 	case addons.Find(group, kind.Kind) != nil && !slices.Contains(addons.Find(group, kind.Kind).Versions, strings.TrimPrefix(kind.APIVersion, group+"/")):
 		problem.What += fmt.Sprintf(": convert it to %s/%s", group, addons.Find(group, kind.Kind).Versions[0])
