@@ -1,4 +1,4 @@
-// Package kubectl compares the kubectl of scenario steps (scenarios/inputs/kubectl) with the real one, k8s.io/kubectl v1.36.
+// Package kubectl compares the kubectl of scenario steps (scenarios/inputs/kubectl) with the real one, k8s.io/kubectl v1.37.
 //
 // Each command of testdata/commands.txt runs on two equal clusters: the real kubectl talks to one over HTTP, and the simulated kubectl
 // to the other. A proxy inside each simulation records the requests. Requests, bodies, output and success must be equal, except for

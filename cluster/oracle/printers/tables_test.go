@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	schedulingv1alpha2 "k8s.io/api/scheduling/v1beta1"
 	"k8s.io/apimachinery/pkg/api/apitesting/fuzzer"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -18,6 +17,7 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	apitesting "k8s.io/kubernetes/pkg/api/testing"
+	"k8s.io/kubernetes/pkg/apis/scheduling"
 	"k8s.io/kubernetes/pkg/printers"
 	printersinternal "k8s.io/kubernetes/pkg/printers/internalversion"
 	"sigs.k8s.io/randfill"
@@ -78,7 +78,7 @@ func random(t *testing.T, r *api.Resource, fill *randfill.Filler) (runtime.Objec
 	}
 	fill.Fill(internal)
 	if own, isOwn := object.(*v1alpha2.PodGroup); isOwn {
-		err = convertPodGroup(internal, own)
+		convertPodGroup(internal.(*scheduling.PodGroup), own)
 	} else {
 		err = legacyscheme.Scheme.Convert(internal, object, nil)
 	}
@@ -88,17 +88,16 @@ func random(t *testing.T, r *api.Resource, fill *randfill.Filler) (runtime.Objec
 	return internal, object
 }
 
-// convertPodGroup converts to our own type, which upstream's scheme does not know.
-func convertPodGroup(internal runtime.Object, own *v1alpha2.PodGroup) error {
-	var theirs schedulingv1alpha2.PodGroup
-	if err := legacyscheme.Scheme.Convert(internal, &theirs, nil); err != nil {
-		return err
+// convertPodGroup converts what the table shows to our own type, which upstream no longer has.
+func convertPodGroup(g *scheduling.PodGroup, own *v1alpha2.PodGroup) {
+	own.ObjectMeta, own.Status.Conditions = g.ObjectMeta, g.Status.Conditions
+	if g.Spec.SchedulingPolicy.Gang != nil {
+		own.Spec.SchedulingPolicy.Gang = &v1alpha2.GangSchedulingPolicy{}
 	}
-	data, err := theirs.Marshal()
-	if err != nil {
-		return err
+	if ref := g.Spec.WorkloadRef; ref != nil {
+		workload := &v1alpha2.WorkloadPodGroupTemplateReference{WorkloadName: ref.WorkloadName}
+		own.Spec.PodGroupTemplateRef = &v1alpha2.PodGroupTemplateReference{Workload: workload}
 	}
-	return own.Unmarshal(data)
 }
 
 // recent moves half of the objects into the last days, where ages have many forms.

@@ -1,6 +1,6 @@
 //go:build long
 
-// Command upstream is kubectl v1.36, built from k8s.io/kubectl.
+// Command upstream is kubectl v1.37, built from k8s.io/kubectl.
 package main
 
 import (

@@ -162,7 +162,7 @@ func (d *description) probe(title string, p *corev1.Probe) {
 	case p.GRPC != nil:
 		how = fmt.Sprintf("grpc <pod>:%d %s", p.GRPC.Port, api.Deref(p.GRPC.Service, ""))
 	}
-	d.line(2, "%s:\t%s delay=%ds timeout=%ds period=%ds #success=%d #failure=%d", title, how,
+	d.line(2, "%s:\t%s delay=%ds timeout=%ds period=%ds successThreshold=%d failureThreshold=%d", title, how,
 		p.InitialDelaySeconds, p.TimeoutSeconds, p.PeriodSeconds, p.SuccessThreshold, p.FailureThreshold)
 }
 

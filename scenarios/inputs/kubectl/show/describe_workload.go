@@ -86,6 +86,12 @@ func describeStatefulSet(d *description, w *appsv1.StatefulSet) {
 	d.line(0, "Selector:\t%s", api.Selector(w.Spec.Selector))
 	d.pairs("Labels", w.Labels)
 	d.annotations("Annotations", w.Annotations)
+	if w.Spec.ServiceName != "" {
+		d.line(0, "Service Name:\t%s", w.Spec.ServiceName)
+	}
+	if w.Spec.PodManagementPolicy != "" {
+		d.line(0, "Pod Management Policy:\t%s", w.Spec.PodManagementPolicy)
+	}
 	d.line(0, "Replicas:\t%d desired | %d total", api.Deref(w.Spec.Replicas, 1), w.Status.Replicas)
 	d.line(0, "Update Strategy:\t%s", w.Spec.UpdateStrategy.Type)
 	if u := w.Spec.UpdateStrategy.RollingUpdate; u != nil && u.Partition != nil {
@@ -93,6 +99,11 @@ func describeStatefulSet(d *description, w *appsv1.StatefulSet) {
 		if u.MaxUnavailable != nil {
 			d.line(1, "MaxUnavailable:\t%s", u.MaxUnavailable)
 		}
+	}
+	if p := w.Spec.PersistentVolumeClaimRetentionPolicy; p != nil {
+		d.line(0, "Persistent Volume Claim Retention Policy:")
+		d.line(1, "WhenDeleted:\t%s", p.WhenDeleted)
+		d.line(1, "WhenScaled:\t%s", p.WhenScaled)
 	}
 	d.podsStatus(w)
 	d.template(&w.Spec.Template)
