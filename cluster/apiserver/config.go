@@ -65,7 +65,7 @@ type Config struct {
 	Bare bool
 }
 
-// Limits and intervals of kube-apiserver v1.36 that are not settings.
+// Limits and intervals of kube-apiserver v1.37 that are not settings.
 const (
 	// maxRequestBytes limits the size of request bodies (server.Config.MaxRequestBodyBytes).
 	maxRequestBytes = 3 << 20

@@ -56,3 +56,30 @@ func TestAnEvictionRespectsABudgetThatTheCacheLacks(t *testing.T) {
 		t.Errorf("the eviction gives %v, want 429", err)
 	}
 }
+
+func TestAnAnswerWithoutAnObjectHasAResourceVersionFromVersion38(t *testing.T) {
+	for _, minor := range []int{37, 38} {
+		w := newWorld(t)
+		api.TableOf(w.s).SetMinor(minor)
+		w.must(0, create(configMap("c", "1")))
+		w.must(0, create(testPod("p", "")))
+		post := func(subresource string, body api.Object) *api.Request {
+			return &api.Request{
+				Verb: api.VerbCreate, Resource: api.Pods, Namespace: "default", Name: "p", Subresource: subresource, Object: body,
+			}
+		}
+		for _, r := range []*api.Request{
+			remove(api.ConfigMaps, "default", "c"),
+			post("binding", &corev1.Binding{Target: corev1.ObjectReference{Name: "node"}}),
+			post("eviction", &policyv1.Eviction{}),
+		} {
+			got, want := w.must(0, r).ResourceVersion, ""
+			if minor == 38 {
+				want = api.FormatRV(uint64(w.store.kv.Revision()))
+			}
+			if got != want {
+				t.Errorf("%s %s in v1.%d gives the resource version %q, want %q", r.Verb, r.Subresource, minor, got, want)
+			}
+		}
+	}
+}

@@ -29,7 +29,7 @@ type Settings struct {
 	PodSecurity *registry.PodSecurity
 }
 
-// DefaultSettings are those of v1.36.
+// DefaultSettings are those of v1.37.
 func DefaultSettings() Settings {
 	return Settings{
 		RequestTimeout: time.Minute, MaxRequestsInflight: 400, MaxMutatingRequestsInflight: 200,

@@ -12,6 +12,9 @@
 // A scrape only notes which nodes it reached. Their samples are computed when a request reads them, or before their containers change;
 // see runtime.Runtime.PutOffScrape. With a load, they are computed at once.
 //
+// From Kubernetes v1.37 the API has the version v1 beside v1beta1. The real metrics-server v0.9.2 serves only v1beta1, which is also what
+// the autoscalers of v1.37 and v1.38 read.
+//
 // The process also serves the custom and external metrics that a scenario states, in the place of an adapter such as
 // prometheus-adapter. These have no delay.
 //

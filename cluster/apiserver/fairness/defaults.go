@@ -79,7 +79,7 @@ type Config struct {
 	Schemas []Schema
 }
 
-// Defaults returns the mandatory and suggested configuration of v1.36
+// Defaults returns the mandatory and suggested configuration of v1.37
 // (k8s.io/apiserver/pkg/apis/flowcontrol/bootstrap).
 func Defaults() Config {
 	return Config{Seats: 600, Levels: defaultLevels(), Schemas: defaultSchemas()}

@@ -1,4 +1,4 @@
-// Package fairness implements API Priority and Fairness (KEP-1040) with the default behaviour of Kubernetes v1.36. It
+// Package fairness implements API Priority and Fairness (KEP-1040) with the default behaviour of Kubernetes v1.37. It
 // decides which requests an API server executes now, which ones wait, and which ones it rejects with 429.
 //
 // A request is first classified. The first matching flow schema, in order of precedence, determines the request's
