@@ -154,3 +154,12 @@ func BenchmarkCheck(b *testing.B) {
 		}
 	}
 }
+
+func TestObjectionsNameTheirAuthorizerFromVersion37(t *testing.T) {
+	q := Question{User: api.NewComponent("system:node:n", "system:nodes"), Verb: "get", Resource: "secrets", Namespace: "x", Name: "a"}
+	for minor, prefix := range map[int]string{36: "", 37: "node: "} {
+		if _, got := New(world{}, minor, nil).Ask(q); got != prefix+"no relationship found between node 'n' and this object" {
+			t.Errorf("v1.%d gives %q", minor, got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package authorization
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ type Authorizer struct {
 	OnRefusal func(q Question, err error)
 
 	source   Source
+	minor    int
 	defaults *defaults
 	// allowed has a bit for each api.Verb that is known to be allowed for all objects in all namespaces.
 	allowed map[access]uint16
@@ -58,7 +60,8 @@ const maxRemembered = 4096
 // New returns an Authorizer for a minor version. gates are the feature gates that are not at their default.
 func New(source Source, minor int, gates map[string]bool) *Authorizer {
 	return &Authorizer{
-		source: source, defaults: defaultsFor(minor, gates), allowed: map[access]uint16{}, allowedByName: map[namedAccess]uint16{},
+		source: source, minor: cmp.Or(minor, api.DefaultMinor), defaults: defaultsFor(minor, gates),
+		allowed: map[access]uint16{}, allowedByName: map[namedAccess]uint16{},
 	}
 }
 
@@ -95,16 +98,26 @@ type verdict struct {
 	missing []error
 }
 
-func (v *verdict) reason() string {
+// reason explains a verdict. From v1.37, each objection begins with the name of its authorizer (authorization/union).
+func (a *Authorizer) reason(v *verdict) string {
 	switch {
 	case v.allowed && v.by.subject != nil:
 		return "RBAC: allowed by " + v.by.String()
 	case v.allowed:
 		return ""
-	case len(v.missing) > 0:
-		return strings.TrimPrefix(v.nodeReason+"\nRBAC: "+utilerrors.NewAggregate(v.missing).Error(), "\n")
 	}
-	return v.nodeReason
+	byNode, byRoles := "node: ", "rbac: "
+	if a.minor < 37 {
+		byNode, byRoles = "", ""
+	}
+	var objections []string
+	if v.nodeReason != "" {
+		objections = append(objections, byNode+v.nodeReason)
+	}
+	if len(v.missing) > 0 {
+		objections = append(objections, byRoles+"RBAC: "+utilerrors.NewAggregate(v.missing).Error())
+	}
+	return strings.Join(objections, "\n")
 }
 
 func (a *Authorizer) decide(q *Question) (v verdict) {
@@ -123,13 +136,13 @@ func (a *Authorizer) decide(q *Question) (v verdict) {
 // Ask answers a question, with the reason that an access review shows.
 func (a *Authorizer) Ask(q Question) (allowed bool, reason string) {
 	v := a.decide(&q)
-	return v.allowed, v.reason()
+	return v.allowed, a.reason(&v)
 }
 
 // Require returns the error Forbidden unless the answer to a question is yes.
 func (a *Authorizer) Require(q Question) error {
 	if v := a.decide(&q); !v.allowed {
-		return q.forbidden(v.reason())
+		return q.forbidden(a.reason(&v))
 	}
 	return nil
 }
@@ -178,7 +191,7 @@ func (a *Authorizer) Check(r *api.Request) error {
 	if err := a.source.Unready(); err != nil {
 		return err
 	}
-	err := q.forbidden(v.reason())
+	err := q.forbidden(a.reason(&v))
 	if !v.unrelated {
 		a.refused(q, err)
 	}

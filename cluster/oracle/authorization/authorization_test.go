@@ -173,6 +173,15 @@ func (d dice) user() *user.DefaultInfo {
 	return &user.DefaultInfo{Name: d.one("a", "b", "system:serviceaccount:x:a", "system:serviceaccount:y:b"), Groups: d.some(0, "a", "b", "c")}
 }
 
+// withRoles chains authorizers and RBAC, as kube-apiserver does.
+func withRoles(t *rapid.T, all objects, first ...union.NamedAuthorizer) authorizer.Authorizer {
+	chain, err := union.New(append(first, union.NamedAuthorizer{AuthorizerName: "rbac", Authorizer: rbac.New(all, all, all, all)})...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return chain
+}
+
 func compare(t *rapid.T, upstream authorizer.Authorizer, a *ours.Authorizer, q authorizer.AttributesRecord) bool {
 	want, wantReason, _ := upstream.Authorize(context.Background(), q)
 	if got, reason, _ := a.Authorize(context.Background(), q); got != want || reason != wantReason {
@@ -186,7 +195,7 @@ func TestRolesDecideAsUpstream(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := dice{t}
 		all := d.policy()
-		upstream, a := rbac.New(all, all, all, all), ours.New(all, 0, nil)
+		upstream, a := withRoles(t, all), ours.New(all, 0, nil)
 		for range 20 {
 			who, q := d.user(), ours.Question{Verb: d.one("get", "list", "delete", "*")}
 			q.User = &api.User{Name: who.Name, Groups: who.Groups, Restricted: true}
@@ -292,12 +301,7 @@ func TestNodesAreAuthorizedAsUpstream(t *testing.T) {
 			graph.AddPod(pod)
 		}
 		nodes := node.NewAuthorizer(graph, nodeidentifier.NewDefaultNodeIdentifier(), bootstrappolicy.NodeRules())
-		upstream, err := union.New(union.NamedAuthorizer{AuthorizerName: "node", Authorizer: nodes},
-			union.NamedAuthorizer{AuthorizerName: "rbac", Authorizer: rbac.New(all, all, all, all)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		a := ours.New(all, 0, nil)
+		upstream, a := withRoles(t, all, union.NamedAuthorizer{AuthorizerName: "node", Authorizer: nodes}), ours.New(all, 0, nil)
 		for range 100 {
 			q := authorizer.AttributesRecord{
 				User: &user.DefaultInfo{Name: "system:node:" + d.one("a", "a", "a", "b", ""), Groups: []string{user.NodesGroup}}, ResourceRequest: true,
