@@ -296,13 +296,15 @@ func TestBadWorkloads(t *testing.T) {
 
 // TestGates checks that the error for an unsupported feature gate names the workload.
 func TestGates(t *testing.T) {
-	file := strings.Replace(oneCase("opcode: createNodes\ncountParam: $n"), "{name: w,", "{name: w, featureGates: {StorageCapacityScoring: true},", 1)
+	file := strings.Replace(oneCase("opcode: createNodes\ncountParam: $n"), "{name: w,",
+		"{name: w, featureGates: {DRAListTypeAttributes: true},", 1)
 	cases, err := schedulerperf.Load("f.yaml", func(string) ([]byte, error) { return []byte(file), nil })
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = cases[0].Prepare(&cases[0].Workloads[0], schedulerperf.Options{})
-	if err == nil || errors.Is(err, os.ErrNotExist) || !strings.Contains(err.Error(), "X/w: feature gate StorageCapacityScoring=true is not supported") {
+	if err == nil || errors.Is(err, os.ErrNotExist) ||
+		!strings.Contains(err.Error(), "X/w: feature gate DRAListTypeAttributes=true is not supported") {
 		t.Error(err)
 	}
 }
