@@ -192,6 +192,10 @@ func (d *disks) expand(w *worker) {
 // claimPatchBytes is the length of a patch of a claim's status, about.
 const claimPatchBytes = 200
 
+func isOfResize(c corev1.PersistentVolumeClaimCondition) bool {
+	return c.Type != corev1.PersistentVolumeClaimUnused
+}
+
 // expanded writes the volume's new size to its claim.
 func (d *disks) expanded(w *worker, claim *corev1.PersistentVolumeClaim) {
 	k := d.kubelet
@@ -203,7 +207,8 @@ func (d *disks) expanded(w *worker, claim *corev1.PersistentVolumeClaim) {
 		body := &api.PatchBody{Type: types.StrategicMergePatchType, SizeBytes: claimPatchBytes, Apply: func(old api.Object) (api.Object, error) {
 			next := api.Shallow(old.(*corev1.PersistentVolumeClaim))
 			next.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: size}
-			next.Status.AllocatedResourceStatuses, next.Status.Conditions = nil, nil
+			next.Status.AllocatedResourceStatuses = nil
+			next.Status.Conditions = slices.DeleteFunc(slices.Clone(next.Status.Conditions), isOfResize)
 			return next, nil
 		}}
 		r := &api.Request{Verb: api.VerbPatch, Resource: api.PersistentVolumeClaims, Subresource: "status", Namespace: claim.Namespace, Name: claim.Name, Patch: body}

@@ -28,7 +28,7 @@
 // noderesources.go (resources that others patch onto the Node), lease.go, static.go (mirror pods) and volumes.go (mounts volumes). objects.go watches ConfigMaps and Secrets, and files.go has their content, which
 // changes with a sync of the pod. Package podstatus computes the status of pods.
 //
-// Names, reasons, messages, intervals and the order of requests are those of pkg/kubelet in Kubernetes v1.36.
+// Names, reasons, messages, intervals and the order of requests are those of pkg/kubelet in Kubernetes v1.37.
 // Upstream's periodic loops run here only when there is work, but at the same times as upstream: PLEG's relist (1 s),
 // the sync loop (1 s), housekeeping (2 s), the runtime check (5 s), and the status manager's reconciliation (10 s). The
 // only difference is the CPU time of idle loops, which the cost table does not include.

@@ -29,7 +29,7 @@ func (h *hook) callBuilt(get corev1.HTTPGetAction) {
 		h.end("")
 		return
 	}
-	url, header := httpRequestOf(&get, portAddress(h.container, "", k.runtime.Status(h.worker.uid).IP(), get.Port), "lifecycle")
+	url, header := k.httpRequestOf(&get, portAddress(h.container, "", k.runtime.Status(h.worker.uid).IP(), get.Port), "lifecycle")
 	incarnation := k.process.Incarnation()
 	h.watchContainer()
 	program.Get(url, header, longestHook, func(status int, err error) {

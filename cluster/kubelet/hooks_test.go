@@ -6,10 +6,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 )
 
@@ -85,22 +83,4 @@ func TestPreStopHooksCountInTheGracePeriod(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestAShorterGracePeriodEndsThePreStopHook deletes a pod twice.
-func TestAShorterGracePeriodEndsThePreStopHook(t *testing.T) {
-	w := readyWorld(t, map[string]runtime.Image{"app:1": {PreStop: runtime.Hook{Takes: time.Hour}}}, 1)
-	pod := bound("p", "node-0", corev1.Container{Name: "c", Image: "app:1", Lifecycle: &corev1.Lifecycle{PreStop: command}})
-	pod.Spec.TerminationGracePeriodSeconds = new(int64(600))
-	w.create(pod)
-	w.eventually(20*time.Second, "the pod runs", func() bool { return w.running("p") })
-	w.delete("p")
-	w.run(10 * time.Second)
-	w.deleteWithin("p", 5)
-	w.eventually(10*time.Second, "the pod is gone", func() bool { return w.pod("p") == nil })
-}
-
-func (w *world) deleteWithin(name string, grace int64) {
-	w.Helper()
-	w.must(&api.Request{Verb: api.VerbDelete, Resource: api.Pods, Namespace: "default", Name: name, Delete: metav1.NewDeleteOptions(grace)})
 }

@@ -93,6 +93,9 @@ func (p *puller) pull(pod *corev1.Pod, c *corev1.Container, done func(podstatus.
 		if err != nil {
 			k.recordBadImage(pod, c, err.Error())
 			k.containerEvent(pod, c, corev1.EventTypeWarning, "Failed", fmt.Sprintf("Failed to pull image %q: %v", c.Image, err))
+			if w := k.workers[pod.UID]; w != nil && k.minor() >= 37 {
+				k.objects.checkPullSecrets(w, true)
+			}
 			p.backoff.next(key, k.now(), k.now())
 			p.previous[key] = fmt.Sprintf("%s: %s", errImagePull, err)
 			done(podstatus.Reason{Err: errImagePull.Error(), Message: err.Error()}, errImagePull)

@@ -15,13 +15,14 @@ import (
 // killing is the state of killing a pod. Its main containers stop concurrently, then its sidecars in reverse order, and
 // finally the sandbox.
 type killing struct {
-	worker  *worker
-	running map[string]bool // containers that have not terminated
-	waiting []*turn
-	stops   []func(grace int64) // called if the grace period is shortened
-	left    int
-	err     error
-	done    func(error)
+	worker    *worker
+	running   map[string]bool // containers that have not terminated
+	waiting   []*turn
+	hooks     []*preStop
+	cancelled bool
+	left      int
+	err       error
+	done      func(error)
 }
 
 // turn is a sidecar that waits for other containers to terminate.
@@ -58,6 +59,9 @@ func (w *worker) killPod(grace int64, done func(error)) {
 }
 
 func (kill *killing) ended(name string, err error) {
+	if kill.cancelled {
+		return
+	}
 	if err != nil {
 		kill.err = fmt.Errorf("failed to \"KillContainer\" for %q: %w", name, err)
 	}
@@ -119,11 +123,19 @@ func (kill *killing) release(t *turn) {
 	t.run()
 }
 
-// shorten shortens the grace period of containers that are being stopped.
-func (kill *killing) shorten(grace int64) {
-	for _, stop := range kill.stops {
-		stop(grace)
+// cancel abandons the killing, so that the next sync can begin it again with a shorter grace period. That runs the preStop hooks again.
+func (kill *killing) cancel() {
+	kill.cancelled = true
+	for _, t := range kill.waiting {
+		kill.worker.kubelet.process.Cancel(t.timer)
 	}
+	for _, hook := range kill.hooks {
+		if hook.next != nil {
+			hook.next = nil
+			hook.cancel()
+		}
+	}
+	kill.done(errCancelled)
 }
 
 // killContainer stops a container: event, preStop hook, wait for other containers, SIGTERM, and SIGKILL at the end of
@@ -148,7 +160,7 @@ func (w *worker) killContainer(order *killOrder, override int64, kill *killing, 
 	hook = w.runPreStop(spec, order.id, grace, func(spent int64) {
 		grace -= spent
 		kill.await(spec.Name, grace, func(waited int64) {
-			w.stop(order.id, max(grace-waited, minimumGrace), kill, func(err error) {
+			w.stop(spec, order.id, max(grace-waited, minimumGrace), func(err error) {
 				if hook.hook != nil {
 					hook.containerEnded()
 				}
@@ -156,28 +168,18 @@ func (w *worker) killContainer(order *killOrder, override int64, kill *killing, 
 			})
 		})
 	})
-	if kill != nil && hook.next != nil {
-		kill.stops = append(kill.stops, func(shorter int64) {
-			if hook.next != nil {
-				grace = shorter + int64(k.now().Sub(hook.began)/time.Second)
-				hook.cancel()
-			}
-		})
+	if kill != nil {
+		kill.hooks = append(kill.hooks, hook)
 	}
 }
 
-func (w *worker) stop(id string, grace int64, kill *killing, done func(error)) {
+// stop sends the container its stop signal. SIGKILL ends it at once. A program is assumed to handle any other signal as it handles SIGTERM.
+func (w *worker) stop(spec *corev1.Container, id string, grace int64, done func(error)) {
 	k := w.kubelet
-	finished := false
-	if kill != nil {
-		kill.stops = append(kill.stops, func(grace int64) {
-			if !finished {
-				k.runtime.StopContainer(k.process, w.uid, id, time.Duration(max(grace, minimumGrace))*time.Second, func(error) {})
-			}
-		})
+	if spec.Lifecycle != nil && api.Deref(spec.Lifecycle.StopSignal, "") == corev1.SIGKILL {
+		grace = 0
 	}
 	k.runtime.StopContainer(k.process, w.uid, id, time.Duration(grace)*time.Second, func(err error) {
-		finished = true
 		if err == runtime.ErrNotFound {
 			err = nil
 		}

@@ -241,3 +241,6 @@ func (k *Kubelet) containerEvent(pod *corev1.Pod, c *corev1.Container, eventType
 	}
 	k.record(client.PartReference(pod, path), eventType, reason, message)
 }
+
+// minor returns the simulated minor version of Kubernetes.
+func (k *Kubelet) minor() int { return api.TableOf(k.process).Minor() }

@@ -64,7 +64,7 @@ type nodeKeeper struct {
 func (n *nodeKeeper) prepare(k *Kubelet) {
 	*n = nodeKeeper{
 		kubelet: k, backoff: registerBackoff, dirty: true, fastSince: k.now(),
-		info:      systemInfo(k.config.NodeName, k.machine.boots, api.TableOf(k.process).Minor()),
+		info:      systemInfo(k.config.NodeName, k.machine.boots, k.minor()),
 		allocates: k.config.allocatable(k.config.Capacity),
 	}
 	n.newMachine, k.machine.used = !k.machine.used, true

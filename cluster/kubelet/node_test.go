@@ -35,7 +35,9 @@ func TestANodeRegistersAndBecomesReady(t *testing.T) {
 	}
 	gates := types.FeatureGateMap{
 		"ExtendWebSocketsToKubelet": true, "InPlacePodLevelResourcesVerticalScaling": true, "InPlacePodVerticalScalingInitContainers": true,
-		"RestartAllContainersOnContainerExits": true, "UserNamespacesHostNetworkSupport": false, // the defaults of v1.36
+		"RestartAllContainersOnContainerExits": true, "UserNamespacesHostNetworkSupport": false, // the defaults of v1.37
+		"DRANodeAllocatableResources": false, "DRAOptionalNodeOperations": false, "VolumeBindMountOptions": false,
+		"InPlacePodVerticalScalingMemoryBackedVolumes": false,
 	}
 	if want := nodedeclaredfeatures.DefaultFramework.DiscoverNodeFeatures(&types.NodeConfiguration{FeatureGates: gates}); !slices.Equal(node.Status.DeclaredFeatures, want) {
 		t.Errorf("declared features %q, want %q", node.Status.DeclaredFeatures, want)

@@ -65,8 +65,9 @@ func (c *objectCache) check(namespace string, refs []reference, done func(missin
 	})
 }
 
-// checkPullSecrets reports pull secrets of a pod that don't exist. Its images are pulled all the same.
-func (c *objectCache) checkPullSecrets(w *worker) {
+// checkPullSecrets reads the pull secrets of a pod, and reports those that don't exist: from v1.37 only after a pull has failed. The pod's
+// images are pulled all the same.
+func (c *objectCache) checkPullSecrets(w *worker, pullFailed bool) {
 	var missing []string
 	pod, named := w.pod, w.pullSecrets()
 	left := len(named)
@@ -75,7 +76,7 @@ func (c *objectCache) checkPullSecrets(w *worker) {
 			if err != nil {
 				missing = append(missing, secret.name)
 			}
-			if left--; left == 0 && len(missing) > 0 {
+			if left--; left == 0 && len(missing) > 0 && (pullFailed || c.kubelet.minor() < 37) {
 				c.kubelet.event(pod, corev1.EventTypeWarning, "FailedToRetrieveImagePullSecret",
 					fmt.Sprintf("Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed.", strings.Join(missing, ", ")))
 			}

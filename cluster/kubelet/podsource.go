@@ -155,7 +155,7 @@ func (k *Kubelet) admit(pod *corev1.Pod) {
 	}
 	allocated, _ := k.machine.allocated(pod) // It may have been admitted by a previous kubelet.
 	r, missing := admit(k.ownNode(), allocated, k.source.active(allocated))
-	if forbidden := forbiddenSysctl(allocated, k.config.AllowedSysctls); forbidden != nil {
+	if forbidden := forbiddenSysctl(allocated, k.config.AllowedSysctls, k.minor()); forbidden != nil {
 		r, missing = forbidden, nil
 	}
 	if len(missing) > 0 {

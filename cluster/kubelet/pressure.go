@@ -249,7 +249,9 @@ func (w *worker) evict(grace int64, message string, annotations map[string]strin
 }
 
 // overLimit returns the message for a pod that will use more local storage than it may.
-func (w *worker) overLimit(at sim.Monotonic) string { return eviction.OverLimit(w.pod, w.stats(at)) }
+func (w *worker) overLimit(at sim.Monotonic) string {
+	return eviction.OverLimit(w.pod, w.stats(at), w.kubelet.minor())
+}
 
 // activeWorkers returns the workers of pods that may have running containers, sorted by UID.
 func (k *Kubelet) activeWorkers() []*worker {

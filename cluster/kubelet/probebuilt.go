@@ -98,13 +98,14 @@ func (n *probeWorker) closedPort(c runtime.Handle) string {
 }
 
 // httpRequestOf returns the request of a probe or a hook, as pkg/probe/http does.
-func httpRequestOf(get *corev1.HTTPGetAction, address, agent string) (url string, header http.Header) {
+func (k *Kubelet) httpRequestOf(get *corev1.HTTPGetAction, address, agent string) (url string, header http.Header) {
 	url = strings.ToLower(string(cmp.Or(get.Scheme, corev1.URISchemeHTTP))) + "://" + address + "/" + strings.TrimPrefix(get.Path, "/")
 	header = http.Header{}
 	for _, h := range get.HTTPHeaders {
 		header.Add(h.Name, h.Value)
 	}
-	for _, h := range []corev1.HTTPHeader{{Name: "User-Agent", Value: "kube-" + agent + "/1.36"}, {Name: "Accept", Value: "*/*"}} {
+	agent = fmt.Sprintf("kube-%s/1.%d", agent, k.minor())
+	for _, h := range []corev1.HTTPHeader{{Name: "User-Agent", Value: agent}, {Name: "Accept", Value: "*/*"}} {
 		if header[h.Name] == nil {
 			header.Set(h.Name, h.Value)
 		}
@@ -120,7 +121,7 @@ func (n *probeWorker) request(ip string) (string, http.Header) {
 	if check := n.spec.GRPC; check != nil {
 		return fmt.Sprintf("grpc://%s:%d/%s", ip, check.Port, url.PathEscape(api.Deref(check.Service, ""))), nil
 	}
-	return httpRequestOf(n.spec.HTTPGet, n.address("", ip, n.spec.HTTPGet.Port), "probe")
+	return n.kubelet.httpRequestOf(n.spec.HTTPGet, n.address("", ip, n.spec.HTTPGet.Port), "probe")
 }
 
 // get sends an HTTP or gRPC probe.

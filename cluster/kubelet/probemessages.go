@@ -26,6 +26,8 @@ func (n *probeWorker) timedOut(status *corev1.PodStatus) string {
 		return fmt.Sprintf("dial tcp %s: i/o timeout", n.address("", status.PodIP, h.TCPSocket.Port))
 	case h.Exec != nil:
 		return fmt.Sprintf("command timed out: %q timed out after %v", strings.Join(h.Exec.Command, " "), n.timeout())
+	case n.kubelet.minor() >= 38:
+		return fmt.Sprintf("timeout: health rpc did not complete within %v", n.timeout())
 	}
 	return n.complaint(status, n.id[len(podstatus.ContainerID("")):])
 }
@@ -49,6 +51,13 @@ func (n *probeWorker) complaintIf(listening bool, status *corev1.PodStatus) stri
 		return fmt.Sprintf("Get %q: dial tcp %s: connect: connection refused", scheme+"://"+address+h.HTTPGet.Path, address)
 	case h.TCPSocket != nil:
 		return fmt.Sprintf("dial tcp %s: connect: connection refused", n.address(h.TCPSocket.Host, status.PodIP, h.TCPSocket.Port))
+	case h.GRPC != nil && n.kubelet.minor() >= 38:
+		if listening {
+			return n.timedOut(status)
+		}
+		address := fmt.Sprintf("%s:%d", status.PodIP, h.GRPC.Port)
+		return fmt.Sprintf("error: failed to connect service at %q: connection error: desc = %q", address,
+			"transport: Error while dialing: dial tcp "+address+": connect: connection refused")
 	case h.GRPC != nil:
 		return fmt.Sprintf("timeout: failed to connect service %q within %v: context deadline exceeded",
 			fmt.Sprintf("%s:%d", status.PodIP, h.GRPC.Port), time.Duration(n.spec.TimeoutSeconds)*time.Second)

@@ -42,7 +42,7 @@ type Settings struct {
 // Reserved is what a node keeps for itself.
 type Reserved struct{ CPU, Memory, EphemeralStorage resource.Quantity }
 
-// DefaultSettings are those of v1.36 (pkg/kubelet/apis/config/v1beta1/defaults.go).
+// DefaultSettings are those of v1.37 (pkg/kubelet/apis/config/v1beta1/defaults.go).
 func DefaultSettings() Settings {
 	return Settings{
 		NodeStatusUpdateFrequency: 10 * time.Second, NodeStatusReportFrequency: 5 * time.Minute, NodeLease: 40 * time.Second,

@@ -28,7 +28,7 @@ func (w *worker) status(rt *runtime.PodStatus, terminal bool) corev1.PodStatus {
 	}
 	s := podstatus.Generate(&podstatus.Input{
 		Pod: w.pod, Runtime: rt, PastIP: w.ip, Old: k.statuses.latest(w.pod), Terminal: terminal, Evict: w.eviction(),
-		Probes: k.probes.of(w), HostIP: k.config.NodeIP, Resize: k.resizes.conditions(w.uid),
+		Probes: k.probes.of(w), HostIP: k.config.NodeIP, Resize: k.resizes.conditions(w.uid), Minor: k.minor(),
 		Reason: func(container string) (podstatus.Reason, bool) {
 			r, ok := w.reasons[container]
 			return r, ok
@@ -134,7 +134,7 @@ type round struct {
 func (w *worker) act() {
 	k := w.kubelet
 	pod := w.pod
-	k.objects.checkPullSecrets(w)
+	k.objects.checkPullSecrets(w, false)
 	if k.bugs.restartsNever {
 		pod = asAlways(pod)
 	}
@@ -157,8 +157,31 @@ func (w *worker) act() {
 			}
 			r.createSandbox()
 		})
+	case len(r.actions.kill) > 1 && w.kubelet.minor() >= 38:
+		r.killTogether()
 	default:
 		r.killNext(0)
+	}
+}
+
+// killTogether kills containers concurrently.
+func (r *round) killTogether() {
+	r.did = true
+	left, failed := len(r.actions.kill), false
+	for _, order := range r.actions.kill {
+		r.worker.killContainer(&order, 0, nil, func(err error) {
+			if err != nil {
+				r.fail(err)
+				failed = true
+			}
+			switch left--; {
+			case left > 0:
+			case failed:
+				r.end()
+			default:
+				r.startEphemeral(0)
+			}
+		})
 	}
 }
 

@@ -24,8 +24,11 @@ var safeSysctls = []string{
 	"net.ipv4.tcp_wmem",
 }
 
+// safeSysctlsFrom37 are safe from v1.37.
+var safeSysctlsFrom37 = []string{"net.ipv4.tcp_notsent_lowat", "net.ipv4.tcp_slow_start_after_idle"}
+
 // forbiddenSysctl rejects a pod that sets an unsafe sysctl which is not allowed, or one in a namespace that it shares with the host.
-func forbiddenSysctl(pod *corev1.Pod, allowed []string) *rejection {
+func forbiddenSysctl(pod *corev1.Pod, allowed []string, minor int) *rejection {
 	if pod.Spec.SecurityContext == nil {
 		return nil
 	}
@@ -34,9 +37,9 @@ func forbiddenSysctl(pod *corev1.Pod, allowed []string) *rejection {
 		if i := strings.IndexAny(name, "./"); i >= 0 && name[i] == '/' {
 			name = strings.NewReplacer("/", ".", ".", "/").Replace(name) // net/ipv4/x is equivalent to net.ipv4.x.
 		}
-		why := ""
+		why, safe := "", slices.Contains(safeSysctls, name) || minor >= 37 && slices.Contains(safeSysctlsFrom37, name)
 		switch {
-		case !slices.Contains(safeSysctls, name) && !slices.Contains(allowed, s.Name):
+		case !safe && !slices.Contains(allowed, s.Name):
 			why = "not allowlisted"
 		case pod.Spec.HostNetwork && strings.HasPrefix(name, "net."):
 			why = "not allowed with host net enabled"

@@ -1,6 +1,7 @@
 package kubelet
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -22,6 +23,10 @@ func (w *worker) syncTerminating() {
 	k.statuses.set(w.pod, status)
 	k.probes.stop(w, false)
 	w.killPod(w.grace, func(err error) {
+		if errors.Is(err, errCancelled) { // The grace period was shortened, and the next sync is due.
+			w.done(err, false)
+			return
+		}
 		if err != nil {
 			k.event(w.pod, corev1.EventTypeWarning, "FailedKillPod", fmt.Sprintf("error killing pod: %v", err))
 			w.done(fmt.Errorf("error killing terminating pod: %w", err), false)

@@ -52,7 +52,7 @@ func (w *worker) syncUnchanged() {
 	if w.reads {
 		w.remount()
 		w.kubelet.disks.expand(w)
-		w.kubelet.objects.checkPullSecrets(w)
+		w.kubelet.objects.checkPullSecrets(w, false)
 	}
 	w.done(nil, false)
 }

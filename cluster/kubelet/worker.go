@@ -135,8 +135,9 @@ func (w *worker) decideTermination(pod *corev1.Pod, kind updateKind) {
 	w.grace = w.effectiveGrace(pod)
 	if shortened := before != 0 && w.grace < before; began || shortened {
 		w.volumes.cancel()
-		if w.killing != nil && shortened {
-			w.killing.shorten(w.grace)
+		// Before v1.38, a stop that has begun keeps its grace period (kubernetes/kubernetes#83916).
+		if w.killing != nil && shortened && w.kubelet.minor() >= 38 {
+			w.killing.cancel()
 		}
 	}
 }

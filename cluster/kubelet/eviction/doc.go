@@ -9,7 +9,7 @@
 //	limits.go     pods that use more local storage than they may, whether or not the node is short of it
 //	admission.go  which new pods a node under pressure accepts
 //
-// Rules, reasons and messages are those of pkg/kubelet/eviction in Kubernetes v1.36. Every node has a single file system,
+// Rules, reasons and messages are those of pkg/kubelet/eviction in Kubernetes v1.37. Every node has a single file system,
 // so that nodefs, imagefs and containerfs are the same, and the node's own processes use exactly what is reserved for them,
 // so that the signal allocatableMemory.available equals memory.available. Where upstream's order depends on the order
 // of a Go map, it is that of the signals here.

@@ -144,7 +144,7 @@ func TestLimitsOfLocalStorage(t *testing.T) {
 		{"sum", gib, 1, "Pod ephemeral local storage usage exceeds the total limit of containers 1Gi. "},
 	} {
 		stats := &Stats{Containers: []ContainerStats{{Name: "c", RootfsBytes: c.rootfs}}, Volumes: []VolumeStats{{Name: "cache", Bytes: c.cache}}}
-		if got := OverLimit(limited, stats); got != c.want {
+		if got := OverLimit(limited, stats, api.DefaultMinor); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -169,5 +169,17 @@ func TestRefuse(t *testing.T) {
 		if got := Refuse(c.pod, c.class, c.present); got != c.want {
 			t.Errorf("%s %s %v: %q, want %q", c.pod.Name, c.class, c.present, got, c.want)
 		}
+	}
+}
+
+func TestASidecarsOwnLimitCountsByVersion(t *testing.T) {
+	limited := pod("web", 0, "")
+	limited.Spec.Containers[0].Resources.Limits = api.Quantities("ephemeral-storage", "5Gi")
+	limited.Spec.InitContainers = []corev1.Container{{Name: "logs", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}}
+	limited.Spec.InitContainers[0].Resources.Limits = api.Quantities("ephemeral-storage", "1Gi")
+	stats := &Stats{Containers: []ContainerStats{{Name: "logs", RootfsBytes: 2 * gib}}}
+	const want = `Container logs exceeded its local ephemeral storage limit "1Gi". `
+	if before, after := OverLimit(limited, stats, 36), OverLimit(limited, stats, 37); before != "" || after != want {
+		t.Errorf("v1.36: %q, v1.37: %q", before, after)
 	}
 }

@@ -5,6 +5,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/component-helpers/resource"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // HasLimits reports whether the pod's local storage is limited.
@@ -19,8 +21,8 @@ func HasLimits(pod *corev1.Pod) bool {
 }
 
 // OverLimit returns the message for a pod that uses more local storage than it may: in an emptyDir volume, in all, or in one of its
-// containers. It returns "" for other pods.
-func OverLimit(pod *corev1.Pod, s *Stats) string {
+// containers. It returns "" for other pods. Before v1.37, a sidecar's limit counts only for the sum.
+func OverLimit(pod *corev1.Pod, s *Stats, minor int) string {
 	for i := range pod.Spec.Volumes {
 		v := &pod.Spec.Volumes[i]
 		if v.EmptyDir == nil || v.EmptyDir.SizeLimit == nil || v.EmptyDir.SizeLimit.Sign() <= 0 {
@@ -37,13 +39,19 @@ func OverLimit(pod *corev1.Pod, s *Stats) string {
 			return fmt.Sprintf("Pod ephemeral local storage usage exceeds the total limit of containers %s. ", limit.String())
 		}
 	}
-	return containerOverLimit(pod, s)
+	containers := pod.Spec.Containers
+	for i := range pod.Spec.InitContainers {
+		if c := &pod.Spec.InitContainers[i]; minor >= 37 && api.IsSidecar(c) {
+			containers = api.Append(containers, *c)
+		}
+	}
+	return containerOverLimit(containers, s)
 }
 
-func containerOverLimit(pod *corev1.Pod, s *Stats) string {
+func containerOverLimit(containers []corev1.Container, s *Stats) string {
 	for _, used := range s.Containers {
-		for i := range pod.Spec.Containers {
-			c := &pod.Spec.Containers[i]
+		for i := range containers {
+			c := &containers[i]
 			limit := c.Resources.Limits.StorageEphemeral()
 			if c.Name == used.Name && !limit.IsZero() && limit.CmpInt64(used.RootfsBytes+used.LogBytes) < 0 {
 				return fmt.Sprintf("Container %s exceeded its local ephemeral storage limit %q. ", c.Name, limit.String())

@@ -126,6 +126,7 @@ func (l *list) convert(c *corev1.Container, cs *runtime.ContainerStatus, old *co
 		Name: cs.Name, RestartCount: cs.RestartCount, Image: runtime.Canonical(cs.Image), ImageID: cs.ImageRef,
 		ContainerID: ContainerID(cs.ID), State: convertState(cs, old), VolumeMounts: mounts(c),
 		AllocatedResources: c.Resources.Requests, Resources: actualResources(c, cs), User: user(l.in.Pod, c),
+		StopSignal: stopSignal(c, l.in.Minor),
 	}
 	if old == nil {
 		return s
@@ -139,13 +140,25 @@ func (l *list) convert(c *corev1.Container, cs *runtime.ContainerStatus, old *co
 	case old.LastTerminationState.Terminated != nil:
 		s.LastTerminationState.Terminated = old.LastTerminationState.Terminated
 	}
-	if cs.State == runtime.Running && old.Started != nil {
+	// Before v1.38, a new container can inherit this from its predecessor, and so skip its startup probe.
+	if cs.State == runtime.Running && old.Started != nil && (l.in.Minor < 38 || old.ContainerID == s.ContainerID) {
 		s.Started = old.Started
 	}
 	if cs.State == runtime.Unknown && s.State.Terminated != nil {
 		s.RestartCount = old.RestartCount + 1
 	}
 	return s
+}
+
+// stopSignal returns the signal that the runtime reports for a container. Simulated images have no STOPSIGNAL of their own.
+func stopSignal(c *corev1.Container, minor int) *corev1.Signal {
+	switch {
+	case c.Lifecycle != nil && c.Lifecycle.StopSignal != nil:
+		return c.Lifecycle.StopSignal
+	case minor >= 38:
+		return new(corev1.SIGTERM)
+	}
+	return nil
 }
 
 // actualResources returns the resources of a running container. They differ from the allocated ones during a resize.

@@ -10,6 +10,6 @@
 //	normalize.go    conversion to the form in which the API server stores the status
 //	merge.go        the status to send: preserves conditions owned by others, and avoids a terminal phase while containers run
 //
-// Messages, reasons and rules are those of pkg/kubelet in Kubernetes v1.36 (kubelet_pods.go, status/generate.go,
+// Messages, reasons and rules are those of pkg/kubelet in Kubernetes v1.37 (kubelet_pods.go, status/generate.go,
 // status/status_manager.go).
 package podstatus

@@ -39,6 +39,8 @@ type Input struct {
 	HostIP string
 	// Resize contains the conditions of a resize that is pending or in progress.
 	Resize []corev1.PodCondition
+	// Minor is the minor version of Kubernetes.
+	Minor int
 }
 
 // Generate computes the pod's status. The result shares data with the pod's spec and the old status, so it must not be
@@ -74,7 +76,8 @@ func ephemeral(in *Input) *list {
 // message.
 func setPhase(in *Input, s *corev1.PodStatus) {
 	s.Phase = Phase(in.Pod, s.ContainerStatuses, s.InitContainerStatuses, in.Terminal, in.Runtime)
-	if !terminal(s.Phase) {
+	// From v1.38, a pod that the kubelet has evicted stays Failed even if its containers exit with 0.
+	if !terminal(s.Phase) || s.Phase == corev1.PodSucceeded && in.Minor >= 38 {
 		if terminal(in.Old.Phase) {
 			s.Phase = in.Old.Phase
 		} else if terminal(in.Pod.Status.Phase) {

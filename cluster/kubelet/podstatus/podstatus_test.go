@@ -294,3 +294,15 @@ func BenchmarkGenerate(b *testing.B) {
 		generate(pod, rt, nil, false, nil)
 	}
 }
+
+func TestAnEvictedPodThatExitsWithZeroByVersion(t *testing.T) {
+	for minor, want := range map[int]string{37: "Succeeded ", 38: "Failed Evicted"} { //sim:unordered a table
+		s := Generate(&Input{
+			Pod: podOf(corev1.RestartPolicyNever, nil, []string{"a"}), Runtime: runtimeOf(run("a", "0", 0)), Terminal: true,
+			Probes: noProbes{}, Old: &corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted"}, Minor: minor,
+		})
+		if got := string(s.Phase) + " " + s.Reason; got != want {
+			t.Errorf("v1.%d: %q, want %q", minor, got, want)
+		}
+	}
+}

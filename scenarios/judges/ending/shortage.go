@@ -66,7 +66,7 @@ func (r *Rule) firstShortage(pod *corev1.Pod, container string) (first shortage)
 	}
 	if eviction.HasLimits(pod) {
 		foresee("StorageLimit", "exceeds a limit of its pod's local storage", true, func(at sim.Monotonic) bool {
-			return eviction.OverLimit(pod, r.usageAt(pod, now, at, "")) != ""
+			return eviction.OverLimit(pod, r.usageAt(pod, now, at, ""), api.TableOf(r.simulation).Minor()) != ""
 		})
 	}
 	return first

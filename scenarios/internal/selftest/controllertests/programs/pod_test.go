@@ -105,7 +105,7 @@ var podCases = []podCase{
 			"livenessProbe: {httpGet: {path: /slow, port: 9443, scheme: HTTPS}, timeoutSeconds: 3}",
 		want: []string{
 			"held true", "Readiness probe failed: HTTP probe failed with statuscode: 503", "admits for operator.default.svc", "got SIGTERM",
-			"probed by kube-probe/1.36 closes true accepts 0",
+			"probed by kube-probe/1.37 closes true accepts 0",
 		},
 	},
 	{name: "webhook on loopback", container: "args: [serve]", commands: podAdmission, targetPort: 8080, want: []string{"held false", "connection refused"}},
