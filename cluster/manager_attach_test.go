@@ -159,7 +159,8 @@ func TestAVolumeGrowsWhileItsPodRuns(t *testing.T) {
 	})
 	w.within(3*time.Minute, "the claim has grown", func() bool {
 		c := get[*corev1.PersistentVolumeClaim](w, api.PersistentVolumeClaims, "default/data")
-		return c.Status.Capacity.Storage().String() == "5Gi" && len(c.Status.Conditions)+len(c.Status.AllocatedResourceStatuses) == 0
+		onlyUnused := len(c.Status.Conditions) == 1 && c.Status.Conditions[0].Type == corev1.PersistentVolumeClaimUnused
+		return c.Status.Capacity.Storage().String() == "5Gi" && onlyUnused && len(c.Status.AllocatedResourceStatuses) == 0
 	})
 	for _, e := range [][3]string{
 		{"volume_expand", "ExternalExpanding", "waiting for an external controller to expand this PVC"},

@@ -46,6 +46,9 @@ func (e *Env) Resources() []*api.Resource {
 	return served
 }
 
+// Minor returns the simulated minor version of Kubernetes.
+func (e *Env) Minor() int { return api.TableOf(e.Process).Minor() }
+
 // ForKind returns the resource of an apiVersion and kind, or nil if it is not served.
 func (e *Env) ForKind(apiVersion, kind string) *api.Resource {
 	return api.TableOf(e.Process).ForKind(apiVersion, kind)

@@ -1,6 +1,8 @@
 package controller
 
 import (
+	"slices"
+
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -137,4 +139,10 @@ func NextAvailability(pods []*corev1.Pod, minReadySeconds int32, now time.Time) 
 		}
 	}
 	return next, found
+}
+
+// IsTerminated reports whether a pod has ended, or is being deleted and none of its containers runs (pkg/volume/util IsPodTerminated).
+func IsTerminated(pod *corev1.Pod) bool {
+	runs := func(s corev1.ContainerStatus) bool { return s.State.Terminated == nil && s.State.Waiting == nil }
+	return api.IsPodTerminal(pod) || pod.DeletionTimestamp != nil && !slices.ContainsFunc(pod.Status.ContainerStatuses, runs)
 }

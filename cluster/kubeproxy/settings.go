@@ -34,7 +34,7 @@ type Settings struct {
 	Mode Mode
 }
 
-// DefaultSettings are those of v1.36 (pkg/proxy/apis/config/v1alpha1/defaults.go).
+// DefaultSettings are those of v1.37 (pkg/proxy/apis/config/v1alpha1/defaults.go).
 func DefaultSettings() Settings {
 	return Settings{MinSyncPeriod: time.Second, NFTablesMinSyncPeriod: time.Second}
 }

@@ -26,6 +26,9 @@ func SizeText(claim *corev1.PersistentVolumeClaim) string {
 	has, wants := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	text := fmt.Sprintf("has %s, and not yet the %s that it asks for", has.String(), wants.String())
 	for _, c := range claim.Status.Conditions {
+		if c.Type == corev1.PersistentVolumeClaimUnused { // It says nothing about the expansion.
+			continue
+		}
 		text += ": " + string(c.Type)
 		if c.Message != "" {
 			text += ": " + c.Message

@@ -1,6 +1,8 @@
 package registry
 
 import (
+	"cmp"
+
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 
@@ -21,10 +23,16 @@ func autoscalingEntries() []*Entry {
 		prepareCreate: on(func(ctx *Context, h *autoscalingv2.HorizontalPodAutoscaler) {
 			dropTolerances(ctx, h.Spec.Behavior, nil)
 			h.Status = autoscalingv2.HorizontalPodAutoscalerStatus{}
+			if cmp.Or(ctx.Minor, api.DefaultMinor) >= 37 {
+				h.Generation = 1
+			}
 		}),
 		prepareUpdate: pair(func(ctx *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) {
 			dropTolerances(ctx, h.Spec.Behavior, old.Spec.Behavior)
 			h.Status = old.Status
+			if cmp.Or(ctx.Minor, api.DefaultMinor) >= 37 && !api.Equal(&h.Spec, &old.Spec) {
+				h.Generation++
+			}
 		}),
 		prepareStatus: pair(func(_ *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) { h.Spec = old.Spec }),
 		validateNew:   onCreate(validateAutoscaler),

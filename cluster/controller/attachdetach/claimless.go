@@ -25,7 +25,7 @@ func (c *Controller) claimRemoved(o api.Object) {
 	claim := o.(*corev1.PersistentVolumeClaim)
 	var pods []*corev1.Pod
 	for _, pod := range controller.PodsOfClaim(c.pods, claim) {
-		if pod.Spec.NodeName != "" && !isTerminated(pod) {
+		if pod.Spec.NodeName != "" && !controller.IsTerminated(pod) {
 			pods = append(pods, pod)
 		}
 	}
@@ -60,5 +60,5 @@ func (c *Controller) reviewClaimless(volume string) {
 
 func (c *Controller) hasEnded(pod *corev1.Pod) bool {
 	o, exists := c.pods.Get(pod.Namespace, pod.Name)
-	return !exists || o.GetUID() != pod.UID || isTerminated(o.(*corev1.Pod))
+	return !exists || o.GetUID() != pod.UID || controller.IsTerminated(o.(*corev1.Pod))
 }

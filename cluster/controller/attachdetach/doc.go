@@ -3,9 +3,10 @@
 //
 // A VolumeAttachment is the order to attach a volume to a node. The CSI driver's external-attacher carries it out. Once the
 // volume is attached, the controller lists it in the node's status, for which the kubelet waits before it mounts. In return, the
-// kubelet lists in the node's status which volumes it uses, and none of these is detached, with two exceptions:
+// kubelet lists in the node's status which volumes it uses, and none of these is detached, with these exceptions:
 //
 //   - a node that is not ready, or whose Node object is gone, has had 6 minutes to unmount the volume since no pod needs it there;
+//   - from v1.38, the Node object is gone;
 //   - the node has the taint node.kubernetes.io/out-of-service, by which an operator says that it is shut down.
 //
 // To attach or to detach a volume is an operation. While it lasts, nothing else happens to the volume, and no pod is told why it waits.

@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/cluster/controller"
 )
 
 // managed is the annotation by which a kubelet leaves attaching to this controller.
@@ -42,7 +42,7 @@ func needsOf(pods []*corev1.Pod, isManaged func(node string) bool) needs {
 	var all needs
 	for _, pod := range pods {
 		node := pod.Spec.NodeName
-		if node == "" || isTerminated(pod) || !isManaged(node) {
+		if node == "" || controller.IsTerminated(pod) || !isManaged(node) {
 			continue
 		}
 		if known := all.on(node); known != nil {
@@ -53,14 +53,6 @@ func needsOf(pods []*corev1.Pod, isManaged func(node string) bool) needs {
 	}
 	slices.SortFunc(all, func(a, b need) int { return strings.Compare(a.node, b.node) })
 	return all
-}
-
-// isTerminated reports whether a pod has ended, or is being deleted and none of its containers runs (pkg/volume/util
-// IsPodTerminated).
-func isTerminated(pod *corev1.Pod) bool {
-	return api.IsPodTerminal(pod) || pod.DeletionTimestamp != nil && !slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return s.State.Terminated == nil && s.State.Waiting == nil
-	})
 }
 
 // isShared reports whether a volume may be attached to several nodes.

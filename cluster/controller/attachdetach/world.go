@@ -101,6 +101,9 @@ func (c *Controller) holders(volume string) []string {
 
 // isMounted reports whether a node uses a volume, as far as its kubelet has told. node is nil if it is gone.
 func (c *Controller) isMounted(node *corev1.Node, name string, volume *corev1.PersistentVolume) bool {
+	if c.env.Minor() >= 38 { // Only a Node's status counts, so a deleted one has mounted nothing.
+		return node != nil && slices.Contains(node.Status.VolumesInUse, api.UniqueVolumeName(volume.Spec.CSI))
+	}
 	used := c.deleted[name]
 	if node != nil {
 		used = node.Status.VolumesInUse

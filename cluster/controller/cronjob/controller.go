@@ -1,6 +1,7 @@
 package cronjob
 
 import (
+	"slices"
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -109,6 +110,9 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	}
 	cj := found.(*batchv1.CronJob)
 	jobs := api.Items[*batchv1.Job](c.jobs.ByIndex(byCronJob, key))
+	if c.env.Minor() >= 37 { // Before, the Jobs of an earlier CronJob of the same name count too.
+		jobs = slices.DeleteFunc(slices.Clone(jobs), func(j *batchv1.Job) bool { return !api.IsControlledBy(&j.ObjectMeta, cj.UID) })
+	}
 	c.env.Process.Compute(t, c.syncCost, int64(len(jobs)))
 	p := &pass{Controller: c, t: t, cj: cj, status: cj.Status}
 	p.cleanUp(jobs)

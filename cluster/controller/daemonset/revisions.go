@@ -80,7 +80,7 @@ func (s *pass) claimRevisions() ([]*appsv1.ControllerRevision, error) {
 // createRevision writes the revision of the present template. If another one has its name, the collision count goes up and the
 // next sync tries another hash.
 func (s *pass) createRevision(patch []byte, number int64) (*appsv1.ControllerRevision, error) {
-	hash := api.TemplateHash(&s.ds.Spec.Template, s.ds.Status.CollisionCount, api.TableOf(s.env.Process).Minor())
+	hash := api.TemplateHash(&s.ds.Spec.Template, s.ds.Status.CollisionCount, s.env.Minor())
 	r := &appsv1.ControllerRevision{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: s.ds.Name + "-" + hash, Namespace: s.ds.Namespace, Labels: api.With(s.ds.Spec.Template.Labels, hashLabel, hash),

@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -225,12 +226,11 @@ func (s *pass) rollOut() error {
 	}
 	grown, err := s.resize([]resize{{rs: newRS, size: size}})
 	if err != nil {
-		return err
+		return s.resizeFailed(err, newRS, oldRSs)
 	}
 	if grown {
 		return s.syncRollout(newRS, oldRSs)
 	}
-	// Failures to shrink old ReplicaSets are left to the next sync, as upstream leaves them.
 	down := shrinkOld(s.d, newRS, oldRSs)
 	if s.ignoresAvailability {
 		down = toNothing(oldRSs)
@@ -238,10 +238,21 @@ func (s *pass) rollOut() error {
 	if n := len(down); s.takesOneMore && n > 0 && down[n-1].size > 0 {
 		down[n-1].size--
 	}
-	if shrunk, err := s.resize(down); err == nil && shrunk {
+	switch shrunk, err := s.resize(down); {
+	case err == nil && shrunk:
 		return s.syncRollout(newRS, oldRSs)
+	case err != nil && s.env.Minor() >= 38: // Older versions ignore the failure, and do not retry.
+		return s.resizeFailed(err, newRS, oldRSs)
 	}
 	return s.finish(newRS, oldRSs)
+}
+
+// resizeFailed ends a sync with the error of a resize. From v1.38 it still writes the status, so that the progress deadline can pass.
+func (s *pass) resizeFailed(err error, newRS *appsv1.ReplicaSet, oldRSs []*appsv1.ReplicaSet) error {
+	if s.env.Minor() < 38 {
+		return err
+	}
+	return errors.Join(err, s.syncRollout(newRS, oldRSs))
 }
 
 // recreate takes all old pods down before the new ReplicaSet gets any.
@@ -252,7 +263,7 @@ func (s *pass) recreate() error {
 	}
 	shrunk, err := s.resize(toNothing(oldRSs))
 	if err != nil {
-		return err
+		return s.resizeFailed(err, newRS, oldRSs)
 	}
 	if shrunk || s.oldPodsRun(newRS, oldRSs) {
 		return s.syncRollout(newRS, oldRSs)
@@ -263,7 +274,7 @@ func (s *pass) recreate() error {
 		}
 	}
 	if _, err := s.resize([]resize{{rs: newRS, size: replicas(s.d)}}); err != nil {
-		return err
+		return s.resizeFailed(err, newRS, oldRSs)
 	}
 	return s.finish(newRS, oldRSs)
 }

@@ -96,7 +96,7 @@ func (s *pass) syncNew(rs *appsv1.ReplicaSet, revision int64) (*appsv1.ReplicaSe
 
 // createNew creates the ReplicaSet of the Deployment's template.
 func (s *pass) createNew(oldRSs []*appsv1.ReplicaSet, revision int64) (*appsv1.ReplicaSet, error) {
-	rs := buildReplicaSet(s.d, oldRSs, revision, api.TableOf(s.env.Process).Minor())
+	rs := buildReplicaSet(s.d, oldRSs, revision, s.env.Minor())
 	if isRollingUpdate(s.d) && *rs.Spec.Replicas > 0 {
 		controller.RollingPace.TakeTurn(s.env.Process, s.d)
 	}

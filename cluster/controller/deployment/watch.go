@@ -46,11 +46,15 @@ func (c *Controller) watch() {
 
 func (c *Controller) enqueue(d api.Object) { c.queue.Add(api.KeyOf(d)) }
 
-// podDeleted wakes a Deployment that recreates its pods once the last old one is gone. It asks the server for the
-// ReplicaSets, as upstream does.
+// podDeleted wakes a Deployment that recreates its pods. Before v1.37 it asks the server for the ReplicaSets, and wakes the Deployment
+// only if they have no pod left.
 func (c *Controller) podDeleted(o api.Object) {
 	d := c.deploymentOf(o.(*corev1.Pod))
 	if d == nil || isRollingUpdate(d) {
+		return
+	}
+	if c.env.Minor() >= 37 {
+		c.enqueue(d)
 		return
 	}
 	request := &api.Request{

@@ -1,7 +1,8 @@
 package disruption
 
 import (
-	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -84,37 +85,60 @@ func (c *Controller) watch() {
 	c.budgets.OnEvent(client.Handler{Add: enqueue, Update: func(_, cur api.Object) { enqueue(cur) }, Delete: enqueue})
 	c.pods.OnEvent(client.Handler{
 		Add:    func(o api.Object) { c.podChanged(o.(*corev1.Pod)) },
-		Update: func(_, cur api.Object) { c.podChanged(cur.(*corev1.Pod)) },
-		Delete: func(o api.Object) { c.enqueueBudget(o.(*corev1.Pod)) },
+		Update: func(old, cur api.Object) { c.podUpdated(old.(*corev1.Pod), cur.(*corev1.Pod)) },
+		Delete: func(o api.Object) { c.enqueueBudgets(o.(*corev1.Pod)) },
 	})
 }
 
+// podUpdated also wakes the budgets that the pod's labels have left. Before v1.38, they go on counting the pod until their next sync.
+func (c *Controller) podUpdated(old, cur *corev1.Pod) {
+	if c.budgets.Len() > 0 && c.env.Minor() >= 38 && !maps.Equal(old.Labels, cur.Labels) {
+		c.enqueueAll(old.Namespace, c.budgetsOf(old))
+	}
+	c.podChanged(cur)
+}
+
 func (c *Controller) podChanged(pod *corev1.Pod) {
-	c.enqueueBudget(pod)
+	c.enqueueBudgets(pod)
 	if wait, stale := c.untilStale(pod); stale {
 		c.stale.AddAfter(api.KeyOf(pod), wait)
 	}
 }
 
-// enqueueBudget wakes the budget that selects the pod; of several the first, which is as arbitrary as upstream's choice.
-func (c *Controller) enqueueBudget(pod *corev1.Pod) {
+// enqueueBudgets wakes the budgets that select the pod. Before v1.38 it wakes only the first, which is as arbitrary as upstream's choice.
+func (c *Controller) enqueueBudgets(pod *corev1.Pod) {
 	if c.budgets.Len() == 0 {
 		return
 	}
-	var matching []api.Object
-	for _, o := range c.budgets.MaySelect(pod.Namespace, pod.Labels) {
-		if api.Selects(o.(*policyv1.PodDisruptionBudget).Spec.Selector, pod.Labels) {
-			matching = append(matching, o)
+	names := c.budgetsOf(pod)
+	if len(names) > 1 {
+		const reason, matches = "MultiplePodDisruptionBudgets", "Pod %q/%q matches multiple PodDisruptionBudgets"
+		if c.env.Minor() >= 38 {
+			slices.Sort(names)
+			c.recorder.Eventf(pod, corev1.EventTypeWarning, reason, matches+" %q. Overlapping PDBs are unsupported for eviction.",
+				pod.Namespace, pod.Name, names)
+		} else {
+			names = names[:1]
+			c.recorder.Eventf(pod, corev1.EventTypeWarning, reason, matches+".  Chose %q arbitrarily.", pod.Namespace, pod.Name, names[0])
 		}
 	}
-	if len(matching) == 0 {
-		return
+	c.enqueueAll(pod.Namespace, names)
+}
+
+func (c *Controller) enqueueAll(namespace string, budgets []string) {
+	for _, name := range budgets {
+		c.queue.Add(api.Key(namespace, name))
 	}
-	if len(matching) > 1 {
-		c.recorder.Event(pod, corev1.EventTypeWarning, "MultiplePodDisruptionBudgets", fmt.Sprintf(
-			"Pod %q/%q matches multiple PodDisruptionBudgets.  Chose %q arbitrarily.", pod.Namespace, pod.Name, matching[0].GetName()))
+}
+
+// budgetsOf returns the names of the budgets that select the pod.
+func (c *Controller) budgetsOf(pod *corev1.Pod) (names []string) {
+	for _, o := range c.budgets.MaySelect(pod.Namespace, pod.Labels) {
+		if api.Selects(o.(*policyv1.PodDisruptionBudget).Spec.Selector, pod.Labels) {
+			names = append(names, o.GetName())
+		}
 	}
-	c.queue.Add(api.KeyOf(matching[0]))
+	return names
 }
 
 func (c *Controller) sync(t *sim.Task, key string) error {

@@ -182,6 +182,9 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	if service.Spec.Type == corev1.ServiceTypeExternalName || service.Spec.Selector == nil {
 		return nil
 	}
+	if c.env.Minor() >= 38 {
+		c.tracker.follow(key, service.UID)
+	}
 	existing := c.existing(key)
 	if c.tracker.isStale(key, existing) && !c.believesCache {
 		behind.Reach(c.env.Process)

@@ -12,5 +12,5 @@ type Settings struct {
 	BatchPeriod time.Duration
 }
 
-// DefaultSettings are those of v1.36.
+// DefaultSettings are those of v1.37.
 func DefaultSettings() Settings { return Settings{ConcurrentSyncs: 5, MaxEndpointsPerSlice: 100} }

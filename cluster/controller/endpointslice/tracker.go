@@ -11,9 +11,20 @@ const deletionExpected = -1
 // tracker remembers, per Service, the slices as this controller last wrote them.
 type tracker struct {
 	services map[string]map[types.UID]int64 // generation by slice
+	uids     map[string]types.UID           // of the Services; see follow
 }
 
-func newTracker() *tracker { return &tracker{services: make(map[string]map[types.UID]int64)} }
+func newTracker() *tracker {
+	return &tracker{services: map[string]map[types.UID]int64{}, uids: map[string]types.UID{}}
+}
+
+// follow forgets the slices that were written for an earlier Service of the same name.
+func (t *tracker) follow(service string, uid types.UID) {
+	if was, known := t.uids[service]; known && was != uid {
+		t.forget(service)
+	}
+	t.uids[service] = uid
+}
 
 // serviceKey is the key of the Service that a slice is labelled with.
 func serviceKey(s *discoveryv1.EndpointSlice) string {
@@ -73,4 +84,7 @@ func (t *tracker) sawDeletion(s *discoveryv1.EndpointSlice) (expected bool) {
 }
 
 // forget drops a Service that is gone.
-func (t *tracker) forget(service string) { delete(t.services, service) }
+func (t *tracker) forget(service string) {
+	delete(t.services, service)
+	delete(t.uids, service)
+}

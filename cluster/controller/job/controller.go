@@ -225,7 +225,11 @@ func (c *Controller) manage(t *sim.Task, key string, s *state) error {
 	case plan.wait > 0:
 		c.notePause(key, plan.wait)
 		c.queue.Delay(key, failureWait, max(plan.wait, batchPeriod))
-		s.running = 0 // Upstream's manageJob returns 0 here, so that the status says so although pods may be running.
+		if c.env.Minor() < 34 {
+			// These versions report no active pods during a back-off. The API server refuses that status while a pod is ready, so that
+			// ended pods keep their finalizers (kubernetes/kubernetes#139457).
+			s.running = 0
+		}
 	}
 	return nil
 }

@@ -59,6 +59,9 @@ func (c *Controller) jobDeleted(job *batchv1.Job) {
 	c.written.Clear(key, job.UID)
 	delete(c.finished, job.UID)
 	delete(c.failures, key)
+	if c.env.Minor() >= 35 { // Before, a new Job of the same name waits for the pods that this one expected.
+		c.expected.Forget(key)
+	}
 	c.orphans.Add(orphansOf(job))
 	c.queue.Add(key)
 }

@@ -24,7 +24,8 @@ type CloudSettings struct {
 	RoutePeriod time.Duration
 }
 
-// defaultCloudSettings are those of v1.36: no cloud, and in one, routes that are compared every 10 s (k8s.io/cloud-provider/config/v1alpha1).
+// defaultCloudSettings are those of v1.37: no cloud, and in one, routes that are compared every 10 s
+// (k8s.io/cloud-provider/config/v1alpha1).
 func defaultCloudSettings() CloudSettings {
 	return CloudSettings{ConfigureRoutes: true, RoutePeriod: 10 * time.Second}
 }

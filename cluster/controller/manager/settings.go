@@ -58,7 +58,7 @@ type Settings struct {
 	Pools controller.PoolSizes
 }
 
-// DefaultSettings are those of v1.36, with a cluster range that has room for 16384 nodes of 254 pods.
+// DefaultSettings are those of v1.37, with a cluster range that has room for 16384 nodes of 254 pods.
 // Further nodes get their ranges from 240.0.0.0/6, unless ClusterCIDR or NodeCIDRMaskSize is changed.
 func DefaultSettings() Settings {
 	return Settings{

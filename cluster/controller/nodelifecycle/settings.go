@@ -18,7 +18,7 @@ type Settings struct {
 	UnhealthyZoneMilli int64
 }
 
-// DefaultSettings are those of v1.36.
+// DefaultSettings are those of v1.37.
 func DefaultSettings() Settings {
 	return Settings{
 		MonitorPeriod: 5 * time.Second, MonitorGracePeriod: 50 * time.Second, StartupGracePeriod: time.Minute,

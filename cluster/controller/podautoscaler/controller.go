@@ -35,6 +35,7 @@ type Controller struct {
 	ignoresBounds, countsSurge bool // planted bugs
 
 	autoscalers, pods *client.Informer
+	written           *controller.Consistency // of statuses, from v1.37
 	histories         map[string]*history
 	// selectors are those of the autoscalers' targets, nil until the first sync has read it.
 	selectors map[string]labels.Selector
@@ -56,13 +57,17 @@ func (c *Controller) Start(env *controller.Env) {
 	c.syncCost = env.Process.Op("kcm.podautoscaler.sync")
 	c.autoscalers = env.Informers.For(api.HorizontalPodAutoscalers, client.Options{})
 	c.pods = env.Informers.For(api.Pods, client.Options{})
+	c.written = controller.NewConsistency(env.Position)
 	c.autoscalers.OnEvent(client.Handler{
 		Add: func(o api.Object) { c.enqueue(api.KeyOf(o), true) },
 		Update: func(old, o api.Object) {
 			before, after := old.(*autoscalingv2.HorizontalPodAutoscaler), o.(*autoscalingv2.HorizontalPodAutoscaler)
 			c.enqueue(api.KeyOf(o), !equality.Semantic.DeepEqual(&before.Spec, &after.Spec))
 		},
-		Delete: func(o api.Object) { delete(c.selectors, api.KeyOf(o)) },
+		Delete: func(o api.Object) {
+			delete(c.selectors, api.KeyOf(o))
+			c.written.Clear(api.KeyOf(o), o.GetUID())
+		},
 	})
 	loop := controller.Workers[string]{Name: "horizontalpodautoscaler", Queue: c.queue, Count: c.settings.ConcurrentSyncs, Sync: c.sync}
 	loop.Setting = "concurrent-horizontal-pod-autoscaler-syncs"
@@ -76,13 +81,17 @@ func (c *Controller) enqueue(key string, hasNewSpec bool) {
 		c.selectors[key] = nil
 		wait = c.env.Process.FirstWait("podautoscaler "+key, wait)
 	}
-	if hasNewSpec && api.TableOf(c.env.Process).Minor() >= 37 {
+	if hasNewSpec && c.env.Minor() >= 37 {
 		wait = 0
 	}
 	c.queue.Delay(key, syncWait, wait)
 }
 
 func (c *Controller) sync(t *sim.Task, key string) error {
+	if c.written.EnsureReady(key) != nil {
+		c.queue.Delay(key, syncWait, c.settings.SyncPeriod)
+		return nil
+	}
 	found, ok := c.autoscalers.Get(api.SplitKey(key))
 	if !ok {
 		delete(c.histories, key)

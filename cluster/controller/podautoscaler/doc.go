@@ -13,8 +13,4 @@
 //
 // All state besides the API is in memory, as upstream: a new leader has forgotten the recommendations of the last minutes, and
 // begins with the present number of replicas as the first one.
-//
-// # Not modelled
-//
-// Scaling to zero (feature gate HPAScaleToZero, which is off in v1.36, so that minReplicas is at least 1).
 package podautoscaler

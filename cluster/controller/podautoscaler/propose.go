@@ -74,6 +74,9 @@ func (s *pass) selector() (labels.Selector, error) {
 	}
 	if keys := s.selecting(s.podsOf(selector)); len(keys) > 1 {
 		what := fmt.Sprintf("pods by selector %v are controlled by multiple HPAs: %v", text, keys)
+		if s.env.Minor() >= 37 {
+			what = fmt.Sprintf("pods by selector %v are controlled by more than one HPA (e.g. %v)", text, keys[:2])
+		}
 		return nil, refuse("AmbiguousSelector", "AmbiguousSelector", what, what)
 	}
 	return selector, nil
@@ -242,7 +245,10 @@ func (s *pass) proposeForObject(m *autoscalingv2.ObjectMetricSource, selector la
 	}
 	value, err := s.objectMetric(object, m.Metric.Name)
 	if err != nil {
-		// Upstream passes the parts in this order, too.
+		if s.env.Minor() >= 37 {
+			return nil, fmt.Errorf("unable to get metric %s on %s %s/%s: %w", m.Metric.Name, object.Kind, s.hpa.Namespace, object.Name, err)
+		}
+		// Older versions pass the parts in this order.
 		return nil, fmt.Errorf("unable to get metric %s: %s on %s %s/%w", m.Metric.Name, object.Kind, s.hpa.Namespace, object.Name, err)
 	}
 	p, current, err := s.proposeForValue(value, &target, selector)

@@ -16,7 +16,7 @@ type Settings struct {
 	ToleranceMilli int64
 }
 
-// DefaultSettings are those of v1.36 (pkg/controller/podautoscaler/config/v1alpha1).
+// DefaultSettings are those of v1.37 (pkg/controller/podautoscaler/config/v1alpha1).
 func DefaultSettings() Settings {
 	return Settings{
 		ConcurrentSyncs: 5, SyncPeriod: 15 * time.Second, DownscaleStabilization: 5 * time.Minute,

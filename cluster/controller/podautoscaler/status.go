@@ -30,7 +30,7 @@ func (s *pass) setCondition(kind autoscalingv2.HorizontalPodAutoscalerConditionT
 	s.hpa.Status.Conditions = all
 }
 
-// setStatus replaces everything but the conditions. As upstream, observedGeneration is not kept.
+// setStatus replaces everything but the conditions. Before v1.37, there is no observedGeneration.
 func (s *pass) setStatus(desired int32, metrics []autoscalingv2.MetricStatus, rescaled bool) {
 	last := s.hpa.Status.LastScaleTime
 	if rescaled {
@@ -39,11 +39,17 @@ func (s *pass) setStatus(desired int32, metrics []autoscalingv2.MetricStatus, re
 	s.hpa.Status = autoscalingv2.HorizontalPodAutoscalerStatus{
 		CurrentReplicas: s.current, DesiredReplicas: desired, LastScaleTime: last, CurrentMetrics: metrics, Conditions: s.hpa.Status.Conditions,
 	}
+	if s.env.Minor() >= 37 {
+		s.hpa.Status.ObservedGeneration = new(s.hpa.Generation)
+	}
 }
 
 func (s *pass) writeStatus() {
-	if _, err := client.UpdateStatus(s.t, s.client, api.HorizontalPodAutoscalers, s.hpa); err != nil {
+	updated, err := client.UpdateStatus(s.t, s.client, api.HorizontalPodAutoscalers, s.hpa)
+	if err != nil {
 		s.warn("FailedUpdateStatus", err.Error())
+	} else if s.env.Minor() >= 37 {
+		s.written.WroteAt(s.key, updated.UID, api.HorizontalPodAutoscalers, api.ParseRV(updated.ResourceVersion))
 	}
 }
 

@@ -27,6 +27,7 @@ type Controller struct {
 	cost         host.Op
 	claims, pods *client.Informer
 	waiting      map[string][]string // names of claims by namespace, in the order in which they came
+	marksUnused  bool                // whether claims get the condition Unused
 }
 
 // New returns a controller that has not been started.
@@ -34,7 +35,7 @@ func New() controller.Controller { return &Controller{waiting: map[string][]stri
 
 // Start implements controller.Controller.
 func (c *Controller) Start(env *controller.Env) {
-	c.env = env
+	c.env, c.marksUnused = env, env.Minor() >= 37
 	c.client = env.NewClient("pvc-protection-controller")
 	c.queue = client.NewWorkQueue[string](env.Process, "pvcprotection", client.QueueConfig{})
 	c.cost = env.Process.Op("kcm.pvcprotection.sync")
@@ -56,14 +57,15 @@ func (c *Controller) add(namespace, name string) {
 }
 
 func (c *Controller) claimChanged(o api.Object) {
-	if controller.LacksFinalizer(o, Finalizer) || controller.AwaitsFinalizer(o, Finalizer) {
+	unmarked := c.marksUnused && unusedIndex(o.(*corev1.PersistentVolumeClaim)) < 0
+	if unmarked || controller.LacksFinalizer(o, Finalizer) || controller.AwaitsFinalizer(o, Finalizer) {
 		c.add(o.GetNamespace(), o.GetName())
 	}
 }
 
-// podChanged looks at the claims of a pod that may have stopped using them.
+// podChanged looks at the claims of a pod that may have begun or stopped using them.
 func (c *Controller) podChanged(o api.Object) {
-	if pod := o.(*corev1.Pod); api.IsPodTerminal(pod) || pod.Spec.NodeName == "" {
+	if pod := o.(*corev1.Pod); c.marksUnused || api.IsPodTerminal(pod) || pod.Spec.NodeName == "" {
 		c.podDeleted(o)
 	}
 }
@@ -79,7 +81,10 @@ func (c *Controller) podDeleted(o api.Object) {
 	pod := o.(*corev1.Pod)
 	for i := range pod.Spec.Volumes {
 		name, _ := api.ClaimOf(pod, &pod.Spec.Volumes[i])
-		if _, known := c.claims.Get(pod.Namespace, name); name != "" && known {
+		if name == "" {
+			continue
+		}
+		if _, known := c.claims.Get(pod.Namespace, name); known {
 			c.add(pod.Namespace, name)
 		}
 	}
@@ -107,6 +112,11 @@ func (c *Controller) syncClaim(t *sim.Task, namespace, name string, users *liveP
 	}
 	c.env.Process.Compute(t, c.cost, 1)
 	claim := o.(*corev1.PersistentVolumeClaim)
+	if c.marksUnused && claim.DeletionTimestamp == nil && claim.Status.Phase == corev1.ClaimBound {
+		if err := c.markUnused(t, claim, users); err != nil {
+			return err
+		}
+	}
 	if controller.LacksFinalizer(claim, Finalizer) {
 		return controller.UpdateFinalizer(t, c.client, claim, Finalizer, true)
 	}

@@ -157,7 +157,7 @@ func (s *pass) wrote(o api.Object) {
 
 // writeStatus writes the status if it changed. After a conflict it tries again with the set from the informer.
 func (s *pass) writeStatus() error {
-	completeRollout(s.set, &s.status, api.TableOf(s.env.Process).Minor())
+	completeRollout(s.set, &s.status, s.env.Minor())
 	s.completeRecreation()
 	if isCurrent(s.set, &s.status) {
 		return nil

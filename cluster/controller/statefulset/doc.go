@@ -10,8 +10,9 @@
 //  5. write the status (status.go) and delete revisions beyond the history limit.
 //
 // An ordered set handles its pods one by one and ends the sync at the first that is not available. A parallel set handles all
-// of them. Neither repairs a roll-out that is stuck: a pod of a broken revision that never becomes ready stays after a
-// rollback until somebody deletes it, as with upstream's controller (issue 67250 of kubernetes/kubernetes).
+// of them, and from v1.38 the surplus first. An ordered set does not repair a roll-out that is stuck: a pod of a broken revision that
+// never becomes ready stays after a rollback until somebody deletes it, as with upstream's controller (issue 67250 of
+// kubernetes/kubernetes).
 //
 // Decisions are functions of the set, its pods and claims: identity.go, storage.go, retention.go, replicas.go and status.go
 // never touch a client.

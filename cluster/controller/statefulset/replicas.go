@@ -51,7 +51,7 @@ func firstUnavailable(set *appsv1.StatefulSet, replicas, surplus []*corev1.Pod, 
 	return nil
 }
 
-// outdated returns the pods that a rolling update replaces now, from the highest ordinal down to the partition. By default it is
+// outdated returns the pods that a rolling update replaces now, from the highest ordinal down to the partition. Before v1.37 it is
 // one pod at a time, and none while an updated pod is unavailable.
 func outdated(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time) []*corev1.Pod {
 	for _, pod := range slices.Backward(replicas[min(partition(set), len(replicas)):]) {
@@ -66,13 +66,8 @@ func outdated(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, 
 }
 
 // outdatedWithin is outdated for the feature gate MaxUnavailableStatefulSet: as many pods go as may be unavailable.
-func outdatedWithin(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time) []*corev1.Pod {
-	allowed := maxUnavailable(set)
-	for _, pod := range replicas {
-		if isUnavailable(set, pod, now) {
-			allowed--
-		}
-	}
+func outdatedWithin(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time, minor int) []*corev1.Pod {
+	allowed := allowedDeletions(set, replicas, now, minor)
 	var out []*corev1.Pod
 	for _, pod := range slices.Backward(replicas[min(partition(set), len(replicas)):]) {
 		if len(out) >= allowed {
@@ -86,23 +81,33 @@ func outdatedWithin(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision st
 }
 
 // outdatedBrokenFirst is outdatedWithin for a parallel set from v1.37: old pods that are unavailable anyway always go.
-func outdatedBrokenFirst(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time) []*corev1.Pod {
+func outdatedBrokenFirst(set *appsv1.StatefulSet, replicas []*corev1.Pod, revision string, now time.Time, minor int) []*corev1.Pod {
 	var broken, working []*corev1.Pod
-	allowed := maxUnavailable(set)
 	for i, pod := range slices.Backward(replicas) {
-		unavailable := isUnavailable(set, pod, now)
-		if unavailable {
-			allowed--
-		}
 		switch {
 		case i < partition(set) || revisionOf(pod) == revision || isTerminating(pod):
-		case unavailable:
+		case isUnavailable(set, pod, now):
 			broken = append(broken, pod)
 		default:
 			working = append(working, pod)
 		}
 	}
-	return append(broken, working[:min(max(allowed, 0), len(working))]...)
+	return append(broken, working[:min(allowedDeletions(set, replicas, now, minor), len(working))]...)
+}
+
+// allowedDeletions returns how many more replicas may become unavailable. From v1.38, those below the partition count neither as
+// unavailable nor for a percentage.
+func allowedDeletions(set *appsv1.StatefulSet, replicas []*corev1.Pod, now time.Time, minor int) int {
+	if minor >= 38 {
+		replicas = replicas[min(partition(set), len(replicas)):]
+	}
+	allowed := maxUnavailable(set, len(replicas))
+	for _, pod := range replicas {
+		if isUnavailable(set, pod, now) {
+			allowed--
+		}
+	}
+	return max(allowed, 0)
 }
 
 // partition is the number of replicas, counted from the first, that a rolling update leaves alone.
@@ -114,12 +119,12 @@ func partition(set *appsv1.StatefulSet) int {
 }
 
 // maxUnavailable is rounded down, but at least 1.
-func maxUnavailable(set *appsv1.StatefulSet) int {
+func maxUnavailable(set *appsv1.StatefulSet, replicas int) int {
 	u := set.Spec.UpdateStrategy.RollingUpdate
 	if u == nil || u.MaxUnavailable == nil {
 		return 1
 	}
-	n, err := intstr.GetScaledValueFromIntOrPercent(u.MaxUnavailable, int(*set.Spec.Replicas), false)
+	n, err := intstr.GetScaledValueFromIntOrPercent(u.MaxUnavailable, replicas, false)
 	if err != nil {
 		return 1 // Validation admits nothing that fails here.
 	}

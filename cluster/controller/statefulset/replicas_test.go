@@ -37,14 +37,14 @@ func TestWhichPodsARollingUpdateReplaces(t *testing.T) {
 		pods           string
 		partition      int32
 		maxUnavailable intstr.IntOrString
-		one, several   string // by default, and with the feature gate
+		one, several   string // without and with the feature gate
 	}{
 		{"ooooo", 0, intstr.FromInt32(2), "db-4", "db-4 db-3"},
 		{"oooon", 0, intstr.FromInt32(1), "db-3", "db-3"},
 		{"oooxn", 0, intstr.FromInt32(1), "", ""},
 		{"ooooN", 0, intstr.FromInt32(2), "", "db-3"},
 		{"Ooooo", 0, intstr.FromInt32(1), "db-4", ""},
-		{"ooooO", 0, intstr.FromInt32(1), "db-4", ""}, // A broken pod of an old revision goes by default, and blocks with the gate.
+		{"ooooO", 0, intstr.FromInt32(1), "db-4", ""}, // A broken pod of an old revision goes without the gate, and blocks with it.
 		{"ooonn", 3, intstr.FromInt32(2), "", ""},
 		{"ooooo", 4, intstr.FromString("50%"), "db-4", "db-4"},
 		{"ooooo", 9, intstr.FromInt32(2), "", ""},
@@ -60,8 +60,31 @@ func TestWhichPodsARollingUpdateReplaces(t *testing.T) {
 		if got := namesOf(outdated(set, replicas, "n", now)); got != c.one {
 			t.Errorf("%s, partition %d: replaces %q, want %q", c.pods, c.partition, got, c.one)
 		}
-		if got := namesOf(outdatedWithin(set, replicas, "n", now)); got != c.several {
+		if got := namesOf(outdatedWithin(set, replicas, "n", now, 37)); got != c.several {
 			t.Errorf("%s, partition %d, maxUnavailable %s: replaces %q, want %q", c.pods, c.partition, c.maxUnavailable.String(), got, c.several)
+		}
+	}
+}
+
+func TestReplicasBelowThePartitionCountByVersion(t *testing.T) {
+	for _, c := range []struct {
+		pods           string
+		maxUnavailable intstr.IntOrString
+		v37, v38       string
+	}{
+		{"Oooo", intstr.FromInt32(1), "", "db-3"},
+		{"oooo", intstr.FromString("50%"), "db-3 db-2", "db-3"},
+		{"oooN", intstr.FromInt32(1), "", ""},
+	} {
+		set, replicas := &appsv1.StatefulSet{}, replicasOf(c.pods)
+		set.Spec.UpdateStrategy.RollingUpdate = &appsv1.RollingUpdateStatefulSetStrategy{
+			Partition: new(int32(2)), MaxUnavailable: &c.maxUnavailable,
+		}
+		for minor, want := range map[int]string{37: c.v37, 38: c.v38} { //sim:unordered a table
+			ordered, parallel := outdatedWithin(set, replicas, "n", now, minor), outdatedBrokenFirst(set, replicas, "n", now, minor)
+			if namesOf(ordered) != want || namesOf(parallel) != want {
+				t.Errorf("v1.%d, %s: replaces %q, in parallel %q, want %q", minor, c.pods, namesOf(ordered), namesOf(parallel), want)
+			}
 		}
 	}
 }

@@ -31,12 +31,13 @@ func (s *pass) update() error {
 			return err
 		}
 	}
-	stop, err := s.forEach(s.replicas, s.isSettled, s.syncReplica)
-	if !stop {
-		stop, err = s.forEach(s.surplus, s.claimOwnersAreCurrent, s.syncSurplusClaims)
+	first, second := s.syncReplicas, s.syncSurplus
+	if !s.isOrdered() && s.env.Minor() >= 38 { // The surplus may use up the quota that the missing pods need.
+		first, second = second, first
 	}
+	stop, err := first()
 	if !stop {
-		stop, err = s.forEach(s.surplus, isTerminating, s.removeSurplus)
+		stop, err = second()
 	}
 	count(s.set, &s.status, s.now, s.replicas, s.surplus)
 	s.recordHold(stop)
@@ -46,12 +47,23 @@ func (s *pass) update() error {
 	return s.replaceOutdated()
 }
 
+func (s *pass) syncReplicas() (stop bool, err error) {
+	return s.forEach(s.replicas, s.isSettled, s.syncReplica)
+}
+
+func (s *pass) syncSurplus() (stop bool, err error) {
+	if stop, err := s.forEach(s.surplus, s.claimOwnersAreCurrent, s.syncSurplusClaims); stop {
+		return true, err
+	}
+	return s.forEach(s.surplus, isTerminating, s.removeSurplus)
+}
+
 // planPods sorts the pods and fills the gaps with pods that are still to be created.
 func (s *pass) planPods() error {
 	s.status = appsv1.StatefulSetStatus{
 		ObservedGeneration: s.set.Generation, CurrentRevision: s.current.Name, UpdateRevision: s.updated.Name, CollisionCount: &s.collisions,
 	}
-	if recreates(s.set) {
+	if recreates(s.set) || s.env.Minor() >= 37 {
 		s.status.Conditions = s.set.Status.Conditions
 	}
 	count(s.set, &s.status, s.now, s.pods)
@@ -184,14 +196,15 @@ func (s *pass) removeSurplus(t *sim.Task, pod *corev1.Pod) (stop bool, err error
 
 // replaceOutdated deletes pods of an old revision; the next sync creates them anew.
 func (s *pass) replaceOutdated() error {
-	choose := outdated
-	if s.env.Gates["MaxUnavailableStatefulSet"] {
-		choose = outdatedWithin
-		if !s.isOrdered() && api.TableOf(s.env.Process).Minor() >= 37 {
-			choose = outdatedBrokenFirst
-		}
+	var next []*corev1.Pod
+	switch minor := s.env.Minor(); {
+	case !api.Enabled(s.env.Gates, "MaxUnavailableStatefulSet"):
+		next = outdated(s.set, s.replicas, s.updated.Name, s.now)
+	case !s.isOrdered() && minor >= 37:
+		next = outdatedBrokenFirst(s.set, s.replicas, s.updated.Name, s.now, minor)
+	default:
+		next = outdatedWithin(s.set, s.replicas, s.updated.Name, s.now, minor)
 	}
-	next := choose(s.set, s.replicas, s.updated.Name, s.now)
 	if len(next) > 0 {
 		updatePace.TakeTurn(s.env.Process, s.set)
 	}

@@ -41,7 +41,9 @@ func begin(size resource.Quantity, now metav1.Time) func(*corev1.PersistentVolum
 	return func(s *corev1.PersistentVolumeClaimStatus) {
 		if allocated, began := s.AllocatedResources[corev1.ResourceStorage]; !began || allocated.Cmp(size) != 0 {
 			setProgress(s, corev1.PersistentVolumeClaimControllerResizeInProgress)
-			s.Conditions = nil
+			s.Conditions = slices.DeleteFunc(slices.Clone(s.Conditions), func(c corev1.PersistentVolumeClaimCondition) bool {
+				return c.Type != corev1.PersistentVolumeClaimUnused
+			})
 		}
 		s.AllocatedResources = corev1.ResourceList{corev1.ResourceStorage: size}
 		setCondition(s, corev1.PersistentVolumeClaimResizing, "", now)
