@@ -88,7 +88,8 @@ func retention(whenDeleted, whenScaled string) string {
 }
 
 func drawStatefulSet(t *rapid.T) object {
-	strategy := pick(t, "updateStrategy", `{}`, `{}`, `{"type":"OnDelete"}`, `{"rollingUpdate":{"partition":1}}`)
+	strategy := pick(t, "updateStrategy", `{}`, `{}`, `{"type":"OnDelete"}`, `{"rollingUpdate":{"partition":1}}`,
+		`{"rollingUpdate":{"maxUnavailable":2}}`, `{"rollingUpdate":{"partition":1,"maxUnavailable":"50%"}}`)
 	more := pick(t, "more", "", "", `"ordinals":{"start":3},`, `"revisionHistoryLimit":0,`,
 		claims, claims+retention("Delete", "Retain"), claims+retention("Retain", "Delete"), claims+retention("Delete", "Delete"))
 	return object{api.StatefulSets, fmt.Sprintf(`{"spec":{"serviceName":"app","replicas":%d,"podManagementPolicy":%q,"updateStrategy":%s,"minReadySeconds":%d,%s%s,%s}}`,

@@ -1,4 +1,4 @@
-// Package controllers compares our controllers with those of kube-controller-manager v1.36. A random case (a workload, edits and
+// Package controllers compares our controllers with those of kube-controller-manager v1.37. A random case (a workload, edits and
 // failures) runs twice on the same simulated cluster: once with our controllers, once with upstream's in their place. Final
 // objects, Events and timings must agree.
 //

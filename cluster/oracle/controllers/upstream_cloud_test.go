@@ -27,7 +27,8 @@ func newCloudNodeController(ctx context.Context, m *upstreamManager) (func(), er
 }
 
 func newCloudNodeLifecycleController(ctx context.Context, m *upstreamManager) (func(), error) {
-	c, err := nodelifecycle.NewCloudNodeLifecycleController(m.typed.Core().V1().Nodes(), m.client("node-controller"), provider{door: m.door}, 5*time.Second)
+	c, err := nodelifecycle.NewCloudNodeLifecycleController(m.typed.Core().V1().Nodes(), m.client("node-controller"),
+		provider{door: m.door}, 5*time.Second, 1)
 	return func() { c.Run(ctx, cloudMetrics) }, err
 }
 

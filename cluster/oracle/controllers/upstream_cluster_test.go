@@ -41,7 +41,7 @@ func newDisruptionController(ctx context.Context, m *upstreamManager) (func(), e
 	}
 	c := disruption.NewDisruptionController(ctx, core.Pods(), m.typed.Policy().V1().PodDisruptionBudgets(), core.ReplicationControllers(), apps.ReplicaSets(),
 		apps.Deployments(), apps.StatefulSets(), client, m.mapper, scales, m.discovery)
-	return func() { c.Run(ctx) }, nil
+	return func() { c.Run(ctx, 1) }, nil
 }
 
 func newResourceQuotaController(ctx context.Context, m *upstreamManager) (func(), error) {

@@ -50,8 +50,9 @@ func newClaimProtectionController(ctx context.Context, m *upstreamManager) (func
 }
 
 func newVolumeProtectionController(ctx context.Context, m *upstreamManager) (func(), error) {
-	c := pvprotection.NewPVProtectionController(klog.FromContext(ctx), m.typed.Core().V1().PersistentVolumes(), m.client("pv-protection-controller"))
-	return func() { c.Run(ctx, 1) }, nil
+	c, err := pvprotection.NewPVProtectionController(klog.FromContext(ctx), m.typed.Core().V1().PersistentVolumes(),
+		m.client("pv-protection-controller"))
+	return func() { c.Run(ctx, 1) }, err
 }
 
 func newEphemeralVolumeController(ctx context.Context, m *upstreamManager) (func(), error) {

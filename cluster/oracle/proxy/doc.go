@@ -1,4 +1,4 @@
-// Package proxy compares the endpoints that the simulated kube-proxy chooses from with those of k8s.io/kubernetes/pkg/proxy v1.36, for
+// Package proxy compares the endpoints that the simulated kube-proxy chooses from with those of k8s.io/kubernetes/pkg/proxy v1.37, for
 // random Services and EndpointSlices.
 //
 // Upstream's change trackers read the objects, and CategorizeEndpoints and LocalReadyEndpoints decide. Which of its lists applies to
