@@ -1,6 +1,9 @@
 package etcd
 
 import (
+	"encoding/binary"
+
+	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
@@ -127,6 +130,44 @@ func (m *Member) queued() uint64 {
 		}
 	}
 	return m.applied
+}
+
+// askedReads contains the IDs of the ReadIndex requests that a leader has accepted in a term, in order.
+type askedReads struct {
+	term uint64
+	ids  []string
+}
+
+// noteRead records a ReadIndex request if raft will confirm it with heartbeats.
+func (m *Member) noteRead(id []byte) {
+	status := m.node.BasicStatus()
+	if status.RaftState != raft.StateLeader || len(m.confState.GetVoters()) == 1 {
+		return
+	}
+	if m.asked.term != status.GetTerm() {
+		m.asked = askedReads{term: status.GetTerm()}
+	}
+	m.asked.ids = append(m.asked.ids, string(id))
+}
+
+// confuseReads makes the response to a heartbeat confirm the newest request with the same ID, and so all requests before that one. Up to
+// v3.6, raft's heartbeats contained the request's ID. Now they contain its position in the term, so a reused ID alone does no harm.
+func (m *Member) confuseReads(message *raftpb.Message) *raftpb.Message {
+	if message.GetType() == raftpb.MsgReadIndex {
+		m.noteRead(message.Entries[0].Data)
+	}
+	if message.GetType() != raftpb.MsgHeartbeatResp || len(message.Context) == 0 || message.GetTerm() != m.asked.term {
+		return message
+	}
+	ids, position := m.asked.ids, binary.LittleEndian.Uint64(message.Context)
+	for newest := uint64(len(ids)); newest > position; newest-- {
+		if ids[newest-1] == ids[position-1] {
+			confused := shallowCopy(message)
+			confused.Context = binary.LittleEndian.AppendUint64(nil, newest)
+			return confused
+		}
+	}
+	return message
 }
 
 // toldAgain returns the previous changes if the transaction made none.

@@ -33,6 +33,8 @@ type Member struct {
 	points      points
 	// told contains the changes before the last ones, for a planted bug.
 	told []*mvcc.Record
+	// asked is for another planted bug.
+	asked askedReads
 
 	id, clusterID uint64
 	cluster       cluster

@@ -247,6 +247,9 @@ func (m *Member) receive(sender Peer, message *raftpb.Message, commit bool) {
 	if p := m.peers[message.GetFrom()]; p != nil {
 		p.quiet.hears(message, commit)
 	}
+	if m.bugs.readIndexReused {
+		message = m.confuseReads(message)
+	}
 	if err := m.step(m.clock.admitVote(m, message)); err != nil {
 		m.fail(err)
 		return

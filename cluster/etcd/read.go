@@ -75,6 +75,9 @@ func (m *Member) askIndex() {
 		r.last++
 	}
 	context := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, m.id), r.last)
+	if m.bugs.readIndexReused {
+		m.noteRead(context)
+	}
 	m.node.ReadIndex(context)
 	r.retry = m.process.For(repeatWait).At(readIndexRetry, 0, m.kinds.readRetry, 0, m)
 	m.wake()

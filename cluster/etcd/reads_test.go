@@ -1,9 +1,12 @@
 package etcd
 
 import (
+	"encoding/binary"
 	"errors"
 	"testing"
 	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 	"github.com/fauxkube/fauxkube/sim"
@@ -58,6 +61,43 @@ func TestReadsShareRounds(t *testing.T) {
 	w.run(100 * time.Millisecond)
 	if rounds := w.members[0].reads.last - before; answered != 100 || rounds > 4 {
 		t.Fatalf("%d reads answered in %d rounds", answered, rounds)
+	}
+}
+
+// A leader that is cut off gets a follower's request twice, and then the response to a heartbeat that it sent for the first one. A read
+// that arrived between the two requests is confirmed only with the planted bug.
+func TestLateHeartbeatResponseConfirmsNoNewerRead(t *testing.T) {
+	for _, planted := range []bool{false, true} {
+		w := newWorld(t, 1, 3)
+		defer w.close()
+		i := w.awaitLeader()
+		w.at(i)
+		w.put("a", "1")
+		leader, follower := w.members[i], w.members[(i+1)%3]
+		leader.bugs.readIndexReused = planted
+		others := network.Selector{w.machines[(i+1)%3].Name(), w.machines[(i+2)%3].Name()}
+		w.network.Partition(network.Selector{w.machines[i].Name()}, others, network.Both)
+		deliver := func(message *raftpb.Message) {
+			message.From, message.To = new(follower.id), new(leader.id)
+			leader.process.Do(func() { leader.receive(leader.cluster.members[follower.id], message, false) })
+			w.run(10 * time.Millisecond)
+		}
+		ask := func() {
+			deliver(&raftpb.Message{Type: raftpb.MsgReadIndex.Enum(), Entries: []*raftpb.Entry{{Data: []byte("reused")}}})
+		}
+		ask()
+		answered := false
+		w.desk.Do(func() {
+			w.client.Range(&mvcc.RangeRequest{Key: "a"}, func(_ *mvcc.RangeResponse, err error) { answered = err == nil })
+		})
+		w.run(10 * time.Millisecond)
+		ask()
+		response := messageAt(raftpb.MsgHeartbeatResp, leader.term, 0)
+		response.Context = binary.LittleEndian.AppendUint64(nil, 1)
+		deliver(response)
+		if answered != planted {
+			t.Errorf("planted %v: answered %v", planted, answered)
+		}
 	}
 }
 
