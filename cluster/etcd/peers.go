@@ -250,7 +250,9 @@ func (m *Member) receive(sender Peer, message *raftpb.Message, commit bool) {
 	if m.bugs.readIndexReused {
 		message = m.confuseReads(message)
 	}
-	if err := m.step(m.clock.admitVote(m, message)); err != nil {
+	if answer := m.heartbeatAnswer(message); answer != nil {
+		m.send([]*raftpb.Message{answer})
+	} else if err := m.step(m.clock.admitVote(m, message)); err != nil {
 		m.fail(err)
 		return
 	}
