@@ -239,7 +239,7 @@ bench-go: ## Go's benchmarks of single parts
 
 # Upstream's own code beside ours, in modules of their own so that nothing else depends on them: our scheduler and
 # kube-scheduler on 300 random clusters (its first build takes about five minutes of CPU, later ones seconds), our store and
-# etcd v3.6 over 100 random sequences of 100 operations (half a minute), our errors for invalid manifests and kube-apiserver's, the
+# etcd v3.7 over 100 random sequences of 100 operations (half a minute), our errors for invalid manifests and kube-apiserver's, the
 # tables of kubectl get, and our controllers and kube-controller-manager's on 100 random cases, six for each kind.
 oracle: tools ## the code of etcd, Kubernetes' control plane and kubectl beside ours
 	cd cluster/etcd/oracle && $(GO) vet . && $(TEST) -count 1 . -rapid.seed=$(SEED)

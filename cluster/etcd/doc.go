@@ -1,4 +1,4 @@
-// Package etcd simulates etcd v3.6. Its members replicate a log with raft, and provide keys, leases and watches. They
+// Package etcd simulates etcd v3.7. Its members replicate a log with raft, and provide keys, leases and watches. They
 // run on simulated machines, disks and networks. In a simulated cluster, the API servers are the only clients;
 // workloads and tests can also use etcd directly.
 //
@@ -31,6 +31,7 @@
 //	read        linearizable reads
 //	peers       raft's messages on the network
 //	quiet       acknowledgements that can be omitted
+//	heartbeat   heartbeats that a follower answers without raft
 //	steady      heartbeats that can be omitted
 //	recover     start from existing data; bootstrap: start with an empty disk
 //	snapshot    snapshots: on disk, and for followers that are too far behind
@@ -63,7 +64,7 @@
 //
 // # Rejected alternatives
 //
-//   - Asynchronous storage writes of raft: etcd v3.6 does not use them, and they would change the latency.
+//   - Asynchronous storage writes of raft: etcd v3.7 does not use them, and they would change the latency.
 //   - A table from entry IDs to commands: it would be necessary to know when no member needs an ID any more.
 //   - raft's own election timeout: its jitter comes from crypto/rand.
 package etcd

@@ -23,7 +23,7 @@ type Settings struct {
 	WatchProgressInterval time.Duration
 }
 
-// WithDefaults returns the settings with every zero field set to its default in etcd v3.6 (server/embed/config.go).
+// WithDefaults returns the settings with every zero field set to its default in etcd v3.7 (server/embed/config.go).
 func (s Settings) WithDefaults() Settings {
 	s.HeartbeatInterval = cmp.Or(s.HeartbeatInterval, 100*time.Millisecond)
 	s.ElectionTimeout = cmp.Or(s.ElectionTimeout, time.Second)

@@ -1,4 +1,4 @@
-// Package mvcc implements the keyspace of an etcd v3.6 member: all keys with their revisions since the last compaction.
+// Package mvcc implements the keyspace of an etcd v3.7 member: all keys with their revisions since the last compaction.
 // It has no side effects, and is independent of clocks, disks and networks.
 //
 // # Data structures
@@ -15,7 +15,7 @@
 // To read an old revision, the list of a key's records is searched, starting with the newest.
 //
 // Compaction at revision r visits the log up to r once. It removes the links to records that were replaced up to r,
-// which the garbage collector then frees. It also removes tombstones before r from the index. As in etcd v3.6, a
+// which the garbage collector then frees. It also removes tombstones before r from the index. As in etcd v3.7, a
 // tombstone at exactly r remains, because a watch may start at r.
 //
 // A [Snapshot] copies one pointer per key and shares everything else. A

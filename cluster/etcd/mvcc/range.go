@@ -32,7 +32,7 @@ func (s *Store) rangeAt(r *RangeRequest, now int64) (*RangeResponse, error) {
 		response.KVs, response.More = response.KVs[:r.Limit:r.Limit], true
 	}
 	if r.KeysOnly {
-		dropValues(response.KVs)
+		dropValues(response.KVs, r.SortTarget)
 	}
 	return response, nil
 }
@@ -117,12 +117,16 @@ func compareBy(target SortTarget, a, b *KeyValue) int {
 	}
 }
 
-// dropValues replaces the elements by copies without values, because the originals are shared.
-func dropValues(kvs []*KeyValue) {
+// dropValues replaces the elements by copies without values, because the originals are shared. Unless it sorts by value, etcd answers from
+// its index, which has no leases either.
+func dropValues(kvs []*KeyValue, target SortTarget) {
 	bare := make([]KeyValue, len(kvs))
 	for i, kv := range kvs {
 		bare[i] = *kv
 		bare[i].Value = nil
+		if target != SortByValue {
+			bare[i].Lease = 0
+		}
 		kvs[i] = &bare[i]
 	}
 }

@@ -1,7 +1,5 @@
 package mvcc
 
-import "cmp"
-
 // Leases is the part of the lessor that the keyspace uses. Keys are attached and detached when they are written.
 type Leases interface {
 	Exists(id int64) bool
@@ -131,7 +129,7 @@ func (s *Store) moveLease(key string, from, to int64) {
 // it.
 func (s *Store) Put(r *PutRequest, respond bool) (*PutResponse, error) {
 	s.begin()
-	if err := cmp.Or(s.checkLease(r), s.checkKept(r)); err != nil {
+	if err := s.checkPut(r); err != nil {
 		return nil, err
 	}
 	var response *PutResponse
@@ -143,16 +141,11 @@ func (s *Store) Put(r *PutRequest, respond bool) (*PutResponse, error) {
 	return response, nil
 }
 
-// checkLease and checkKept detect the errors of a put that depend on the data. This is etcd's order of checks; in a
-// transaction, the order is reversed.
-func (s *Store) checkLease(r *PutRequest) error {
+// checkPut detects the errors of a put that depend on the data, in etcd's order.
+func (s *Store) checkPut(r *PutRequest) error {
 	if r.Lease != 0 && (s.leases == nil || !s.leases.Exists(r.Lease)) {
 		return ErrLeaseNotFound
 	}
-	return nil
-}
-
-func (s *Store) checkKept(r *PutRequest) error {
 	if (r.IgnoreValue || r.IgnoreLease) && s.current(r.Key) == nil {
 		return ErrKeyNotFound
 	}

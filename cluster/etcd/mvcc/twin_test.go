@@ -154,6 +154,9 @@ func rangeIn(state map[string]KeyValue, r *RangeRequest, now int64) *RangeRespon
 	if r.KeysOnly {
 		for _, kv := range response.KVs {
 			kv.Value = nil
+			if r.SortTarget != SortByValue {
+				kv.Lease = 0
+			}
 		}
 	}
 	return response

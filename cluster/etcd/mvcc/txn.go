@@ -1,7 +1,5 @@
 package mvcc
 
-import "cmp"
-
 // Txn executes a transaction. First, it evaluates all comparisons, including those of nested transactions, with the
 // data before the transaction. Then it checks for errors. The execution of the selected branches can therefore not
 // fail.
@@ -125,7 +123,7 @@ func (s *Store) checkTxn(r *TxnRequest, path []bool) (rest []bool, err error) {
 		case op.Range != nil:
 			err = s.checkRange(op.Range)
 		case op.Put != nil:
-			err = cmp.Or(s.checkKept(op.Put), s.checkLease(op.Put))
+			err = s.checkPut(op.Put)
 		case op.Txn != nil:
 			rest, err = s.checkTxn(op.Txn, rest)
 		}

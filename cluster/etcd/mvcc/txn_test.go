@@ -1,6 +1,32 @@
 package mvcc
 
-import "testing"
+import (
+	"errors"
+	"testing"
+)
+
+func TestMissingLeaseIsReportedBeforeMissingKey(t *testing.T) {
+	put := &PutRequest{Key: "a", Lease: 8, IgnoreValue: true}
+	if _, err := New(newLeaseSet(7)).Txn(&TxnRequest{Success: []RequestOp{{Put: put}}}, true); !errors.Is(err, ErrLeaseNotFound) {
+		t.Errorf("the transaction fails with %v", err)
+	}
+}
+
+func TestKeysOnlyHasLeasesOnlyIfSortedByValue(t *testing.T) {
+	s := New(newLeaseSet(7))
+	if _, err := s.Put(&PutRequest{Key: "a", Value: Bytes("v"), Lease: 7}, false); err != nil {
+		t.Fatal(err)
+	}
+	for target, want := range map[SortTarget]int64{SortByKey: 0, SortByValue: 7} {
+		r, err := s.Range(&RangeRequest{Key: "a", KeysOnly: true, SortTarget: target})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if kv := r.KVs[0]; kv.Lease != want || kv.Value != nil {
+			t.Errorf("sorted by %d: %+v", target, kv)
+		}
+	}
+}
 
 // The comparisons cover all targets, for keys, ranges and missing keys.
 func TestComparisons(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package oracle compares the simulated etcd with a real etcd v3.6 server, which runs embedded in the test. It is a
+// Package oracle compares the simulated etcd with a real etcd v3.7 server, which runs embedded in the test. It is a
 // separate module, so that users of Fauxkube need not build etcd. It contains only tests.
 //
 // A test generates random requests, based on the current content. Each request is sent to a real server, to a simulated

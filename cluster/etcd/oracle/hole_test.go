@@ -27,8 +27,8 @@ func TestEtcdCutsItsLogAtAHole(t *testing.T) {
 	log, err := wal.Create(zap.NewNop(), folder, nil)
 	must(err)
 	save := func(index uint64, sizeBytes int) {
-		entry := raftpb.Entry{Term: 1, Index: index, Data: bytes.Repeat([]byte("x"), sizeBytes)}
-		must(log.Save(raftpb.HardState{Term: 1, Commit: index}, []raftpb.Entry{entry}))
+		entry := &raftpb.Entry{Term: new(uint64(1)), Index: &index, Data: bytes.Repeat([]byte("x"), sizeBytes)}
+		must(log.Save(&raftpb.HardState{Term: entry.Term, Commit: &index}, []*raftpb.Entry{entry}))
 	}
 	save(1, 100)
 	file, err := os.OpenFile(filepath.Join(folder, "0000000000000000-0000000000000000.wal"), os.O_RDWR, 0)
@@ -43,12 +43,12 @@ func TestEtcdCutsItsLogAtAHole(t *testing.T) {
 	must(err)
 	must(file.Close())
 
-	log, err = wal.Open(zap.NewNop(), folder, walpb.Snapshot{})
+	log, err = wal.Open(zap.NewNop(), folder, &walpb.Snapshot{Index: new(uint64(0)), Term: new(uint64(0))})
 	must(err)
 	_, state, entries, err := log.ReadAll()
 	must(err)
 	must(log.Close())
-	if len(entries) != 1 || state.Commit != 1 {
-		t.Errorf("%d entries, committed up to %d", len(entries), state.Commit)
+	if len(entries) != 1 || state.GetCommit() != 1 {
+		t.Errorf("%d entries, committed up to %d", len(entries), state.GetCommit())
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // watchers is one watch on every store.
@@ -81,10 +82,8 @@ func (w *trial) tale(x *watchers, i int) (text string) {
 			told = max(told, r.Header.Revision)
 			continue
 		}
-		copied := *r
-		copiedHeader := *r.Header
-		copied.Header = &copiedHeader
-		hide(&copied)
+		copied := proto.CloneOf(r)
+		hide(copied)
 		w.checkResponse(x, i, r, told, &open)
 		if w.strict || len(r.Events) == 0 {
 			text += fmt.Sprintln(copied.String())
