@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"os"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -77,5 +78,22 @@ func TestTemplateHashIgnoresTheSpellingOfQuantities(t *testing.T) {
 	}
 	if hash("1.5") != hash("1500m") || hash("1.5") == hash("1600m") {
 		t.Errorf("1.5 has the hash %s, 1500m has %s, and 1600m has %s", hash("1.5"), hash("1500m"), hash("1600m"))
+	}
+}
+
+// The hashes were taken with the types of k8s.io/api v0.36.8, v0.37.4 and v0.38.0. The template has types to which these add fields.
+func TestTemplateHashFollowsTheVersion(t *testing.T) {
+	data, err := os.ReadFile("testdata/template.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var template corev1.PodTemplateSpec
+	if err := json.Unmarshal(data, &template); err != nil {
+		t.Fatal(err)
+	}
+	for minor, want := range map[int]string{36: "866ddd7f86", 37: "fc8fc88c8", 38: "8444999d9b"} {
+		if got := TemplateHash(&template, nil, minor); got != want {
+			t.Errorf("v1.%d: hash %s, want %s", minor, got, want)
+		}
 	}
 }
