@@ -68,9 +68,11 @@ type webhookJourney struct {
 	response  webhook.Response
 	described bool
 
-	via     *webhookClient
-	dialed  string // the address and port of a new connection
-	refusal error  // why the Service could not be resolved
+	via *webhookClient
+	// address and port are what the Service has been resolved to. refusal says why it could not be resolved.
+	address string
+	port    int32
+	refusal error
 }
 
 // errNoNetwork ends the resolution of a Service that leads to something outside of the simulated network.
@@ -84,6 +86,10 @@ func (j *webhookJourney) start() {
 	}
 	j.via = j.client(j.from)
 	key := fmt.Sprint(s.Namespace, "/", s.Name, ":", j.call.Port(), api.Deref(s.Path, ""))
+	if j.resolvesEachCall() {
+		j.lookUp()
+		key += " " + j.dialed()
+	}
 	if j.via.pools[key] == nil {
 		j.via.pools[key] = &podnetwork.Pool{Lifetime: math.MaxInt64}
 	}
@@ -113,28 +119,40 @@ func (j *webhookJourney) answerDirectly() {
 	j.reply(j.response)
 }
 
-// Resolve implements podnetwork.Caller. As upstream, the server looks the Service up in its cache for each new connection. It dials the
-// cluster IP if its machine has a kube-proxy, and otherwise an endpoint, as with --enable-aggregator-routing (apiserver/pkg/util/proxy).
+// resolvesEachCall reports whether the server looks the Service up for each call, and keeps its connections by their addresses. Before
+// v1.37 (WebhookRoundTripLoadBalancing), it does so only for a new connection.
+func (j *webhookJourney) resolvesEachCall() bool { return api.TableOf(j.from.Process()).Minor() >= 37 }
+
+// Resolve implements podnetwork.Caller.
 func (j *webhookJourney) Resolve(c *podnetwork.Call) {
+	if !j.resolvesEachCall() {
+		j.lookUp()
+	}
+	if j.refusal != nil {
+		c.Fail(j.refusal)
+		return
+	}
+	c.Connect(j.address, j.port)
+}
+
+func (j *webhookJourney) dialed() string { return fmt.Sprint(j.address, ":", j.port) }
+
+// lookUp resolves the Service from the server's cache. The result is the cluster IP if the server's machine has a kube-proxy, and
+// otherwise an endpoint, as with --enable-aggregator-routing (apiserver/pkg/util/proxy).
+func (j *webhookJourney) lookUp() {
 	ref := j.call.Client.Service
 	service, found := j.from.Get(api.Services, ref.Namespace, ref.Name).(*corev1.Service)
-	address, port := "", j.call.Port()
+	j.address, j.port = "", j.call.Port()
 	switch h := j.via.host; {
 	case !found:
 		j.refusal = apierrors.NewNotFound(schema.GroupResource{Resource: "service"}, ref.Name)
 	case service.Spec.Type == corev1.ServiceTypeExternalName:
 		j.refusal = errNoNetwork
 	case h.Proxy != nil && h.Proxy() != nil && len(j.cluster.kwoks) == 0:
-		address, j.refusal = clusterIP(service, port)
+		j.address, j.refusal = clusterIP(service, j.port)
 	default:
-		address, port, j.refusal = j.endpoint(service, port)
+		j.address, j.port, j.refusal = j.endpoint(service, j.port)
 	}
-	if j.refusal != nil {
-		c.Fail(j.refusal)
-		return
-	}
-	j.dialed = fmt.Sprint(address, ":", port)
-	c.Connect(address, port)
 }
 
 func servicePort(s *corev1.Service, port int32) (*corev1.ServicePort, error) {
@@ -247,11 +265,11 @@ func (j *webhookJourney) asSeen(err error) string {
 	case errors.Is(err, podnetwork.ErrTimeout):
 		return context.DeadlineExceeded.Error()
 	case errors.Is(err, runtime.ErrNoHost):
-		return "dial tcp " + j.dialed + ": connect: no route to host"
+		return "dial tcp " + j.dialed() + ": connect: no route to host"
 	case errors.Is(err, runtime.ErrReset):
 		return "EOF"
 	}
-	return "dial tcp " + j.dialed + ": connect: connection refused"
+	return "dial tcp " + j.dialed() + ": connect: connection refused"
 }
 
 // networkError is a failed call as the API server sees it, together with the cause that only the simulation knows.

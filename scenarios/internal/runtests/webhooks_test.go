@@ -58,6 +58,21 @@ func TestCallsOfWebhooksTravel(t *testing.T) {
 	}
 }
 
+// The pod loses its label, and so its endpoint, but keeps answering on the connection that the first call has opened.
+func TestAnOpenConnectionToAWebhookOutlastsItsEndpointBeforeV137(t *testing.T) {
+	const trouble = `  - {name: first, kubectl: create configmap first}
+  - name: trouble
+    kubectl: patch service hook -p '{"spec":{"selector":{"app":"other"}}}'
+`
+	for version, want := range map[string]string{"1.36": "", "1.37": `no endpoints available for service "hook"`} {
+		spec := withHook(", external: true", "", hookFor("Validating", "configmaps", "")) + trouble + createProbe
+		r := run(t, "  kubernetes: '"+version+"'\n"+spec, scenarios.Options{Seed: 1})
+		if got := stepOf(t, r, "probe").Error; !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("v%s: error %q, want %q", version, got, want)
+		}
+	}
+}
+
 func TestAStepThatRetriesInVainNamesTheWebhook(t *testing.T) {
 	r := run(t, withHook("", "", hookFor("Validating", "configmaps", ""))+`
   - {name: trouble, kubectl: scale deployment/hook --replicas=0}
