@@ -113,7 +113,7 @@ func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold floa
 			continue
 		}
 		s.Seeds = append(s.Seeds, is.Seed)
-		s.compareVersions(versionOf(was.Notes), versionOf(is.Notes))
+		s.compareVersions(before.versionOf(was), after.versionOf(is))
 		m.addFindings(is.Seed, was.Failures(), is.Failures())
 		t.addCandidates(before, after, was, is)
 	}

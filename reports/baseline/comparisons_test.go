@@ -89,6 +89,15 @@ func TestComparisonsOfTwoVersionsWarnAboutSpeed(t *testing.T) {
 	}
 }
 
+func TestAComparisonWithoutAVersionIsOfTheEarlierDefault(t *testing.T) {
+	newer := contest(20, 30)
+	newer.Kubernetes = "v1.37"
+	got := shown(t, CompareCandidates(contest(20, 30), newer, DefaultThreshold))
+	if !strings.Contains(got, "between Kubernetes v1.36 and v1.37") {
+		t.Error(got)
+	}
+}
+
 func TestPowerOfCandidatesIsComparedOnlyOnRequest(t *testing.T) {
 	withPower := func(kilowatts float64, asked bool) *comparison.Document {
 		d, power := contest(20, 30), comparison.MetricOf("power_kilowatts")

@@ -1,11 +1,12 @@
 package baseline
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/reports/internal/setup"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 )
@@ -36,11 +37,11 @@ func (s *Scenario) compareVersions(before, after string) {
 }
 
 // versionOf returns the version of Kubernetes of a comparison's run. Only a run with another version than the default has a note.
-func versionOf(notes []reports.Note) string {
-	if i := slices.IndexFunc(notes, func(n reports.Note) bool { return n.Code == reports.CodeKubernetesVersion }); i >= 0 {
-		return notes[i].Subject
+func (c *candidateRuns) versionOf(run *comparison.Run) string {
+	if i := slices.IndexFunc(run.Notes, func(n reports.Note) bool { return n.Code == reports.CodeKubernetesVersion }); i >= 0 {
+		return run.Notes[i].Subject
 	}
-	return api.KubernetesVersion[:strings.LastIndex(api.KubernetesVersion, ".")]
+	return cmp.Or(c.document.Kubernetes, "v1.36")
 }
 
 // settingNotes returns a note for each scenario with other settings, and a warning if versions of Kubernetes are compared.

@@ -20,6 +20,8 @@ type Header struct {
 	Binary  string `json:"binary"`
 	// Definitions is reports.Definitions of the build that made the runs. It is 0 before edition 2.
 	Definitions int `json:"definitions,omitempty"`
+	// Kubernetes is the version of the runs whose notes name none. Older documents lack it, and theirs is v1.36.
+	Kubernetes string `json:"kubernetes,omitempty"`
 	// Subject describes the workload and how it is run.
 	Subject string `json:"subject"`
 	// Compared says what Schedulers names if these are not schedulers, such as "autoscaler".

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/comparison"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/compare/internal/userpolicy"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/sim"
 )
 
@@ -74,7 +75,7 @@ func Run(ctx context.Context, s Subject, o RunOptions) (*comparison.Document, er
 	b := batch.Options{Jobs: o.Jobs, Shard: o.Shard, Journal: o.Journal, Head: journalHead(header), Complete: func() { journalComplete = true }}
 	b.Split, b.Name = o.Split, "the comparison"
 	if !o.Split.OfOtherBuild() { // Parts do not record their edition.
-		header.Definitions = reports.Definitions
+		header.Definitions, header.Kubernetes = reports.Definitions, format.KubernetesVersion
 	}
 	b.Begin = func(resumed int, replaced *batch.Stored) {
 		began, start.Resumed, start.Replaced = true, resumed, replaced
