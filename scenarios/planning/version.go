@@ -24,9 +24,6 @@ func MinorOf(s *format.Scenario) versions.Minor {
 
 // VersionNotes says how the version of Kubernetes affects the scenario.
 func (p *Plan) VersionNotes() []reports.Note {
-	if p.Builder.Minor().Simulated() == versions.Default {
-		return nil
-	}
 	in := p.Imported.versionInput()
 	for _, m := range p.AddOns.Manifests {
 		in.Objects = append(in.Objects, m.Object())
@@ -38,7 +35,8 @@ func (p *Plan) VersionNotes() []reports.Note {
 		e := &p.Scenario.Spec.Expect[i]
 		in.Steps = append(in.Steps, e.Always+e.Never+e.Eventually+e.Finally)
 	}
-	if len(p.Scenario.Spec.Measure) > 0 {
+	// The cost table stands for the default version, so gates that only change speed matter in the others.
+	if len(p.Scenario.Spec.Measure) > 0 && p.Builder.Minor().Simulated() != versions.Default {
 		in.Steps = append(in.Steps, "measure")
 	}
 	in.Steps = append(in.Steps, p.Builder.SettingNames()...)

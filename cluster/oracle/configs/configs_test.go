@@ -12,8 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"sigs.k8s.io/yaml"
 )
 
 // upstream returns the path of a file of k8s.io/kubernetes.
@@ -52,8 +50,11 @@ func table(t *testing.T, name string) map[string]row {
 }
 
 func TestKubeadmsFieldsHaveAClass(t *testing.T) {
-	for _, version := range []string{"v1beta3", "v1beta4"} {
-		file, err := parser.ParseFile(token.NewFileSet(), upstream(t, "cmd/kubeadm/app/apis/kubeadm/"+version+"/types.go"), nil, 0)
+	for version, path := range map[string]string{
+		"v1beta3": fileOf(t, "v1.36.8", "cmd/kubeadm/app/apis/kubeadm/v1beta3/types.go"), // v1.37 has removed it.
+		"v1beta4": upstream(t, "cmd/kubeadm/app/apis/kubeadm/v1beta4/types.go"),
+	} {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,23 +108,6 @@ func TestKubeletsArgumentsHaveAClass(t *testing.T) {
 	for _, flag := range flags {
 		if rows[flag[1]].class == "" {
 			t.Errorf("--%s is in no class", flag[1])
-		}
-	}
-}
-
-func TestFeatureGatesHaveAClassAndTheirDefault(t *testing.T) {
-	var gates []struct {
-		Name           string
-		VersionedSpecs []struct{ Default bool }
-	}
-	if err := yaml.Unmarshal([]byte(read(t, upstream(t, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"))), &gates); err != nil || len(gates) == 0 {
-		t.Fatal(len(gates), err)
-	}
-	rows := table(t, "gates")
-	for _, g := range gates {
-		r, byDefault := rows[g.Name], strconv.FormatBool(g.VersionedSpecs[len(g.VersionedSpecs)-1].Default)
-		if r.class == "" || r.class == "assumed" || r.class == "refused" && r.values != byDefault {
-			t.Errorf("%s, %s by default, has the row %+v", g.Name, byDefault, r)
 		}
 	}
 }

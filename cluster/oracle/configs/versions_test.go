@@ -13,14 +13,19 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-var newerRelease = flag.String("newer", "v1.37.2", "the release of k8s.io/kubernetes that the tables of versions are compared with")
+var newerRelease = flag.String("newer", "v1.38.0", "the release of k8s.io/kubernetes that the tables of versions are compared with")
 
 const tables = "../../../scenarios/inputs/versions/"
 
 // newer returns the path of a file of that release. It is downloaded outside of this module, which requires an older one.
 func newer(t *testing.T, path string) string {
 	t.Helper()
-	download := exec.Command("go", "mod", "download", "-json", "k8s.io/kubernetes@"+*newerRelease)
+	return fileOf(t, *newerRelease, path)
+}
+
+func fileOf(t *testing.T, release, path string) string {
+	t.Helper()
+	download := exec.Command("go", "mod", "download", "-json", "k8s.io/kubernetes@"+release)
 	download.Dir = t.TempDir()
 	output, err := download.Output()
 	if err != nil {
@@ -58,26 +63,31 @@ func (g versionedGate) isOn(minor int) (on bool) {
 	return on
 }
 
+const gateList = "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
+
+func gatesIn(t *testing.T, path string) (gates []versionedGate) {
+	t.Helper()
+	if err := yaml.Unmarshal([]byte(read(t, path)), &gates); err != nil || len(gates) == 0 {
+		t.Fatal(len(gates), err)
+	}
+	return gates
+}
+
 func TestTheTableHasEveryChangeOfADefault(t *testing.T) {
-	const list = "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
-	compareGates(t, upstream(t, list))
-	compareGates(t, newer(t, list))
+	compareGates(t, upstream(t, gateList))
+	compareGates(t, newer(t, gateList))
 }
 
 // compareGates compares the table up to the newest version that a list mentions. Upstream removes old gates from its list, so it may
 // lack rows, except those that change in that version.
 func compareGates(t *testing.T, path string) {
-	var gates []versionedGate
-	if err := yaml.Unmarshal([]byte(read(t, path)), &gates); err != nil || len(gates) == 0 {
-		t.Fatal(len(gates), err)
-	}
-	newest := 0
+	gates, newest := gatesIn(t, path), 0
 	for _, g := range gates {
 		newest = max(newest, minorOf(g.VersionedSpecs[len(g.VersionedSpecs)-1].Version))
 	}
 	rows := map[string]string{}
 	for line := range strings.Lines(read(t, tables+"gates.txt")) {
-		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
+		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" && words[0] != "ungated" {
 			for change := range strings.SplitSeq(words[2], ",") {
 				if minorOf(change[1:]) <= newest {
 					rows[words[1]] += change

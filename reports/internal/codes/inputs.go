@@ -70,11 +70,11 @@ var manifests = []Row{
 }
 
 var settings = []Row{
-	{Code: "kubernetes-version", Level: Detail, Meaning: "the [version](simulated.md#choose-the-version) is not v1.36"},
+	{Code: "kubernetes-version", Level: Detail, Meaning: "the [version](simulated.md#choose-the-version) is not the default"},
 	{Code: "gate-differs", Level: Detail, Meaning: "the input uses a simulated feature gate whose default differs in that version"},
 	{Code: "version-approximated", Class: Assumption, Meaning: "the version is not simulated, so another one stands in"},
 	{Code: "gate-not-simulated", Class: Assumption,
-		Meaning: "the input uses a feature gate that differs in that version, but is simulated as in v1.36"},
+		Meaning: "the input uses a feature gate or another change of that version that is not simulated"},
 	{Code: "kind-not-simulated", Class: Assumption, Topic: Unjudged,
 		Meaning: "an object was left out, because its kind is new in that version and not simulated"},
 	{Code: "field-not-simulated", Class: Assumption, Meaning: "a field that the input uses is not simulated"},
@@ -83,7 +83,7 @@ var settings = []Row{
 		Meaning: "these [settings](simulated.md#change-the-settings-of-kubernetes) cannot change a run"},
 	{Code: "setting-assumed", Class: Assumption, Meaning: "a simulated equivalent runs in place of a setting"},
 	{Code: "setting-unknown",
-		Meaning: "a file of kubeadm, the kubelet or kube-proxy has a field that v1.36 lacks. The real program skips it too"},
+		Meaning: "a file of kubeadm, the kubelet or kube-proxy has a field that v1.37 lacks. The real program skips it too"},
 	{Code: "setting-not-simulated", Class: Assumption,
 		Meaning: "a setting that could change the run is [ignored](simulated-reference.md#settings-that-are-not-simulated)"},
 	{Code: "document-ignored", Meaning: "a document, a patch or the workers of a configuration are not used"},

@@ -87,24 +87,33 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 	if len(each) == 0 {
 		return rest, nil, nil
 	}
-	t, gates := tableOf("gates", nil), Gates{}
+	t, gates, minor := tableOf("gates", nil), Gates{}, r.Minor.Simulated()
+	listed := max(minor, versions.Modelled) // The table does not say which gates older versions have.
 	var problems []error
 	for _, s := range each {
 		row, known := t.find(s.Name)
+		added, removed := versions.GateLifetime(s.Name)
+		if isGone := removed != 0 && minor >= removed; isGone && row.hasNoEffect(boolean(s.Value)) {
+			row.class, row.explanation = assumed, "it is left out"
+		}
 		switch value := boolean(s.Value); {
-		case row.class != simulated && r.takeVersionedGate(s, gates):
+		case minor < added:
+			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s, which %s adds", minor, s.Name, added))
+		case row.class != simulated && row.class != assumed && r.takeVersionedGate(s, gates):
 		case !known && t.misspelt(s.Name) != "":
-			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s; did you mean %s?", format.KubernetesVersion, s.Name, t.misspelt(s.Name)))
+			near := t.misspelt(s.Name)
+			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s; did you mean %s?", listed, s.Name, near))
 		case !known:
-			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s, and does not start with it", format.KubernetesVersion, s.Name))
+			problems = append(problems, s.Errorf("Kubernetes %s has no feature gate %s, and does not start with it", listed, s.Name))
 		case overridden(s, each) && row.class == refused:
 		case value != "true" && value != "false":
 			problems = append(problems, s.Errorf("feature gate %s: %q is neither true nor false", s.Name, s.Value))
 		case row.class == simulated:
 			gates[s.Name] = value == "true"
 		case row.class == assumed:
-			r.add(assumption(s, fmt.Sprintf("Kubernetes %s no longer has the feature gate %s, and would not start with it; %s", format.KubernetesVersion, s.Name, row.explanation)))
-		case row.class == ignored || value == row.values[0]:
+			const gone = "Kubernetes %s no longer has the feature gate %s, and would not start with it; %s"
+			r.add(assumption(s, fmt.Sprintf(gone, listed, s.Name, row.explanation)))
+		case row.hasNoEffect(value):
 			r.ignore("feature gates", s)
 		case row.values[0] == "":
 			problems = append(problems, s.Errorf("feature gate %s is not modelled here, and it could change the result", s.Name))
@@ -115,10 +124,15 @@ func (r *Reader) gates(given []format.Setting) ([]format.Setting, Gates, error) 
 	return rest, gates, errors.Join(problems...)
 }
 
-// takeVersionedGate handles a gate whose default depends on the version, if that is not v1.36. It returns false if the row for v1.36 applies.
+// hasNoEffect reports whether the simulation is the same with this value of a feature gate as without it.
+func (r *row) hasNoEffect(value string) bool {
+	return r.class == ignored || r.class == refused && value == r.values[0]
+}
+
+// takeVersionedGate handles a gate whose default depends on the version. It returns false if the gate's row applies.
 func (r *Reader) takeVersionedGate(s format.Setting, gates Gates) bool {
 	minor, value := r.Minor.Simulated(), boolean(s.Value)
-	if minor == versions.Default || value != "true" && value != "false" {
+	if value != "true" && value != "false" {
 		return false
 	}
 	switch g, on := versions.FindGate(s.Name), value == "true"; {
@@ -128,9 +142,9 @@ func (r *Reader) takeVersionedGate(s format.Setting, gates Gates) bool {
 		gates[s.Name] = on
 	case g.Class == versions.Irrelevant || on == g.On(minor):
 		r.ignore("feature gates", s)
-	case g.Class == versions.Simulated:
+	case g.Class == versions.Simulated && (minor < versions.Modelled || on == g.On(versions.Modelled)):
 		r.assume(s, s.Name+" has its default of "+minor.String())
-	case on == g.On(versions.Default):
+	case on == g.On(versions.Modelled):
 		r.ignore("feature gates", s)
 	default:
 		return false

@@ -1,4 +1,4 @@
-// Package configs reads the configuration files of Kubernetes v1.36, kubeadm (v1beta3 and v1beta4) and kind v0.32, and the arguments
+// Package configs reads the configuration files of Kubernetes v1.37, kubeadm (v1beta3 and v1beta4) and kind v0.32, and the arguments
 // of Kubernetes' components.
 //
 // A Reader splits a file into documents, and a document into settings. Each setting has a class:

@@ -142,7 +142,7 @@ func loadedBefore(c *Cluster, d *document) bool {
 		flags := settings.Flags(s)
 		return !slices.ContainsFunc(arguments, func(a format.Setting) bool { return flags.Lookup(a.Name) == nil })
 	}
-	return (version == "" || strings.HasPrefix(version+".", format.KubernetesVersion+".")) && (subnet == "" || subnet == "10.96.0.0/12") &&
+	return (version == "" || strings.HasPrefix(version+".", "v1.36.")) && (subnet == "" || subnet == "10.96.0.0/12") &&
 		has(new(apiserver.DefaultSettings()), c.APIServer) && has(new(manager.DefaultSettings()), c.ControllerManager) &&
 		has(new(scheduler.DefaultSettings()), c.Scheduler) && has(new(etcd.Settings{}.WithDefaults()), c.Etcd)
 }

@@ -31,6 +31,8 @@ type Class string
 const (
 	Simulated  Class = "simulated"
 	Irrelevant Class = "irrelevant"
+	// ungated is for a change of behaviour that has no gate and is not simulated. Its name is a description, with hyphens for spaces.
+	ungated Class = "ungated"
 )
 
 // Gate is a feature gate whose default depends on the version.
@@ -39,7 +41,8 @@ type Gate struct {
 	Class Class
 	// changes are the versions that turn the gate on, and negated those that turn it off, oldest first.
 	changes []Minor
-	uses    []use
+	// uses are alternatives. An input must have all parts of one.
+	uses [][]use
 }
 
 var gates = sync.OnceValue(func() (all []Gate) {
@@ -57,7 +60,11 @@ var gates = sync.OnceValue(func() (all []Gate) {
 			g.changes = append(g.changes, Minor(minor))
 		}
 		for _, text := range words[3:] {
-			g.uses = append(g.uses, parseUse(text))
+			var parts []use
+			for part := range strings.SplitSeq(text, "&") {
+				parts = append(parts, parseUse(part))
+			}
+			g.uses = append(g.uses, parts)
 		}
 		all = append(all, g)
 	}
@@ -83,53 +90,72 @@ func (g *Gate) On(m Minor) bool {
 	return on
 }
 
-// Notes says which version is simulated for the one that was asked for, and how it differs from the default for an input.
-func Notes(asked Minor, in Input) []reports.Note {
+// Notes says which version is simulated for the one that was asked for, and which of its gates and changes an input uses.
+func Notes(asked Minor, in Input) (notes []reports.Note) {
 	m := asked.Simulated()
-	if m == Default {
-		return nil
+	if m != Default {
+		notes = append(notes, reports.Note{Kind: reports.Remark, Code: reports.CodeKubernetesVersion, Subject: m.String(),
+			Message: "the cluster simulates Kubernetes " + m.String()})
 	}
-	notes := []reports.Note{{Kind: reports.Remark, Code: reports.CodeKubernetesVersion, Subject: m.String(), Message: "the cluster simulates Kubernetes " + m.String()}}
 	if text := approximation(asked); text != "" {
 		notes = append(notes, reports.Note{Kind: reports.Assumed, Code: CodeApproximated, Subject: asked.String(), Message: text})
 	}
+	return slices.Concat(notes, differingGates(m, in), unsimulatedGates(m, in), gangNotes(m, in))
+}
+
+func (g *Gate) state(m Minor) string {
+	if g.On(m) {
+		return "on"
+	}
+	return "off"
+}
+
+// differingGates has a remark for each simulated gate that an input uses, and whose default is not that of the default version.
+func differingGates(m Minor, in Input) (notes []reports.Note) {
+	for _, g := range gates() {
+		if g.Class != Simulated || g.On(m) == g.On(Default) {
+			continue
+		}
+		if users, where := in.users(g.uses); where != "" {
+			notes = append(notes, reports.Note{Kind: reports.Remark, Code: reports.CodeGateDiffers, Subject: g.Name, Objects: users,
+				Message: fmt.Sprintf("%s is %s by default, unlike in %s, and %s uses it", g.Name, g.state(m), Default, where)})
+		}
+	}
+	return notes
+}
+
+// unsimulatedGates has one warning for all gates and changes that an input uses, and in which the simulation does not follow the version.
+func unsimulatedGates(m Minor, in Input) []reports.Note {
 	var names, parts []string
 	var objects []reports.Ref
 	for _, g := range gates() {
-		if g.On(m) == g.On(Default) {
+		if g.Class == Simulated || g.On(m) == g.On(Modelled) {
 			continue
 		}
 		users, where := in.users(g.uses)
 		if where == "" {
 			continue
 		}
-		state := "off"
-		if g.On(m) {
-			state = "on"
+		what := g.Name + " " + g.state(m)
+		if g.Class == ungated {
+			what = strings.ReplaceAll(g.Name, "-", " ")
 		}
-		if g.Class == Simulated {
-			notes = append(notes, reports.Note{Kind: reports.Remark, Code: reports.CodeGateDiffers, Subject: g.Name, Objects: users,
-				Message: fmt.Sprintf("%s is %s by default, unlike in %s, and %s uses it", g.Name, state, Default, where)})
-		} else {
-			names, objects, parts = append(names, g.Name), append(objects, users...), append(parts, fmt.Sprintf("%s %s (%s)", g.Name, state, where))
-		}
+		names, objects, parts = append(names, g.Name), append(objects, users...), append(parts, what+" ("+where+")")
 	}
-	if len(names) > 0 {
-		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: CodeGate, Subject: strings.Join(names, ","), Objects: refs.Distinct(objects),
-			Message: fmt.Sprintf("simulated as in %s, although %s has %s", Default, m, format.Abridge(parts))})
+	if len(names) == 0 {
+		return nil
 	}
-	return append(notes, gangNotes(m, in)...)
+	return []reports.Note{{Kind: reports.Skipped, Code: CodeGate, Subject: strings.Join(names, ","), Objects: refs.Distinct(objects),
+		Message: fmt.Sprintf("simulated as in %s, although %s has %s", Modelled, m, format.Abridge(parts))}}
 }
 
-// approximation says what is not known about a version, or returns "".
+// approximation says which version stands in for one that cannot be simulated, or returns "".
 func approximation(asked Minor) string {
 	switch {
-	case asked < Oldest:
+	case asked != 0 && asked < Oldest:
 		return fmt.Sprintf("Kubernetes %s is older than Fauxkube knows, so %s is simulated", asked, Oldest)
 	case asked > Newest:
-		return fmt.Sprintf("Kubernetes %s is newer than Fauxkube knows, so %s is simulated, as far as that is known", asked, Newest)
-	case asked > Complete:
-		return fmt.Sprintf("Fauxkube knows only some changes of Kubernetes %s; it is otherwise treated like %s", asked, Complete)
+		return fmt.Sprintf("Kubernetes %s is newer than Fauxkube knows, so %s is simulated", asked, Newest)
 	}
 	return ""
 }

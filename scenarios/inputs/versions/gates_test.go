@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
+	"github.com/fauxkube/fauxkube/reports"
 )
 
 func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
 	elsewhere := []string{
-		"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures", // of the scheduler
+		"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures", "StorageCapacityScoring", // of the scheduler
 		"MutatingAdmissionPolicy", "VolumeAttributesClass", "DynamicResourceAllocation", // kinds
+		"WebhookRoundTripLoadBalancing",
 	}
 	for _, g := range gates() {
 		if follows := slices.Contains(slices.Concat(api.VersionedGates(), elsewhere), g.Name); follows != (g.Class == Simulated) {
@@ -43,7 +45,12 @@ func TestAGateIsNamedOnlyIfTheInputUsesIt(t *testing.T) {
 		{37, "containers: [{name: c, resources: {limits: {hugepages-2Mi: 2Mi}}}]", "", "gate-not-simulated HugepageAwareEviction"},
 		{32, "", "kubectl delete namespace shop", "gate-not-simulated OrderedNamespaceDeletion"},
 		{28, "", "", "version-approximated v1.28"},
-		{38, "", "", "version-approximated v1.38"},
+		{0, "containers: [{name: c, resources: {limits: {hugepages-2Mi: 2Mi}}}]", "", "gate-not-simulated HugepageAwareEviction"},
+		{36, "containers: [{name: c, resources: {limits: {hugepages-2Mi: 2Mi}}}]", "", ""},
+		{0, "securityContext: {seLinuxOptions: {level: s0}}", "WatchChaos", ""},
+		{38, "", "", ""},
+		{38, "volumes: [{name: v, emptyDir: {mode: 448}}]", "", "gate-not-simulated EmptyDirVolumeMode"},
+		{38, "resourceClaims: [{name: c}]", "", ""},
 		{40, "", "", "version-approximated v1.40"},
 	} {
 		o, _, err := api.Decode([]byte("{apiVersion: apps/v1, kind: Deployment, metadata: {name: x}, spec: {template: {spec: {" + c.spec + "}}}}"))
@@ -51,8 +58,10 @@ func TestAGateIsNamedOnlyIfTheInputUsesIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, n := range Notes(c.minor, Input{[]api.Object{o}, []string{c.step}})[1:] {
-			got = append(got, string(n.Code)+" "+n.Subject)
+		for _, n := range Notes(c.minor, Input{[]api.Object{o}, []string{c.step}}) {
+			if n.Code != reports.CodeKubernetesVersion {
+				got = append(got, string(n.Code)+" "+n.Subject)
+			}
 		}
 		if strings.Join(got, "; ") != c.want {
 			t.Errorf("%+v: got %q", c, got)

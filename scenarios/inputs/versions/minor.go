@@ -13,11 +13,11 @@ import (
 // Minor is a minor version of Kubernetes, such as 34. Zero means that none is known.
 type Minor int
 
-// The versions that gates.txt covers. It is complete up to Complete.
+// The versions that gates.txt covers. What is not simulated stays as in Modelled.
 const (
 	Oldest   Minor = format.OldestMinor
+	Modelled Minor = 36
 	Default  Minor = api.DefaultMinor
-	Complete Minor = 37
 	Newest   Minor = 38
 )
 

@@ -74,5 +74,5 @@ func gangNotes(m Minor, in Input) []reports.Note {
 	}
 	return []reports.Note{{Kind: reports.Skipped, Code: CodeGate, Subject: api.PodGroups.Gate, Objects: refs.Distinct(groups),
 		Message: fmt.Sprintf("PodGroups are simulated as in %s, although in %s they preempt as a whole, "+
-			"must have the priority of their pods, can change minCount, and report the condition PodGroupInitiallyScheduled", Default, m)}}
+			"must have the priority of their pods, can change minCount, and report the condition PodGroupInitiallyScheduled", Modelled, m)}}
 }

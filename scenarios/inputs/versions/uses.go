@@ -23,7 +23,7 @@ type Input struct {
 
 // use is something in an input that depends on a gate. It is written as step:PATTERN, or as ROOT:PATH with an optional =PATTERN for
 // the whole value. ROOT is a kind, or one of pod (any pod spec), container, claim (any spec of a ResourceClaim) and webhook. PATH passes
-// through lists, and * is any field.
+// through lists, and * is any field. In gates.txt, USE&USE means that the input has both.
 type use struct {
 	pattern *regexp.Regexp
 	// places is empty for steps.
@@ -147,19 +147,29 @@ func (u use) isIn(o api.Object) bool {
 	})
 }
 
-// users returns the objects that have one of the uses. example names the first, or else the scenario, and is empty if nothing has one.
-func (in Input) users(uses []use) (objects []reports.Ref, example string) {
-	for _, u := range uses {
-		if len(u.places) == 0 {
-			if slices.ContainsFunc(in.Steps, u.pattern.MatchString) {
-				example = "the scenario"
-			}
-			continue
+// find returns the objects that have a use, and whether they or the steps have it.
+func (in Input) find(u use) (objects []reports.Ref, found bool) {
+	if len(u.places) == 0 {
+		return nil, slices.ContainsFunc(in.Steps, u.pattern.MatchString)
+	}
+	for _, o := range in.Objects {
+		if u.isIn(o) {
+			objects = append(objects, refs.Of(o))
 		}
-		for _, o := range in.Objects {
-			if u.isIn(o) {
-				objects = append(objects, refs.Of(o))
-			}
+	}
+	return objects, len(objects) > 0
+}
+
+// users returns the objects that have the first part of an alternative whose other parts the input has too. example names the first of
+// them, or else the scenario, and is empty if the input has no alternative.
+func (in Input) users(alternatives [][]use) (objects []reports.Ref, example string) {
+	lacks := func(u use) bool {
+		_, found := in.find(u)
+		return !found
+	}
+	for _, parts := range alternatives {
+		if users, found := in.find(parts[0]); found && !slices.ContainsFunc(parts[1:], lacks) {
+			objects, example = append(objects, users...), "the scenario"
 		}
 	}
 	if len(objects) > 0 {

@@ -51,14 +51,15 @@ func (b *Builder) components(t *cluster.Topology) error {
 		b.given[component.program], gates[component.program] = all, own
 		problems = append(problems, err, settings.Apply(component.program, component.settings, all))
 	}
-	if minor := b.Minor().Simulated(); minor != versions.Default {
+	minor := b.Minor().Simulated()
+	if minor != versions.Default {
 		t.Minor = int(minor)
 	}
 	b.addPatchGates(gates)
-	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates, b.Minor().Simulated())
-	if _, set := b.schedulerGates["GangScheduling"]; set && b.Minor() >= versions.BetaGangs {
+	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates, minor)
+	if _, set := b.schedulerGates["GangScheduling"]; set && minor >= versions.BetaGangs {
 		problems = append(problems,
-			fmt.Errorf("there is no feature gate GangScheduling in Kubernetes %s: GenericWorkload alone turns gangs on", b.Minor()))
+			fmt.Errorf("there is no feature gate GangScheduling in Kubernetes %s: GenericWorkload alone turns gangs on", minor))
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Clients)) {
 		if rateSettings[name] == [2]string{} {
