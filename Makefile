@@ -309,7 +309,7 @@ lint-controllers: ## vet and golangci-lint on scenarios/controllers
 	SUITES=controllers GO=$(GO) .ci/lint-new
 
 # bin/kube-controller-manager and bin/kube-scheduler, for --control-plane. The first build takes about ten minutes of processor time.
-# KUBERNETES_MOD=v1.37.mod chooses that version, and KUBERNETES_BIN another folder.
+# KUBERNETES_MOD=v1.38.mod chooses that version, and KUBERNETES_BIN another folder.
 KUBERNETES_MOD ?= go.mod
 KUBERNETES_BIN ?= $(CURDIR)/bin
 .PHONY: kubernetes

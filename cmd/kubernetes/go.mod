@@ -1,5 +1,5 @@
 // This module only holds the main packages that `make kubernetes` and `make long-meter` build, so that no other module imports Kubernetes.
-// v1.37.mod is the same for that version.
+// v1.38.mod is the same for that version. The libraries have the versions that Kubernetes requires, so that the programs are the real ones.
 module github.com/fauxkube/fauxkube/cmd/kubernetes
 
 go 1.27.0

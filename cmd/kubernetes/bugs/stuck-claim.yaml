@@ -1,4 +1,4 @@
-# A hunt found this bug in the controller manager of v1.36.8. Before it lets a deleted claim go, pvc-protection-controller asks the API server
+# A hunt found this bug in the real controller manager. Before it lets a deleted claim go, pvc-protection-controller asks the API server
 # for pods that its cache lacks. If it finds one, it waits for an event of that pod. But a pod that comes and goes during a gap in the watch
 # causes no event, so the claim and its volume stay. See processPVC in pkg/controller/volume/pvcprotection.
 #

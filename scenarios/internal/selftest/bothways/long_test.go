@@ -24,7 +24,7 @@ import (
 
 var (
 	folder  = flag.String("programs", "", "the `FOLDER` of make kubernetes")
-	version = flag.String("kubernetes", "", "the `VERSION` that scenarios simulate unless they name one, such as v1.37")
+	version = flag.String("kubernetes", "", "the `VERSION` that scenarios simulate unless they name one, such as v1.38")
 	program = flag.String("program", "", "the `FILE` of fauxkube, for the benchmark")
 	cases   = flag.Int("cases", 40, "the `NUMBER` of generated scenarios")
 )

@@ -47,10 +47,6 @@ var reasons = []reason{
 		"ready-on-dead-node", ".*",
 		"the bug is a race between goroutines of the new controller manager; here, the one that prevents it always wins",
 	},
-}
-
-// reasonsOfNewer apply only to a version after v1.36.
-var reasonsOfNewer = []reason{
 	{".*", `persistentvolumeclaims \S+ .status.conditions\[Unused\].*`, "PersistentVolumeClaimUnusedSinceTime is listed as not simulated"},
 	{".*", `horizontalpodautoscalers \S+ .status.observedGeneration`, "HPAGeneration is listed as not simulated"},
 }
@@ -59,11 +55,7 @@ func hasReason(test string, d Difference) bool {
 	if d.Resource == Verdict && !strings.HasSuffix(d.Field, " ") && d.Field != "held" { // A violated guarantee never has one.
 		return false
 	}
-	all := reasons
-	if *version != "" {
-		all = slices.Concat(reasons, reasonsOfNewer)
-	}
-	return slices.ContainsFunc(all, func(r reason) bool {
+	return slices.ContainsFunc(reasons, func(r reason) bool {
 		return regexp.MustCompile("/("+r.test+")$").MatchString(test) &&
 			regexp.MustCompile("^("+r.fact+")$").MatchString(d.Resource+" "+d.Object+" "+d.Field)
 	})
