@@ -7,7 +7,7 @@ metadata:
   annotations:
     description: an application comes up, loses a node, recovers, and rolls out a new image
 spec:
-  kubernetes: v1.36
+  kubernetes: v1.37
   timeout: 20m
   cluster:
     controlPlane: {apiservers: 2, etcd: 3, zones: [a, b, c]}

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const rootLong = `Fauxkube simulates a whole Kubernetes v1.36 in one process, on a virtual clock, with machines, disks
+const rootLong = `Fauxkube simulates a whole Kubernetes v1.37 in one process, on a virtual clock, with machines, disks
 and a network that can fail. One seed decides everything, so every run can be repeated exactly.
 To get started, see fauxkube help tutorial. --kubernetes-version chooses from v1.32 to v1.38.
 
