@@ -43,6 +43,11 @@ func limitRanger(ctx *Context, req *attributes) error {
 
 // withinLimits checks a valid object against the limits that limitRanger has found.
 func withinLimits(ctx *Context, req *attributes) error {
+	if old, ok := req.old.(*corev1.PersistentVolumeClaim); ok && ctx.minor() >= 38 { // Only a new size is checked.
+		if api.Same(&old.Spec.Resources.Requests, &req.obj.(*corev1.PersistentVolumeClaim).Spec.Resources.Requests) {
+			return nil
+		}
+	}
 	for _, l := range req.limitRanges {
 		var errs []error
 		for i := range l.Spec.Limits {

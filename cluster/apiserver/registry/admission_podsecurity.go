@@ -29,14 +29,21 @@ var privileged = func() *PodSecurity {
 	return &PodSecurity{Defaults: psa.Policy{Enforce: latest, Audit: latest, Warn: latest}}
 }()
 
-// podChecks returns an evaluator for the Pod Security Standards up to the default version, even if the linked module has later ones.
-var podChecks = sync.OnceValue(func() policy.Evaluator {
-	e, err := policy.NewEvaluator(policy.DefaultChecks(), new(psa.MajorMinorVersion(1, api.DefaultMinor)))
+// evaluators caches the results of podChecks by minor version.
+var evaluators sync.Map
+
+// podChecks returns an evaluator for the Pod Security Standards up to the context's version.
+func podChecks(ctx *Context) policy.Evaluator {
+	if e, ok := evaluators.Load(ctx.minor()); ok {
+		return e.(policy.Evaluator)
+	}
+	e, err := policy.NewEvaluator(policy.DefaultChecks(), new(psa.MajorMinorVersion(1, ctx.minor())))
 	if err != nil {
 		panic(fmt.Sprintf("registry: the pod security checks: %v", err))
 	}
+	evaluators.Store(ctx.minor(), e)
 	return e
-})
+}
 
 // securesPods reports whether the plugin checks objects of this resource.
 func securesPods(r *api.Resource) bool {
@@ -101,7 +108,7 @@ func (s *PodSecurity) pod(ctx *Context, req *attributes, meta *metav1.ObjectMeta
 		return nil
 	}
 	violates := func(lv psa.LevelVersion) string {
-		if result := policy.AggregateCheckResults(podChecks().EvaluatePod(lv, meta, pod)); !result.Allowed {
+		if result := policy.AggregateCheckResults(podChecks(ctx).EvaluatePod(lv, meta, pod)); !result.Allowed {
 			return fmt.Sprintf("%q: %s", lv.String(), result.ForbiddenDetail())
 		}
 		return ""

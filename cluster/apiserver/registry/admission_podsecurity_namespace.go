@@ -69,7 +69,7 @@ func (s *PodSecurity) existingPods(ctx *Context, namespace string, level psa.Lev
 	if len(pods) > podsToCheck {
 		warnings = append(warnings, fmt.Sprintf("new PodSecurity enforce level only checked against the first %d of %d existing pods", podsToCheck, len(pods)))
 	}
-	violations := violationsOf(pods[:min(len(pods), podsToCheck)], level)
+	violations := violationsOf(ctx, pods[:min(len(pods), podsToCheck)], level)
 	if len(violations) > 0 {
 		warnings = append(warnings, fmt.Sprintf("existing pods in namespace %q violate the new PodSecurity enforce level %q", namespace, level.String()))
 	}
@@ -77,10 +77,10 @@ func (s *PodSecurity) existingPods(ctx *Context, namespace string, level psa.Lev
 }
 
 // violationsOf returns each reason together with the first pod it applies to and the number of others.
-func violationsOf(pods []*corev1.Pod, level psa.LevelVersion) []string {
+func violationsOf(ctx *Context, pods []*corev1.Pod, level psa.LevelVersion) []string {
 	byReason := map[string][]string{}
 	for _, pod := range pods {
-		if r := policy.AggregateCheckResults(podChecks().EvaluatePod(level, &pod.ObjectMeta, &pod.Spec)); !r.Allowed {
+		if r := policy.AggregateCheckResults(podChecks(ctx).EvaluatePod(level, &pod.ObjectMeta, &pod.Spec)); !r.Allowed {
 			byReason[r.ForbiddenReason()] = append(byReason[r.ForbiddenReason()], pod.Name)
 		}
 	}

@@ -54,7 +54,7 @@ func charge(ctx *Context, q *corev1.ResourceQuota, req *attributes) error {
 	if len(tracked) == 0 || !quota.InScope(q, req.obj) {
 		return nil
 	}
-	if err := specifiesAll(q, tracked, req); err != nil {
+	if err := specifiesAll(ctx, q, tracked, req); err != nil {
 		return err
 	}
 	for _, name := range tracked {
@@ -101,10 +101,11 @@ func requested(ctx *Context, q *corev1.ResourceQuota, req *attributes) corev1.Re
 	return delta
 }
 
-// specifiesAll rejects a pod that does not specify CPU or memory if the quota limits them.
-func specifiesAll(q *corev1.ResourceQuota, tracked []corev1.ResourceName, req *attributes) error {
+// specifiesAll rejects a pod that does not specify CPU or memory if the quota limits them. Before v1.38, any
+// spec.resources is enough.
+func specifiesAll(ctx *Context, q *corev1.ResourceQuota, tracked []corev1.ResourceName, req *attributes) error {
 	pod, ok := req.obj.(*corev1.Pod)
-	if !ok || resourcehelper.IsPodLevelResourcesSet(pod) {
+	if !ok || ctx.minor() < 38 && resourcehelper.IsPodLevelResourcesSet(pod) {
 		return nil
 	}
 	var missing []string
@@ -124,14 +125,21 @@ func containersLacking(pod *corev1.Pod, name corev1.ResourceName) []string {
 	if !compute || base == corev1.ResourceEphemeralStorage {
 		return nil
 	}
+	specifies := func(r *corev1.ResourceRequirements) bool {
+		have := r.Requests
+		if fromLimits {
+			have = r.Limits
+		}
+		_, has := have[base]
+		return has
+	}
+	if pod.Spec.Resources != nil && specifies(pod.Spec.Resources) {
+		return nil
+	}
 	var names []string
 	for _, list := range [][]corev1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
 		for i := range list {
-			have := list[i].Resources.Requests
-			if fromLimits {
-				have = list[i].Resources.Limits
-			}
-			if _, has := have[base]; !has {
+			if !specifies(&list[i].Resources) {
 				names = append(names, list[i].Name)
 			}
 		}

@@ -26,7 +26,7 @@ func Bind(ctx *Context, old api.Object, binding *corev1.Binding) (Outcome, error
 	if err != nil {
 		return Outcome{}, err
 	}
-	if errs := validateBinding(binding); len(errs) > 0 {
+	if errs := validateBinding(ctx, binding); len(errs) > 0 {
 		return Outcome{}, errs.ToAggregate() // As upstream: status 500, not 422.
 	}
 	if err := validateBody(ctx, For(api.Pods), "binding", old, binding); err != nil {
@@ -142,13 +142,15 @@ func merged(a, b map[string]string) map[string]string {
 	return m
 }
 
-func validateBinding(b *corev1.Binding) field.ErrorList {
+func validateBinding(ctx *Context, b *corev1.Binding) field.ErrorList {
 	var errs field.ErrorList
 	if b.Target.Kind != "" && b.Target.Kind != "Node" {
 		errs = append(errs, field.NotSupported(field.NewPath("target", "kind"), b.Target.Kind, []string{"Node", "<empty>"}))
 	}
 	if b.Target.Name == "" {
 		errs = append(errs, field.Required(field.NewPath("target", "name"), ""))
+	} else if len(errs) == 0 && ctx.minor() >= 37 && !isSubdomain(b.Target.Name) {
+		errs = checkSubdomain(b.Target.Name, field.NewPath("target", "name"))
 	}
 	return errs
 }

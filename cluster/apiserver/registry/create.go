@@ -86,6 +86,9 @@ func (e *Entry) fillIn(ctx *Context, obj api.Object) error {
 	if e.defaults != nil {
 		e.defaults(obj)
 	}
+	if e.Resource == api.Pods && !ctx.enabled("PodLevelResourcesFixDefaulting") {
+		defaultSentResources(obj)
+	}
 	return nil
 }
 
@@ -136,7 +139,8 @@ func (e *Entry) checkNew(ctx *Context, obj api.Object) error {
 	if e.validateNew != nil {
 		errs = append(errs, e.validateOnce(ctx, obj, func() field.ErrorList { return e.validateNew(obj) })...)
 	}
-	if errs = applyGates(ctx, e.validateNewMeta(m, errs), obj, nil); len(errs) > 0 {
+	errs = applyGates(ctx, e.validateNewMeta(m, errs), obj, nil)
+	if errs = append(errs, refuseGatedFields(ctx, obj, nil)...); len(errs) > 0 {
 		return e.invalid(m.Name, errs)
 	}
 	e.addWarnings(ctx, "", obj, nil)

@@ -202,7 +202,7 @@ func (s *customSchema) validateNew(c *api.Custom) field.ErrorList {
 		errs = schemavalidation.ValidateCustomResource(nil, obj, s.whole)
 	}
 	errs = append(errs, s.validateScale(c, true)...)
-	errs = append(errs, validateEmbeddedObjects(obj, s.structural)...)
+	errs = append(errs, objectmeta.Validate(context.Background(), nil, obj, s.structural, false)...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, s.structural, obj)...)
 	return s.withRules(errs, obj, nil)
 }
@@ -216,7 +216,7 @@ func (s *customSchema) validateUpdate(c, old *api.Custom) field.ErrorList {
 		errs = schemavalidation.ValidateCustomResourceUpdate(nil, obj, was, s.whole, schemavalidation.WithRatcheting(correlation))
 	}
 	errs = append(errs, s.validateScale(c, true)...)
-	errs = append(errs, validateEmbeddedObjects(obj, s.structural)...)
+	errs = append(errs, objectmeta.Validate(context.Background(), nil, obj, s.structural, false)...)
 	errs = append(errs, s.newListErrors(obj, was)...)
 	return s.withRules(errs, obj, was, schemacel.WithRatcheting(correlation))
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/distribution/reference"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	helper "k8s.io/component-helpers/resource"
 )
 
 // Shared targets of pointers in defaulted fields. They must never be modified.
@@ -32,9 +31,6 @@ func defaultPod(pod *corev1.Pod) {
 	}
 	for i := range s.InitContainers {
 		defaultRequests(&s.InitContainers[i])
-	}
-	if s.Resources != nil {
-		defaultPodResources(pod)
 	}
 	if s.EnableServiceLinks == nil {
 		s.EnableServiceLinks = defaultServiceLinks
@@ -308,29 +304,15 @@ func defaultHostPorts(containers []corev1.Container) {
 	}
 }
 
-// defaultPodResources sets missing pod-level limits of huge pages to those of the containers. It sets missing pod-level requests to those of
-// the containers if there are any, else to the pod-level limits.
-func defaultPodResources(pod *corev1.Pod) {
-	r := pod.Spec.Resources.DeepCopy()
-	pod.Spec.Resources = r
-	if len(r.Limits)+len(r.Requests) == 0 {
-		return
+// defaultHTTPProtocols sets the protocol of a pod's probes and hooks. Templates have no such default.
+func defaultHTTPProtocols(s *corev1.PodSpec) {
+	if anyHTTPGet(s, func(g *corev1.HTTPGetAction) bool { return g.Protocol == nil }) {
+		*s = *s.DeepCopy()
+		anyHTTPGet(s, func(g *corev1.HTTPGetAction) bool {
+			orDefault(&g.Protocol, corev1.HTTPProtocolHTTP1)
+			return false
+		})
 	}
-	limits := helper.AggregateContainerLimits(pod, helper.PodResourcesOptions{})
-	maps.DeleteFunc(limits, func(name corev1.ResourceName, _ resource.Quantity) bool {
-		_, requested := r.Requests[name]
-		return requested || !isHugePages(name)
-	})
-	if r.Limits = withMissing(r.Limits, limits); len(r.Limits) == 0 {
-		return
-	}
-	requests := helper.AggregateContainerRequests(pod, helper.PodResourcesOptions{})
-	maps.DeleteFunc(requests, func(name corev1.ResourceName, _ resource.Quantity) bool { return isHugePages(name) })
-	requests = withMissing(requests, r.Limits)
-	maps.DeleteFunc(requests, func(name corev1.ResourceName, _ resource.Quantity) bool {
-		return !helper.IsSupportedPodLevelResource(name)
-	})
-	r.Requests = withMissing(r.Requests, requests)
 }
 
 // defaultPodStatus makes podIP the first of podIPs, rounds quantities, and drops the fields whose feature gates are off.
@@ -343,6 +325,9 @@ func defaultPodStatus(s *corev1.PodStatus, old *corev1.Pod) {
 	}
 	if len(old.Status.NodeAllocatableResourceClaimStatuses) == 0 {
 		s.NodeAllocatableResourceClaimStatuses = nil
+	}
+	if len(old.Status.VolumeHealth) == 0 {
+		s.VolumeHealth = nil
 	}
 	s.AllocatedResources, s.Resources = wholeMillis(s.AllocatedResources), inWholeMillis(s.Resources)
 	s.ContainerStatuses = defaultContainerStatuses(s.ContainerStatuses, old.Spec.Containers)

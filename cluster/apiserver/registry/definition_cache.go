@@ -43,7 +43,7 @@ func versionsOf(d *apiextensionsv1.CustomResourceDefinition) *sharedVersions {
 		return known.(*sharedVersions)
 	}
 	s := &sharedVersions{list: slices.Clip(d.Spec.DeepCopy().Versions), compiled: map[string]func() *compiledSchema{}}
-	s.warnings = sync.OnceValue(func() []string { return formatWarnings(s.list) })
+	s.warnings = sync.OnceValue(func() []string { return schemaWarnings(s.list) })
 	for i := range s.list {
 		s.compiled[s.list[i].Name] = sync.OnceValue(func() *compiledSchema { return compileSchema(name, &s.list[i]) })
 	}

@@ -24,17 +24,25 @@ func definitionHas(versions []apiextensionsv1.CustomResourceDefinitionVersion, c
 	})
 }
 
-// definitionWarnings names the formats that will not be checked, unless old, which is nil on create, had them.
+// definitionWarnings names the formats that will not be checked and the unsupported sets, unless old had them. old may be nil.
 func definitionWarnings(d, old *apiextensionsv1.CustomResourceDefinition) []string {
 	warnings := slices.Clone(versionsOf(d).warnings())
 	if old == nil || len(warnings) == 0 {
 		return warnings
 	}
-	return slices.DeleteFunc(warnings, sets.New(formatWarnings(old.Spec.Versions)...).Has)
+	return slices.DeleteFunc(warnings, sets.New(schemaWarnings(old.Spec.Versions)...).Has)
 }
 
-func formatWarnings(versions []apiextensionsv1.CustomResourceDefinitionVersion) (warnings []string) {
+// setOfType begins the warning about a set whose items are not scalars, which v1.37 added.
+const setOfType = "x-kubernetes-list-type: set for items of type "
+
+func schemaWarnings(versions []apiextensionsv1.CustomResourceDefinitionVersion) (warnings []string) {
 	definitionHas(versions, func(s *apiextensionsv1.JSONSchemaProps) bool {
+		if items := s.Items; s.XListType != nil && *s.XListType == "set" && items != nil && items.Schema != nil {
+			if t := items.Schema.Type; t == "object" || t == "array" {
+				warnings = append(warnings, fmt.Sprintf("%s%q is not supported by server-side apply or CEL validation rules", setOfType, t))
+			}
+		}
 		if s.Format == "" {
 			return false
 		}

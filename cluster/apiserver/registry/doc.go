@@ -43,7 +43,8 @@
 // including those of controllers. As upstream, the first apply to an object without managedFields assigns the existing
 // fields to the manager before-first-apply.
 //
-// # Not modelled
+// # Versions
 //
-// Feature gates that differ from v1.36's defaults, unless stated otherwise.
+// The code follows v1.37. gated_fields.go has the fields that other versions refuse, drop or store, and gated_rules.go adjusts the errors
+// of validation to them. Where only the wording of an error has changed, most are worded as in v1.37 for all versions.
 package registry

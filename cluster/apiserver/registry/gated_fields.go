@@ -1,79 +1,183 @@
 package registry
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// gatedField is a field of a pod that older versions drop (pkg/api/pod/util.go, dropDisabledFields).
-type gatedField struct {
+// gatedField is a field of a T that depends on a feature gate. A version that lacks the field refuses it, and one in which the gate is off
+// drops it. Otherwise it is validated and stored, as it is if the stored object has it already.
+type gatedField[T any] struct {
 	gate, name string
-	// added is the minor version before which the field is refused instead, or 0.
+	// added is the first minor version that has the field, or 0 if all have it.
 	added int
-	inUse func(*corev1.PodSpec) bool
-	drop  func(*corev1.PodSpec)
+	// find reports whether v has the field. With drop, it removes the field wherever it is, and its result has no meaning.
+	find func(v *T, drop bool) bool
 }
 
-var gatedFields = []gatedField{
-	{"ContainerRestartRules", "restartPolicyRules, or the restartPolicy of a container that is not a sidecar", 34, hasRestartRules, dropRestartRules},
-	{"EnvFiles", "fileKeyRef", 34, hasFileKeys, dropFileKeys},
-	{"ImageVolume", "image volumes", 0, func(s *corev1.PodSpec) bool { return slices.ContainsFunc(s.Volumes, isImageVolume) }, dropImageVolumes},
-	{"ProcMountType", "procMount", 0, func(s *corev1.PodSpec) bool { return anyContainer(s, hasOwnProcMount) }, resetProcMounts},
-	pointerField("HostnameOverride", "hostnameOverride", 34, func(s *corev1.PodSpec) **string { return &s.HostnameOverride }),
-	pointerField("PodLevelResources", "resources", 0, func(s *corev1.PodSpec) **corev1.ResourceRequirements { return &s.Resources }),
-	pointerField("UserNamespacesSupport", "hostUsers", 0, func(s *corev1.PodSpec) **bool { return &s.HostUsers }),
-	pointerField("SELinuxChangePolicy", "seLinuxChangePolicy", 0, func(s *corev1.PodSpec) **corev1.PodSELinuxChangePolicy {
-		return &cmp.Or(s.SecurityContext, emptySecurity).SELinuxChangePolicy
-	}),
-	pointerField("SupplementalGroupsPolicy", "supplementalGroupsPolicy", 0, func(s *corev1.PodSpec) **corev1.SupplementalGroupsPolicy {
-		return &cmp.Or(s.SecurityContext, emptySecurity).SupplementalGroupsPolicy
-	}),
-}
+type gatedFields[T any] []gatedField[T]
 
-func pointerField[T any](gate, name string, added int, at func(*corev1.PodSpec) **T) gatedField {
-	return gatedField{gate, name, added, func(s *corev1.PodSpec) bool { return *at(s) != nil }, func(s *corev1.PodSpec) { *at(s) = nil }}
-}
-
-// isDisabled reports whether a spec begins to use the field while its gate is off. old may be nil.
-func (f *gatedField) isDisabled(ctx *Context, s, old *corev1.PodSpec) bool {
-	return f.inUse(s) && !api.Enabled(ctx.Gates, f.gate) && (old == nil || !f.inUse(old))
-}
-
-func dropGatedFields(ctx *Context, s, old *corev1.PodSpec) {
-	if len(ctx.Gates) == 0 {
-		return
+// The fields are those of dropDisabledFields in pkg/api/pod/util.go, and in the strategies of the other kinds.
+var (
+	podSpecFields = gatedFields[corev1.PodSpec]{
+		{"ImageVolume", "image volumes", 0, findImageVolumes},
+		{"ProcMountType", "procMount", 0, inContainers(findProcMount)},
+		{"PodLevelResources", "resources", 0, func(s *corev1.PodSpec, drop bool) bool { return pointerAt(&s.Resources, drop) }},
+		{"UserNamespacesSupport", "hostUsers", 0, func(s *corev1.PodSpec, drop bool) bool { return pointerAt(&s.HostUsers, drop) }},
+		{"SELinuxChangePolicy", "seLinuxChangePolicy", 0, func(s *corev1.PodSpec, drop bool) bool {
+			return s.SecurityContext != nil && pointerAt(&s.SecurityContext.SELinuxChangePolicy, drop)
+		}},
+		{"SupplementalGroupsPolicy", "supplementalGroupsPolicy", 0, func(s *corev1.PodSpec, drop bool) bool {
+			return s.SecurityContext != nil && pointerAt(&s.SecurityContext.SupplementalGroupsPolicy, drop)
+		}},
+		{"ClusterTrustBundleProjection", "clusterTrustBundle", 0, inProjections(func(p *corev1.VolumeProjection, drop bool) bool {
+			return pointerAt(&p.ClusterTrustBundle, drop)
+		})},
+		{"PodCertificateRequest", "podCertificate", 0, inProjections(func(p *corev1.VolumeProjection, drop bool) bool {
+			return pointerAt(&p.PodCertificate, drop)
+		})},
+		{"ContainerStopSignals", "lifecycle.stopSignal", 0, inContainers(findStopSignal)},
+		{"ContainerRestartRules", "restartPolicyRules, or the restartPolicy of a container that is not a sidecar", 34, findRestartRules},
+		{"EnvFiles", "fileKeyRef", 34, inContainers(findFileKeys)},
+		{"HostnameOverride", "hostnameOverride", 34, func(s *corev1.PodSpec, drop bool) bool {
+			return pointerAt(&s.HostnameOverride, drop)
+		}},
+		{"H2CContainerProbe", "httpGet.protocol", 37, findHTTPProtocols},
+		{"GRPCContainerProbeTLS", "grpc.mode", 37, inContainers(findGRPCModes)},
+		{"AtomicWriteVolumeUserFields", "the defaultUser of a volume, or the user of its files", 37, findFileOwners},
+		{"EmptyDirVolumeMode", "emptyDir.mode", 37, func(s *corev1.PodSpec, drop bool) bool {
+			return anyOf(s.Volumes, func(v *corev1.Volume) bool { return v.EmptyDir != nil && pointerAt(&v.EmptyDir.Mode, drop) })
+		}},
+		{"VolumeBindMountOptions", "volumeMounts.bindMountOptions", 37, inContainers(func(c *corev1.Container, drop bool) bool {
+			return anyOf(c.VolumeMounts, func(m *corev1.VolumeMount) bool { return listAt(&m.BindMountOptions, drop) })
+		})},
+		{"EvictionRequestAPI", "evictionResponders", 37, func(s *corev1.PodSpec, drop bool) bool {
+			return listAt(&s.EvictionResponders, drop)
+		}},
 	}
-	for _, f := range gatedFields {
-		if f.isDisabled(ctx, s, old) && cmp.Or(ctx.Minor, api.DefaultMinor) >= f.added {
-			*s = *s.DeepCopy()
-			f.drop(s)
+	jobFields = gatedFields[batchv1.JobSpec]{
+		{"WorkloadWithJob", "scheduling", 37, func(s *batchv1.JobSpec, drop bool) bool { return pointerAt(&s.Scheduling, drop) }},
+	}
+	nodeFields = gatedFields[corev1.NodeSpec]{
+		{"InPlacePodVerticalScalingSchedulerPreemption", "podPreemptionPolicy", 37, func(s *corev1.NodeSpec, drop bool) bool {
+			return pointerAt(&s.PodPreemptionPolicy, drop)
+		}},
+	}
+	claimFields = gatedFields[resourcev1.ResourceClaimSpec]{{"DRADerivedAttributes", "derivedAttributes", 37, findDerivedAttributes}}
+	// Only components write a status, so no version refuses these.
+	claimStatusFields = gatedFields[resourcev1.ResourceClaimStatus]{
+		{"DRAOptionalNodeOperations", "skipNodeOperations", 0, func(s *resourcev1.ResourceClaimStatus, drop bool) bool {
+			return s.Allocation != nil && anyOf(s.Allocation.Devices.Results, func(r *resourcev1.DeviceRequestAllocationResult) bool {
+				return listAt(&r.SkipNodeOperations, drop)
+			})
+		}},
+	}
+	sliceFields = gatedFields[resourcev1.ResourceSliceSpec]{
+		{"DRANodeAllocatableResources", "devices.nodeAllocatableResources", 37, findNodeAllocatable},
+		{"DRADeviceCompatibilityGroups", "consumesCounters.compatibilityGroups", 37, findCompatibilityGroups},
+		{"DRAPartitionableDevicesType", "partitionTypeAttribute", 37, func(s *resourcev1.ResourceSliceSpec, drop bool) bool {
+			return pointerAt(&s.PartitionTypeAttribute, drop)
+		}},
+		{"DRAOptionalNodeOperations", "skipNodeOperations", 37, func(s *resourcev1.ResourceSliceSpec, drop bool) bool {
+			return listAt(&s.SkipNodeOperations, drop)
+		}},
+	}
+)
+
+// isDisabled reports whether v begins to use the field while its gate is off. old may be nil.
+func (f *gatedField[T]) isDisabled(ctx *Context, v, old *T) bool {
+	return f.find(v, false) && !ctx.enabled(f.gate) && (old == nil || !f.find(old, false))
+}
+
+// drop removes the disabled fields that the version has. It first replaces *v by a deep copy. old may be nil.
+func (fields gatedFields[T]) drop(ctx *Context, v, old *T) {
+	for _, f := range fields {
+		if f.isDisabled(ctx, v, old) && ctx.minor() >= f.added {
+			*v = *any(v).(interface{ DeepCopy() *T }).DeepCopy()
+			f.find(v, true)
 		}
 	}
 }
 
-// refuseGatedFields refuses the disabled fields that dropGatedFields has left, because the version does not know them.
-func refuseGatedFields(ctx *Context, obj, old api.Object) (errs field.ErrorList) {
-	s := api.PodSpecOf(obj)
-	if s == nil {
+// refuse returns errors for the disabled fields that the version lacks. part returns the T of an object. old may be nil.
+func (fields gatedFields[T]) refuse(ctx *Context, obj, old api.Object, part func(api.Object) (*T, *field.Path)) (errs field.ErrorList) {
+	v, at := part(obj)
+	if v == nil {
 		return nil
 	}
-	var was *corev1.PodSpec
+	var was *T
 	if old != nil {
-		was = api.PodSpecOf(old)
+		was, _ = part(old)
 	}
-	for _, f := range gatedFields {
-		if f.added != 0 && f.isDisabled(ctx, s, was) {
-			errs = append(errs, field.Forbidden(pathOfPodSpec(obj), fmt.Sprintf("Kubernetes v1.%d does not accept %s", ctx.Minor, f.name)))
+	for _, f := range fields {
+		if ctx.minor() < f.added && f.isDisabled(ctx, v, was) {
+			why := fmt.Sprintf("Kubernetes v1.%d does not accept %s, which needs v1.%d", ctx.minor(), f.name, f.added)
+			errs = append(errs, field.Forbidden(at, why))
 		}
 	}
 	return errs
+}
+
+// refuseGatedFields refuses the fields of an object that the version lacks. old is nil on create.
+func refuseGatedFields(ctx *Context, obj, old api.Object) field.ErrorList {
+	return slices.Concat(podSpecFields.refuse(ctx, obj, old, podSpecIn), jobFields.refuse(ctx, obj, old, jobSpecIn),
+		nodeFields.refuse(ctx, obj, old, nodeSpecIn), claimFields.refuse(ctx, obj, old, claimSpecIn),
+		sliceFields.refuse(ctx, obj, old, sliceSpecIn))
+}
+
+func podSpecIn(obj api.Object) (*corev1.PodSpec, *field.Path) {
+	switch o := obj.(type) {
+	case *api.Custom: // Its schema decides.
+		return nil, nil
+	case *corev1.PodTemplate:
+		return &o.Template.Spec, pathOfPodSpec(obj)
+	}
+	if s := api.PodSpecOf(obj); s != nil {
+		return s, pathOfPodSpec(obj)
+	}
+	return nil, nil
+}
+
+func jobSpecIn(obj api.Object) (*batchv1.JobSpec, *field.Path) {
+	switch o := obj.(type) {
+	case *batchv1.Job:
+		return &o.Spec, specPath
+	case *batchv1.CronJob:
+		return &o.Spec.JobTemplate.Spec, specPath.Child("jobTemplate", "spec")
+	}
+	return nil, nil
+}
+
+func nodeSpecIn(obj api.Object) (*corev1.NodeSpec, *field.Path) {
+	if n, ok := obj.(*corev1.Node); ok {
+		return &n.Spec, specPath
+	}
+	return nil, nil
+}
+
+func claimSpecIn(obj api.Object) (*resourcev1.ResourceClaimSpec, *field.Path) {
+	switch o := obj.(type) {
+	case *resourcev1.ResourceClaim:
+		return &o.Spec, specPath
+	case *resourcev1.ResourceClaimTemplate:
+		return &o.Spec.Spec, specPath.Child("spec")
+	}
+	return nil, nil
+}
+
+func sliceSpecIn(obj api.Object) (*resourcev1.ResourceSliceSpec, *field.Path) {
+	if s, ok := obj.(*resourcev1.ResourceSlice); ok {
+		return &s.Spec, specPath
+	}
+	return nil, nil
 }
 
 func pathOfPodSpec(obj api.Object) *field.Path {
@@ -88,72 +192,11 @@ func pathOfPodSpec(obj api.Object) *field.Path {
 	return specPath.Child("template", "spec")
 }
 
-func hasRestartRules(s *corev1.PodSpec) bool {
-	return anyContainer(s, func(c *corev1.Container) bool {
-		return len(c.RestartPolicyRules) > 0 || c.RestartPolicy != nil && !isSidecarOf(s, c)
-	})
-}
-
-func isSidecarOf(s *corev1.PodSpec, c *corev1.Container) bool {
-	return api.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways &&
-		slices.ContainsFunc(s.InitContainers, func(other corev1.Container) bool { return other.Name == c.Name })
-}
-
-func dropRestartRules(s *corev1.PodSpec) {
-	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
-		if c.RestartPolicyRules = nil; !isSidecarOf(s, c) {
-			c.RestartPolicy = nil
-		}
-	})
-}
-
-func hasFileKeys(s *corev1.PodSpec) bool {
-	return anyContainer(s, func(c *corev1.Container) bool {
-		return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.ValueFrom != nil && e.ValueFrom.FileKeyRef != nil })
-	})
-}
-
-// dropFileKeys leaves valueFrom empty, which validation then refuses.
-func dropFileKeys(s *corev1.PodSpec) {
-	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
-		for _, e := range c.Env {
-			if e.ValueFrom != nil {
-				e.ValueFrom.FileKeyRef = nil
-			}
-		}
-	})
-}
-
-func isImageVolume(v corev1.Volume) bool { return v.Image != nil }
-
-func dropImageVolumes(s *corev1.PodSpec) {
-	images := map[string]bool{}
-	for _, v := range s.Volumes {
-		images[v.Name] = isImageVolume(v)
-	}
-	s.Volumes = slices.DeleteFunc(s.Volumes, isImageVolume)
-	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
-		c.VolumeMounts = slices.DeleteFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return images[m.Name] })
-	})
-}
-
-func hasOwnProcMount(c *corev1.Container) bool {
-	return c.SecurityContext != nil && api.Deref(c.SecurityContext.ProcMount, corev1.DefaultProcMount) != corev1.DefaultProcMount
-}
-
-func resetProcMounts(s *corev1.PodSpec) {
-	eachContainer(s, nil, func(c *corev1.Container, _ *field.Path) {
-		if hasOwnProcMount(c) {
-			*c.SecurityContext.ProcMount = corev1.DefaultProcMount
-		}
-	})
-}
-
 // dropTolerances removes the tolerances of a defaulted behavior while their gate is off, unless old has one. Both may be nil.
 func dropTolerances(ctx *Context, b, old *autoscalingv2.HorizontalPodAutoscalerBehavior) {
 	has := func(r *autoscalingv2.HPAScalingRules) bool { return r != nil && r.Tolerance != nil }
 	inUse := old != nil && (has(old.ScaleUp) || has(old.ScaleDown))
-	if b != nil && !inUse && !api.Enabled(ctx.Gates, "HPAConfigurableTolerance") {
+	if b != nil && !inUse && !ctx.enabled("HPAConfigurableTolerance") {
 		b.ScaleUp.Tolerance, b.ScaleDown.Tolerance = nil, nil
 	}
 }

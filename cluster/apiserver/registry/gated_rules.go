@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -17,7 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// gatedRule turns the errors of the default version into those with a feature gate at its other value. old is nil on create.
+// gatedRule changes the errors of validation for one value of a feature gate, or for older versions. old is nil on create.
 type gatedRule func(errs field.ErrorList, obj, old api.Object) field.ErrorList
 
 var gatedRules = []struct {
@@ -26,6 +28,9 @@ var gatedRules = []struct {
 	rule gatedRule
 }{
 	{"HPAScaleToZero", true, allowZeroReplicas},
+	{"ManifestBasedAdmissionControlConfig", true, refuseStaticNames},
+	{"PodLevelResourcesFixInitContainerLimits", true, inPods(refuseHighInitLimits)},
+	{"SELinuxMount", false, refuseSELinuxMounts},
 	{"StatefulSetRecreateStrategy", true, allowRecreate},
 	{"StrictIPCIDRValidation", false, allowLegacyAddresses},
 	{"MutablePodResourcesForSuspendedJobs", false, refuseNewJobResources},
@@ -38,22 +43,24 @@ var gatedRules = []struct {
 }
 
 // mostLenient accepts what any version may have stored.
-var mostLenient = &Context{Gates: map[string]bool{"HPAScaleToZero": true, "StatefulSetRecreateStrategy": true, "StrictIPCIDRValidation": false}}
+var mostLenient = &Context{Minor: 36, Gates: map[string]bool{
+	"HPAScaleToZero": true, "SELinuxMount": true, "StatefulSetRecreateStrategy": true, "StrictIPCIDRValidation": false,
+}}
 
-// applyGates adjusts the result of validation to the feature gates. old is nil on create.
+// applyGates adjusts the result of validation to the version and its feature gates. old is nil on create.
 func applyGates(ctx *Context, errs field.ErrorList, obj, old api.Object) field.ErrorList {
 	if set, ok := old.(*appsv1.StatefulSet); ok && set.Spec.UpdateStrategy.Type == appsv1.RecreateStatefulSetStrategyType {
 		errs = allowRecreate(errs, obj, old)
 	}
-	if len(ctx.Gates) == 0 {
-		return errs
+	if ctx.minor() < 37 {
+		errs = asBefore37(errs, obj, old)
 	}
 	for _, r := range gatedRules {
-		if api.Enabled(ctx.Gates, r.gate) == r.when {
+		if ctx.enabled(r.gate) == r.when {
 			errs = r.rule(errs, obj, old)
 		}
 	}
-	return append(errs, refuseGatedFields(ctx, obj, old)...)
+	return errs
 }
 
 // unlessStored adds the errors of a check, unless the stored object fails it too.
@@ -72,8 +79,8 @@ func unlessStored(check func(api.Object) field.ErrorList) gatedRule {
 
 func inPods(check func(*corev1.PodSpec, *field.Path) field.ErrorList) gatedRule {
 	return unlessStored(func(obj api.Object) field.ErrorList {
-		if s := api.PodSpecOf(obj); s != nil {
-			return check(s, pathOfPodSpec(obj))
+		if s, at := podSpecIn(obj); s != nil {
+			return check(s, at)
 		}
 		return nil
 	})
@@ -84,10 +91,18 @@ func withoutErrorsAt(errs field.ErrorList, path string) field.ErrorList {
 }
 
 func allowZeroReplicas(errs field.ErrorList, obj, _ api.Object) field.ErrorList {
-	if h, ok := obj.(*autoscalingv2.HorizontalPodAutoscaler); ok && api.Deref(h.Spec.MinReplicas, 1) == 0 {
-		return withoutErrorsAt(errs, "spec.minReplicas")
+	var least *int32
+	switch h := obj.(type) {
+	case *autoscalingv1.HorizontalPodAutoscaler:
+		least = h.Spec.MinReplicas
+	case *autoscalingv2.HorizontalPodAutoscaler:
+		least = h.Spec.MinReplicas
 	}
-	return errs
+	i := slices.IndexFunc(errs, func(e *field.Error) bool { return e.Field == "spec.minReplicas" })
+	if least == nil || i < 0 {
+		return errs
+	}
+	return slices.Replace(errs, i, i+1, nonNegative(*least, specPath.Child("minReplicas"))...)
 }
 
 func allowRecreate(errs field.ErrorList, obj, _ api.Object) field.ErrorList {
@@ -226,4 +241,69 @@ func refuseRestartAll(s *corev1.PodSpec, path *field.Path) (errs field.ErrorList
 		}
 	})
 	return errs
+}
+
+func refuseStaticNames(errs field.ErrorList, obj, old api.Object) field.ErrorList {
+	if name := obj.GetName(); old == nil && strings.HasSuffix(name, staticSuffix) {
+		r := api.ResourceOf(obj)
+		reserved := r != nil && r.Group == admissionregistrationv1.GroupName
+		return append(errs, invalidIf(reserved, metadataPath.Child("name"), name, staticNamesAreReserved)...)
+	}
+	return errs
+}
+
+func refuseHighInitLimits(s *corev1.PodSpec, path *field.Path) (errs field.ErrorList) {
+	if s.Resources == nil || isWindows(s) {
+		return nil
+	}
+	for i := range s.InitContainers {
+		limits, at := s.InitContainers[i].Resources.Limits, path.Child("initContainers").Index(i).Child("resources", "limits")
+		for _, name := range sortedKeys(limits) {
+			limit := limits[name]
+			if highest, has := s.Resources.Limits[name]; has && limit.Cmp(highest) > 0 {
+				why := "must be less than or equal to pod limits of " + highest.String()
+				errs = append(errs, field.Invalid(at.Key(string(name)), limit.String(), why))
+			}
+		}
+	}
+	return errs
+}
+
+// refuseSELinuxMounts allows the seLinuxChangePolicy MountOption only if the old spec has a policy.
+func refuseSELinuxMounts(errs field.ErrorList, obj, old api.Object) field.ErrorList {
+	hasPolicy := func(o api.Object) bool {
+		s, _ := podSpecIn(o)
+		return s != nil && s.SecurityContext != nil && s.SecurityContext.SELinuxChangePolicy != nil
+	}
+	if !hasPolicy(obj) || old != nil && hasPolicy(old) {
+		return errs
+	}
+	s, at := podSpecIn(obj)
+	at = at.Child("securityContext")
+	errs = withoutErrorsAt(errs, at.Child("seLinuxChangePolicy").String())
+	return append(errs, optionalOneOf(s.SecurityContext.SELinuxChangePolicy, seLinuxChanges[1:], at, "seLinuxChangePolicy")...)
+}
+
+// asBefore37 undoes the changes of v1.37 that have no feature gate.
+func asBefore37(errs field.ErrorList, obj, old api.Object) field.ErrorList {
+	if was, ok := old.(*batchv1.Job); ok && obj.GetGeneration() != was.Generation {
+		errs = append(validateGeneratedSelector(obj.(*batchv1.Job), &was.Spec.Template), errs...)
+	}
+	if _, isPod := obj.(*corev1.Pod); !isPod {
+		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return e.Origin == legacyOrigin+imageReferences })
+	}
+	_, isSet := obj.(*appsv1.StatefulSet)
+	for i, e := range errs {
+		switch spec, shares := strings.CutSuffix(e.Field, ".shareProcessNamespace"); {
+		case shares && e.Type == field.ErrorTypeInvalid:
+			e.Field = spec + ".securityContext.shareProcessNamespace"
+		case e.Field == "roleRef" && e.Detail == fieldImmutable:
+			e.Detail = "cannot change roleRef"
+		case e.Field == "spec.providerID":
+			errs[i] = field.Forbidden(specPath.Child("providerID"), `node updates may not change providerID except from "" to valid`)
+		case isSet && e.Detail == fieldImmutable && strings.HasPrefix(e.Field, "spec."):
+			errs[i] = field.Forbidden(specPath, statefulImmutable)
+		}
+	}
+	return slices.CompactFunc(errs, func(a, b *field.Error) bool { return a.Detail == statefulImmutable && b.Detail == a.Detail })
 }

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,7 +50,7 @@ var LocalAvailability = apiregistrationv1.APIServiceCondition{
 // validateAPIService leaves the metadata to the common checks, except that the name must match the spec.
 func validateAPIService(a *apiregistrationv1.APIService) field.ErrorList {
 	isPlainName := a.Name != "" && len(pathSegment(a.Name, false)) == 0
-	return slices.DeleteFunc(validateInternalAPIService(internalAPIService(a)), func(e *field.Error) bool {
+	return slices.DeleteFunc(validation.ValidateAPIService(context.Background(), internalAPIService(a)), func(e *field.Error) bool {
 		isOwn := e.Field == "metadata.name" && isPlainName || e.Field == "metadata.generateName" && len(pathSegment(a.GenerateName, true)) == 0
 		return strings.HasPrefix(e.Field, "metadata.") && !isOwn
 	})

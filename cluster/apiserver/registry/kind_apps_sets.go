@@ -113,7 +113,7 @@ func gateMaxUnavailable(ctx *Context, s, old *appsv1.StatefulSet) {
 	}
 	inUse := old != nil && old.Spec.UpdateStrategy.RollingUpdate != nil && old.Spec.UpdateStrategy.RollingUpdate.MaxUnavailable != nil
 	limit := r.MaxUnavailable
-	switch on := ctx.Gates["MaxUnavailableStatefulSet"]; {
+	switch on := ctx.enabled("MaxUnavailableStatefulSet"); {
 	case on && limit == nil:
 		limit = new(intstr.FromInt32(1))
 	case !on && !inUse:

@@ -1,8 +1,6 @@
 package registry
 
 import (
-	"cmp"
-
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	corev1 "k8s.io/api/core/v1"
 
@@ -23,14 +21,14 @@ func autoscalingEntries() []*Entry {
 		prepareCreate: on(func(ctx *Context, h *autoscalingv2.HorizontalPodAutoscaler) {
 			dropTolerances(ctx, h.Spec.Behavior, nil)
 			h.Status = autoscalingv2.HorizontalPodAutoscalerStatus{}
-			if cmp.Or(ctx.Minor, api.DefaultMinor) >= 37 {
+			if ctx.enabled("HPAGeneration") {
 				h.Generation = 1
 			}
 		}),
 		prepareUpdate: pair(func(ctx *Context, h, old *autoscalingv2.HorizontalPodAutoscaler) {
 			dropTolerances(ctx, h.Spec.Behavior, old.Spec.Behavior)
 			h.Status = old.Status
-			if cmp.Or(ctx.Minor, api.DefaultMinor) >= 37 && !api.Equal(&h.Spec, &old.Spec) {
+			if ctx.enabled("HPAGeneration") && !sameValue(&h.Spec, &old.Spec) {
 				h.Generation++
 			}
 		}),

@@ -21,12 +21,14 @@ const (
 func batchEntries() []*Entry {
 	return []*Entry{{
 		Resource:      api.Jobs,
+		meta:          nameOnCreateOnly,
 		deep:          true,
 		orphans:       true,
 		name:          subdomainName,
 		defaults:      fill(defaultJob),
 		prepareCreate: on(prepareJob),
 		prepareUpdate: pair(func(ctx *Context, j, old *batchv1.Job) {
+			jobFields.drop(ctx, &j.Spec, &old.Spec)
 			dropDisabledTemplateFields(ctx, &j.Spec.Template, &old.Spec.Template)
 			j.Status = old.Status
 			if !api.Equal(&j.Spec, &old.Spec) {
@@ -56,9 +58,11 @@ func batchEntries() []*Entry {
 		defaults: fill(defaultCronJob),
 		prepareCreate: on(func(ctx *Context, c *batchv1.CronJob) {
 			c.Status, c.Generation = batchv1.CronJobStatus{}, 1
+			jobFields.drop(ctx, &c.Spec.JobTemplate.Spec, nil)
 			dropDisabledTemplateFields(ctx, &c.Spec.JobTemplate.Spec.Template, nil)
 		}),
 		prepareUpdate: pair(func(ctx *Context, c, old *batchv1.CronJob) {
+			jobFields.drop(ctx, &c.Spec.JobTemplate.Spec, &old.Spec.JobTemplate.Spec)
 			dropDisabledTemplateFields(ctx, &c.Spec.JobTemplate.Spec.Template, &old.Spec.JobTemplate.Spec.Template)
 			c.Status = old.Status
 			if !api.Equal(&c.Spec, &old.Spec) {
@@ -126,6 +130,7 @@ func defaultFailurePolicy(p *batchv1.PodFailurePolicy) {
 
 // prepareJob generates the selector and labels that identify the job's pods, unless manualSelector is set.
 func prepareJob(ctx *Context, j *batchv1.Job) {
+	jobFields.drop(ctx, &j.Spec, nil)
 	dropDisabledTemplateFields(ctx, &j.Spec.Template, nil)
 	j.Status, j.Generation = batchv1.JobStatus{}, 1
 	if api.Deref(j.Spec.ManualSelector, false) {

@@ -10,13 +10,17 @@ import (
 
 func nodeEntries() []*Entry {
 	return []*Entry{{
-		Resource:      api.Nodes,
-		KeyPrefix:     "/registry/minions/",
-		name:          subdomainName,
-		defaults:      fill(defaultNode),
-		admit:         []admission{taintNewNode},
-		prepareCreate: on(func(_ *Context, node *corev1.Node) { node.Spec.ConfigSource, node.Status.Config = nil, nil }),
-		prepareUpdate: pair(func(_ *Context, node, old *corev1.Node) {
+		Resource:  api.Nodes,
+		KeyPrefix: "/registry/minions/",
+		name:      subdomainName,
+		defaults:  fill(defaultNode),
+		admit:     []admission{taintNewNode},
+		prepareCreate: on(func(ctx *Context, node *corev1.Node) {
+			nodeFields.drop(ctx, &node.Spec, nil)
+			node.Spec.ConfigSource, node.Status.Config = nil, nil
+		}),
+		prepareUpdate: pair(func(ctx *Context, node, old *corev1.Node) {
+			nodeFields.drop(ctx, &node.Spec, &old.Spec)
 			if node.Status = old.Status; old.Spec.ConfigSource == nil {
 				node.Spec.ConfigSource = nil
 			}

@@ -1,12 +1,12 @@
 package registry
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -64,9 +64,13 @@ func podField(obj api.Object, name string) string {
 func preparePod(ctx *Context, pod *corev1.Pod) {
 	dropDisabledPodFields(ctx, &pod.Spec, nil) // Dropped resources do not count for the class.
 	pod.Generation = 1
-	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: pod.Status.QOSClass} // As upstream, the client's class is kept.
-	if pod.Status.QOSClass == "" {
-		pod.Status.QOSClass = QOSClass(&pod.Spec)
+	if ctx.enabled("H2CContainerProbe") {
+		defaultHTTPProtocols(&pod.Spec)
+	}
+	defaultAdmittedResources(ctx, pod)
+	pod.Status = corev1.PodStatus{Phase: corev1.PodPending, QOSClass: pod.Status.QOSClass}
+	if pod.Status.QOSClass == "" || ctx.minor() >= 37 { // Older versions keep the client's class.
+		pod.Status.QOSClass = qosClass(ctx, &pod.Spec)
 	}
 	if len(pod.Spec.SchedulingGates) > 0 {
 		pod.Status.Conditions = []corev1.PodCondition{{
@@ -86,47 +90,12 @@ func dropDisabledTemplateFields(ctx *Context, t, old *corev1.PodTemplateSpec) {
 	}
 }
 
-// dropDisabledPodFields removes the fields whose feature gates are off, unless old has them. old may be nil. It modifies the
-// containers, which defaultPodSpec has copied.
+// dropDisabledPodFields removes the fields whose feature gates are off, unless old has them. old may be nil.
 func dropDisabledPodFields(ctx *Context, s, old *corev1.PodSpec) {
-	dropGatedFields(ctx, s, old)
+	podSpecFields.drop(ctx, s, old)
 	if s.SchedulingGroup != nil && !ctx.Gates[api.PodGroups.Gate] && (old == nil || old.SchedulingGroup == nil) {
 		s.SchedulingGroup = nil
 	}
-	if anyContainer(s, hasStopSignal) && (old == nil || !anyContainer(old, hasStopSignal)) {
-		eachContainer(s, nil, dropStopSignal)
-	}
-	if !slices.ContainsFunc(s.Volumes, hasGatedProjection) || old != nil && slices.ContainsFunc(old.Volumes, hasGatedProjection) {
-		return
-	}
-	s.Volumes = slices.Clone(s.Volumes)
-	for i := range s.Volumes {
-		if v := &s.Volumes[i]; hasGatedProjection(*v) {
-			v.Projected = v.Projected.DeepCopy()
-			for j := range v.Projected.Sources {
-				v.Projected.Sources[j].ClusterTrustBundle, v.Projected.Sources[j].PodCertificate = nil, nil
-			}
-		}
-	}
-}
-
-func hasStopSignal(c *corev1.Container) bool {
-	return c.Lifecycle != nil && c.Lifecycle.StopSignal != nil
-}
-
-func dropStopSignal(c *corev1.Container, _ *field.Path) {
-	switch l := c.Lifecycle; {
-	case !hasStopSignal(c):
-	case l.PostStart == nil && l.PreStop == nil:
-		c.Lifecycle = nil
-	default:
-		c.Lifecycle = &corev1.Lifecycle{PostStart: l.PostStart, PreStop: l.PreStop}
-	}
-}
-
-func hasGatedProjection(v corev1.Volume) bool {
-	return v.Projected != nil && v.Projected != tokenProjection &&
-		slices.ContainsFunc(v.Projected.Sources, func(p corev1.VolumeProjection) bool { return p.ClusterTrustBundle != nil || p.PodCertificate != nil })
 }
 
 // mergeLabelKeys converts matchLabelKeys and mismatchLabelKeys to selector requirements with the pod's own label
@@ -195,11 +164,22 @@ func addKeys(sel *metav1.LabelSelector, keys []string, op metav1.LabelSelectorOp
 
 func preparePodUpdate(ctx *Context, pod, old *corev1.Pod) {
 	pod.Status = old.Status
+	keepPodResources(ctx, pod, old)
+	if ctx.enabled("H2CContainerProbe") && findHTTPProtocols(&old.Spec, false) {
+		defaultHTTPProtocols(&pod.Spec)
+	}
 	dropDisabledPodFields(ctx, &pod.Spec, &old.Spec)
 	countGeneration(pod, old)
 }
 
-func preparePodStatus(_ *Context, pod, old *corev1.Pod) {
+// keepPodResources restores spec.resources if a client that does not know the field has omitted it.
+func keepPodResources(ctx *Context, pod, old *corev1.Pod) {
+	if pod.Spec.Resources == nil && old.Spec.Resources != nil && ctx.enabled("PodLevelResourcesFixDefaulting") {
+		pod.Spec.Resources = old.Spec.Resources
+	}
+}
+
+func preparePodStatus(ctx *Context, pod, old *corev1.Pod) {
 	pod.Spec = old.Spec
 	pod.DeletionTimestamp = nil // restored by keepMeta
 	pod.OwnerReferences = old.OwnerReferences
@@ -208,6 +188,12 @@ func preparePodStatus(_ *Context, pod, old *corev1.Pod) {
 	}
 	if !isSameMap(pod.Annotations, old.Annotations) {
 		pod.Annotations = withoutInitAnnotations(pod.Annotations)
+	}
+	if s := &pod.Status; ctx.minor() >= 37 { // A client may not know these fields.
+		if s.ResourceClaimStatuses == nil {
+			s.ResourceClaimStatuses = old.Status.ResourceClaimStatuses
+		}
+		s.ExtendedResourceClaimStatus = cmp.Or(s.ExtendedResourceClaimStatus, old.Status.ExtendedResourceClaimStatus)
 	}
 	keepObserved(pod, old)
 	defaultPodStatus(&pod.Status, old)

@@ -43,7 +43,9 @@ func volumeEntries() []*Entry {
 			prepareDataSource(&c.Spec, &old.Spec)
 		}),
 		prepareStatus: pair(func(_ *Context, c, old *corev1.PersistentVolumeClaim) {
-			c.Spec = old.Spec
+			if c.Spec = old.Spec; old.Status.HealthStatus == nil {
+				c.Status.HealthStatus = nil // CSIVolumeHealth
+			}
 			defaultClaimStatus(&c.Status)
 		}),
 		validateNew:  with(validateClaim),

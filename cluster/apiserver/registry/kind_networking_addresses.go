@@ -2,7 +2,6 @@ package registry
 
 import (
 	networkingv1 "k8s.io/api/networking/v1"
-	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -31,7 +30,7 @@ func addressEntries() []*Entry {
 		name:     nameRule{func(name string) bool { return len(addressName(name, false)) == 0 }, addressName},
 		validate: with(validateAddressParent),
 		update: both(func(a, old *networkingv1.IPAddress) field.ErrorList {
-			return apivalidation.ValidateImmutableField(a.Spec.ParentRef, old.Spec.ParentRef, field.NewPath("spec", "parentRef"))
+			return immutable(samePointee(a.Spec.ParentRef, old.Spec.ParentRef), nil, specPath.Child("parentRef"))
 		}),
 	}}
 }

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
+	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 )
 
@@ -18,22 +19,17 @@ func runtimeClassEntries() []*Entry {
 		warnUpdate:      both(runtimeClassWarnings),
 		deep:            true,
 		name:            subdomainName,
-		validate:        with(validateRuntimeClass),
-		update: both(func(c, old *nodev1.RuntimeClass) field.ErrorList {
-			if c.Handler == old.Handler {
-				return nil
-			}
-			return field.ErrorList{field.Invalid(field.NewPath("handler"), c.Handler, fieldImmutable)}
-		}),
+		validateNew:     onCreate(validateRuntimeClass),
+		update:          both(validateRuntimeClass),
 	}}
 }
 
-func validateRuntimeClass(c *nodev1.RuntimeClass) field.ErrorList {
-	var errs field.ErrorList
-	if c.Handler == "" {
-		errs = append(errs, field.Required(field.NewPath("handler"), ""))
-	} else {
-		errs = append(errs, checkDNSLabel(c.Handler, field.NewPath("handler"))...)
+// validateRuntimeClass validates a class. old is nil on create.
+func validateRuntimeClass(c, old *nodev1.RuntimeClass) field.ErrorList {
+	handler := field.NewPath("handler")
+	errs := requiredFormat(validate.ShortName, c.Handler, handler)
+	if old != nil { // Upstream words these errors differently for an update.
+		errs = append(requiredDNSLabel(c.Handler, handler), immutable(c.Handler == old.Handler, nil, handler)...)
 	}
 	if c.Overhead != nil {
 		errs = append(errs, validateResources(&corev1.ResourceRequirements{Limits: c.Overhead.PodFixed}, field.NewPath("overhead"))...)

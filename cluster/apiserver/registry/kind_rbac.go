@@ -53,8 +53,5 @@ func defaultBinding(ref *rbacv1.RoleRef, subjects []rbacv1.Subject) {
 }
 
 func keepRoleRef(ref, old rbacv1.RoleRef) field.ErrorList {
-	if ref == old {
-		return nil
-	}
-	return field.ErrorList{field.Invalid(field.NewPath("roleRef"), ref, "cannot change roleRef")}
+	return immutable(ref == old, ref, field.NewPath("roleRef"))
 }

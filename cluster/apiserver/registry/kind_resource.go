@@ -2,7 +2,6 @@ package registry
 
 import (
 	"cmp"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -30,16 +29,22 @@ func resourceEntries() []*Entry {
 			}
 		}),
 	}, {
-		Resource:      api.ResourceClaims,
-		deep:          true,
-		name:          subdomainName,
-		defaults:      fill(func(c *resourcev1.ResourceClaim) { defaultDeviceRequests(&c.Spec) }),
-		prepareCreate: on(func(_ *Context, c *resourcev1.ResourceClaim) { c.Status = resourcev1.ResourceClaimStatus{} }),
-		prepareUpdate: pair(func(_ *Context, c, old *resourcev1.ResourceClaim) { c.Status = old.Status }),
+		Resource: api.ResourceClaims,
+		deep:     true,
+		name:     subdomainName,
+		defaults: fill(func(c *resourcev1.ResourceClaim) { defaultDeviceRequests(&c.Spec) }),
+		prepareCreate: on(func(ctx *Context, c *resourcev1.ResourceClaim) {
+			claimFields.drop(ctx, &c.Spec, nil)
+			c.Status = resourcev1.ResourceClaimStatus{}
+		}),
+		prepareUpdate: pair(func(ctx *Context, c, old *resourcev1.ResourceClaim) {
+			claimFields.drop(ctx, &c.Spec, &old.Spec)
+			c.Status = old.Status
+		}),
 		prepareStatus: pair(prepareDeviceClaimStatus),
 		validateNew:   with(func(c *resourcev1.ResourceClaim) field.ErrorList { return validateDeviceClaim(&c.Spec, specPath) }),
 		update: both(func(c, old *resourcev1.ResourceClaim) field.ErrorList {
-			return immutable(api.Equal(&c.Spec, &old.Spec), c.Spec, specPath)
+			return immutable(api.Equal(&c.Spec, &old.Spec), nil, specPath)
 		}),
 		updateStatus: both(validateDeviceClaimStatus),
 		permit:       checkClaimAccess,
@@ -50,10 +55,19 @@ func resourceEntries() []*Entry {
 		defaults: fill(func(t *resourcev1.ResourceClaimTemplate) { defaultDeviceRequests(&t.Spec.Spec) }),
 		validate: with(validateClaimTemplate),
 		permit:   checkAdminAccess,
+
+		prepareCreate: on(func(ctx *Context, t *resourcev1.ResourceClaimTemplate) { claimFields.drop(ctx, &t.Spec.Spec, nil) }),
+		prepareUpdate: pair(func(ctx *Context, t, old *resourcev1.ResourceClaimTemplate) {
+			claimFields.drop(ctx, &t.Spec.Spec, &old.Spec.Spec)
+		}),
 		update: both(func(t, old *resourcev1.ResourceClaimTemplate) field.ErrorList {
 			return immutable(api.Equal(&t.Spec, &old.Spec), t.Spec, specPath)
 		}),
-	}, {
+	}, resourceSliceEntry()}
+}
+
+func resourceSliceEntry() *Entry {
+	return &Entry{
 		Resource:    api.ResourceSlices,
 		meta:        nameOnCreateOnly,
 		deep:        true,
@@ -62,27 +76,32 @@ func resourceEntries() []*Entry {
 		update:      both(validateResourceSlice),
 		warnCreate:  onCreate(resourceSliceWarnings),
 		warnUpdate:  both(resourceSliceWarnings),
-		selectable:  []string{"spec.nodeName", "spec.driver"},
+		selectable:  []string{"spec.nodeName", "spec.driver", "spec.pool.name"},
 		value: func(o api.Object, name string) string {
 			s := o.(*resourcev1.ResourceSlice)
-			if name == "spec.driver" {
+			switch name {
+			case "spec.driver":
 				return s.Spec.Driver
+			case "spec.pool.name":
+				return s.Spec.Pool.Name
 			}
 			return api.Deref(s.Spec.NodeName, "")
 		},
 		prepareCreate: on(func(ctx *Context, s *resourcev1.ResourceSlice) {
 			s.Generation = 1
 			stampTaints(ctx, s.Spec.Devices)
-			dropDisabledDeviceFields(s.Spec.Devices)
+			sliceFields.drop(ctx, &s.Spec, nil)
+			dropListAttributes(s.Spec.Devices)
 		}),
 		prepareUpdate: pair(func(ctx *Context, s, old *resourcev1.ResourceSlice) {
 			stampTaints(ctx, s.Spec.Devices)
 			if !api.Equal(&s.Spec, &old.Spec) {
 				s.Generation++
 			}
-			dropDisabledDeviceFields(s.Spec.Devices)
+			sliceFields.drop(ctx, &s.Spec, &old.Spec)
+			dropListAttributes(s.Spec.Devices)
 		}),
-	}}
+	}
 }
 
 // defaultDeviceRequests asks for one device unless the request says otherwise.
@@ -121,7 +140,7 @@ func longName(name string, prefix bool) []string {
 	return content.IsDNS1123Subdomain(name)
 }
 
-func prepareDeviceClaimStatus(_ *Context, c, old *resourcev1.ResourceClaim) {
+func prepareDeviceClaimStatus(ctx *Context, c, old *resourcev1.ResourceClaim) {
 	c.Spec = old.Spec
 	metav1.ResetObjectMetaForStatus(c, old)
 	if a := c.Status.Allocation; a != nil && slices.ContainsFunc(a.Devices.Results, func(r resourcev1.DeviceRequestAllocationResult) bool { return len(r.Tolerations) > 0 }) {
@@ -130,6 +149,7 @@ func prepareDeviceClaimStatus(_ *Context, c, old *resourcev1.ResourceClaim) {
 			defaultDeviceTolerations(r.Tolerations)
 		}
 	}
+	claimStatusFields.drop(ctx, &c.Status, &old.Status)
 	dropDeallocated(&c.Status, &old.Status)
 }
 
@@ -162,11 +182,10 @@ func stampTaints(ctx *Context, devices []resourcev1.Device) {
 	}
 }
 
-// dropDisabledDeviceFields clears the fields of feature gates that are off: DRANodeAllocatableResources and DRAListTypeAttributes.
-func dropDisabledDeviceFields(devices []resourcev1.Device) {
+// dropListAttributes clears the fields of DRAListTypeAttributes. That gate is on from v1.38, but is not simulated.
+func dropListAttributes(devices []resourcev1.Device) {
 	for i := range devices {
 		d := &devices[i]
-		reflect.ValueOf(d).Elem().FieldByIndex(nodeAllocatable.Index).SetZero()
 		for name, a := range d.Attributes { //sim:unordered each is changed by itself
 			d.Attributes[name] = resourcev1.DeviceAttribute{IntValue: a.IntValue, BoolValue: a.BoolValue, StringValue: a.StringValue, VersionValue: a.VersionValue}
 		}

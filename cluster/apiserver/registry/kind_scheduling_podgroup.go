@@ -2,10 +2,8 @@ package registry
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/operation"
 	"k8s.io/apimachinery/pkg/api/validate"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	unversioned "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
@@ -54,18 +52,12 @@ func dropDisabled(s *schedulingv1alpha2.PodGroupSpec) {
 
 // validatePodGroup applies the declarative validation tags of the type.
 func validatePodGroup(g *schedulingv1alpha2.PodGroup) (errs field.ErrorList) {
-	name := func(value string, at *field.Path, format func(context.Context, operation.Operation, *field.Path, *string, *string) field.ErrorList) {
-		if value == "" {
-			errs = append(errs, field.Required(at, ""))
-		} else {
-			errs = append(errs, format(context.Background(), operation.Operation{}, at, &value, nil)...)
-		}
-	}
 	if ref, at := g.Spec.PodGroupTemplateRef, specPath.Child("podGroupTemplateRef"); ref != nil && ref.Workload == nil {
 		errs = append(errs, field.Invalid(at, "", "must specify one of: `workload`"))
 	} else if ref != nil {
-		name(ref.Workload.WorkloadName, at.Child("workload", "workloadName"), validate.LongName[string])
-		name(ref.Workload.PodGroupTemplateName, at.Child("workload", "podGroupTemplateName"), validate.ShortName[string])
+		at = at.Child("workload")
+		errs = append(requiredFormat(validate.LongName, ref.Workload.WorkloadName, at.Child("workloadName")),
+			requiredFormat(validate.ShortName, ref.Workload.PodGroupTemplateName, at.Child("podGroupTemplateName"))...)
 	}
 	p, at := g.Spec.SchedulingPolicy, specPath.Child("schedulingPolicy")
 	switch {

@@ -4,7 +4,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
@@ -34,13 +33,13 @@ func storageEntries() []*Entry {
 		deep:            true,
 		name:            subdomainName,
 		defaults:        fill(defaultCSIDriver),
-		prepareCreate:   on(func(_ *Context, d *storagev1.CSIDriver) { d.Spec.PreventPodSchedulingIfMissing = nil }), // The gate VolumeLimitScaling is off.
+		prepareCreate:   on(func(ctx *Context, d *storagev1.CSIDriver) { gateSchedulingIfMissing(ctx, &d.Spec, nil) }),
 		validateNew:     onCreate(validateCSIDriver),
 		update:          both(validateCSIDriver),
 		warnCreate:      onCreate(csiDriverWarnings),
 		warnUpdate:      both(csiDriverWarnings),
-		prepareUpdate: pair(func(_ *Context, d, old *storagev1.CSIDriver) {
-			d.Spec.PreventPodSchedulingIfMissing = nil
+		prepareUpdate: pair(func(ctx *Context, d, old *storagev1.CSIDriver) {
+			gateSchedulingIfMissing(ctx, &d.Spec, old.Spec.PreventPodSchedulingIfMissing)
 			if !api.Equal(&d.Spec, &old.Spec) {
 				d.Generation++
 			}
@@ -55,7 +54,10 @@ func storageEntries() []*Entry {
 		// From v1.37 there is a status subresource. It changes nothing, because CSIVolumeHealth is off.
 		prepareCreate: on(func(_ *Context, n *storagev1.CSINode) { n.Status = storagev1.CSINodeStatus{} }),
 		prepareUpdate: pair(func(_ *Context, n, old *storagev1.CSINode) { n.Status = old.Status }),
-		prepareStatus: pair(func(_ *Context, n, old *storagev1.CSINode) { n.Spec, n.Status = old.Spec, old.Status }),
+		prepareStatus: pair(func(_ *Context, n, old *storagev1.CSINode) {
+			n.Spec, n.Status = old.Spec, old.Status
+			metav1.ResetObjectMetaForStatus(n, old)
+		}),
 	}, {
 		Resource:        api.VolumeAttachments,
 		conditionalOnly: true,
@@ -74,14 +76,9 @@ func storageEntries() []*Entry {
 				defaultInlineVolume(s)
 			}
 		}),
-		validate:     with(validateAttachment),
+		validateNew:  onCreate(validateAttachment),
 		updateStatus: both(validateAttachmentStatus),
-		update: both(func(a, old *storagev1.VolumeAttachment) field.ErrorList {
-			if api.Equal(&a.Spec, &old.Spec) {
-				return nil
-			}
-			return field.ErrorList{field.Invalid(field.NewPath("spec"), a.Spec, "field is immutable")}
-		}),
+		update:       both(validateAttachment),
 	}}
 }
 
@@ -109,4 +106,13 @@ func defaultInlineVolume(s *corev1.PersistentVolumeSpec) {
 	reclaim, mode := s.PersistentVolumeReclaimPolicy, s.VolumeMode
 	defaultVolumeSpec(s)
 	s.PersistentVolumeReclaimPolicy, s.VolumeMode = reclaim, mode
+}
+
+// gateSchedulingIfMissing sets the default of preventPodSchedulingIfMissing, or drops the field while its gate is off and it is not stored.
+func gateSchedulingIfMissing(ctx *Context, s *storagev1.CSIDriverSpec, stored *bool) {
+	if ctx.enabled("VolumeLimitScaling") {
+		orDefault(&s.PreventPodSchedulingIfMissing, false)
+	} else if stored == nil {
+		s.PreventPodSchedulingIfMissing = nil
+	}
 }

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
@@ -75,12 +76,47 @@ func sameAsDecoded(sent, stored api.Message) bool {
 	return decoded.(interface{ Unmarshal([]byte) error }).Unmarshal(data) == nil && reflect.DeepEqual(sent, decoded)
 }
 
+const (
+	staticSuffix           = ".static.k8s.io"
+	staticNamesAreReserved = `names ending with "` + staticSuffix + `" are reserved for static manifest-based configurations ` +
+		"and cannot be managed via the API"
+)
+
 func staticNameWarnings(obj api.Object) []string {
-	const suffix = ".static.k8s.io"
-	if !strings.HasSuffix(obj.GetName(), suffix) {
+	if !strings.HasSuffix(obj.GetName(), staticSuffix) {
 		return nil
 	}
-	return []string{`metadata.name: names ending with "` + suffix + `" are reserved for static manifest-based configurations and cannot be managed via the API`}
+	return []string{"metadata.name: " + staticNamesAreReserved}
+}
+
+// reviews are the resources for which no webhook is called (pkg/kubeapiserver/admission/exclusion).
+var reviews = map[string][]string{
+	"authentication.k8s.io": {"selfsubjectreviews", "tokenreviews"},
+	"authorization.k8s.io":  {"localsubjectaccessreviews", "selfsubjectaccessreviews", "selfsubjectrulesreviews", "subjectaccessreviews"},
+}
+
+// reviewRuleWarnings warns about the rules of a webhook configuration that name reviews. It ignores other objects.
+func reviewRuleWarnings(obj api.Object) []string {
+	var hooks []admissionregistrationv1.MutatingWebhook
+	switch c := obj.(type) {
+	case *admissionregistrationv1.MutatingWebhookConfiguration:
+		hooks = c.Webhooks
+	case *admissionregistrationv1.ValidatingWebhookConfiguration:
+		hooks = asMutatingWebhooks(c.Webhooks)
+	}
+	var w warnings
+	for i := range hooks {
+		for j, rule := range hooks[i].Rules {
+			at := field.NewPath("webhooks").Index(i).Child("rules").Index(j)
+			for _, group := range rule.APIGroups {
+				for _, name := range reviews[group] {
+					w.add(slices.Contains(rule.Resources, name), at,
+						name+"."+group+" is excluded from admission webhooks; this rule will have no effect")
+				}
+			}
+		}
+	}
+	return w
 }
 
 // defaultWebhook fills in what pkg/apis/admissionregistration/v1/defaults.go does.

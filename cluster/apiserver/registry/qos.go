@@ -6,9 +6,9 @@ import (
 
 // QOSClass returns the pod's QoS class. It considers the CPU and memory of the containers, or of the pod if set there:
 // Guaranteed if all have limits that equal their requests, BestEffort if there are no requests or limits, and otherwise
-// Burstable.
+// Burstable. It follows the default version.
 func QOSClass(s *corev1.PodSpec) corev1.PodQOSClass {
-	if s.Resources != nil {
+	if r := s.Resources; r != nil && len(r.Requests)+len(r.Limits) > 0 {
 		return qosOf(qosState{guaranteed: true}.add(s.Resources))
 	}
 	q := qosState{guaranteed: true}
@@ -19,6 +19,14 @@ func QOSClass(s *corev1.PodSpec) corev1.PodQOSClass {
 		q = q.add(&s.Containers[i].Resources)
 	}
 	return qosOf(q)
+}
+
+// qosClass is QOSClass for the context's version. Before v1.37, an empty spec.resources hides the resources of the containers.
+func qosClass(ctx *Context, s *corev1.PodSpec) corev1.PodQOSClass {
+	if s.Resources != nil && !ctx.enabled("PodLevelResourcesFixKubeletQOSClass") {
+		return qosOf(qosState{guaranteed: true}.add(s.Resources))
+	}
+	return QOSClass(s)
 }
 
 type qosState struct {

@@ -28,6 +28,8 @@ func prepareResize(ctx *Context, pod, old *corev1.Pod) {
 		pod.Spec, pod.Status = spec, old.Status
 		keepLabels(&pod.ObjectMeta, &old.ObjectMeta)
 	}
+	keepPodResources(ctx, pod, old)
+	defaultAdmittedResources(ctx, pod)
 	dropDisabledPodFields(ctx, &pod.Spec, &old.Spec)
 	countGeneration(pod, old)
 }
@@ -51,7 +53,7 @@ func resized(now, old []corev1.Container) []corev1.Container {
 }
 
 // validateResize rejects an invalid spec and changes that a resize does not allow.
-func validateResize(pod, old *corev1.Pod) field.ErrorList {
+func validateResize(ctx *Context, pod, old *corev1.Pod) field.ErrorList {
 	if isMirror(old) {
 		return field.ErrorList{field.Forbidden(field.NewPath(""), "static pods cannot be resized")}
 	}
@@ -61,8 +63,9 @@ func validateResize(pod, old *corev1.Pod) field.ErrorList {
 	errs := append(validateSpecUpdate(pod, old), validateAnnotationsUpdate(pod, old)...)
 	running := slices.IndexFunc(old.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 	errs = append(errs, forbiddenIf(running >= 0 && old.Status.ContainerStatuses[running].Resources == nil, specPath, "Pod running on node without support for resize")...)
-	errs = append(errs, forbiddenIf(len(old.Status.NodeAllocatableResourceClaimStatuses) > 0, specPath, "pods with node allocatable resource claims cannot be resized")...)
-	if was := old.Status.QOSClass; QOSClass(&pod.Spec) != was && was != "" {
+	errs = append(errs, forbiddenIf(len(old.Status.NodeAllocatableResourceClaimStatuses) > 0 && ctx.minor() < 37, specPath,
+		"pods with node allocatable resource claims cannot be resized")...)
+	if was := old.Status.QOSClass; qosClass(ctx, &pod.Spec) != was && was != "" {
 		errs = append(errs, field.Invalid(specPath, pod.Status.QOSClass, "Pod QOS Class may not change as a result of resizing"))
 	}
 	if podResourcesSet(pod) || podResourcesSet(old) {
@@ -74,7 +77,7 @@ func validateResize(pod, old *corev1.Pod) field.ErrorList {
 		return append(errs, order...)
 	}
 	errs = append(errs, nothingRemoved(pod, old)...)
-	if errs = append(errs, onlyResized(pod, old)...); len(errs) > 0 {
+	if errs = append(errs, onlyResized(ctx, pod, old)...); len(errs) > 0 {
 		return errs
 	}
 	emptyAddedOrRemoved := !podResourcesSet(pod) && (pod.Spec.Resources == nil) != (old.Spec.Resources == nil)
@@ -149,11 +152,13 @@ func resourcesRemoved(now, old corev1.ResourceList) bool {
 
 // onlyResized rejects changes of anything but CPU and memory. prepareResize has restored the other fields, except for
 // resize policies.
-func onlyResized(pod, old *corev1.Pod) field.ErrorList {
+func onlyResized(ctx *Context, pod, old *corev1.Pod) field.ErrorList {
 	var errs field.ErrorList
 	resizeOnly := func(now, was *corev1.Container) bool {
 		resources := now.Resources
-		resources.Claims = nil // As upstream: containers with resource claims cannot be resized.
+		if ctx.minor() < 37 {
+			resources.Claims = nil // Containers with resource claims cannot be resized.
+		}
 		return onlyComputeChanged(&resources, &was.Resources) && slices.Equal(now.ResizePolicy, was.ResizePolicy)
 	}
 	for i := range old.Spec.Containers {

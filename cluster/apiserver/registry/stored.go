@@ -13,12 +13,18 @@ func (e *Entry) Defaulted(obj api.Object) api.Object {
 	if e.defaults != nil {
 		e.defaults(obj)
 	}
+	defaultSentResources(obj)
 	return obj
 }
 
 // Problems returns the reasons for which any write of a defaulted object would be refused in every version.
 // An object without a creation time counts as new.
 func (e *Entry) Problems(obj api.Object) (errs field.ErrorList) {
+	if s, _ := podSpecIn(obj); s != nil { // The default version drops some fields before it validates.
+		obj = e.copy(obj)
+		s, _ = podSpecIn(obj)
+		podSpecFields.drop(&Context{}, s, nil)
+	}
 	if e.validate != nil {
 		errs = e.validate(obj)
 	}

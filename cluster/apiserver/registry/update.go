@@ -195,7 +195,7 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 	case "finalize":
 		errs = append(errs, validateFinalize(obj.(*corev1.Namespace))...)
 	case "resize":
-		errs = append(errs, validateResize(obj.(*corev1.Pod), old.(*corev1.Pod))...)
+		errs = append(errs, validateResize(ctx, obj.(*corev1.Pod), old.(*corev1.Pod))...)
 	case "ephemeralcontainers":
 		errs = append(errs, validateEphemeralUpdate(obj.(*corev1.Pod), old.(*corev1.Pod))...)
 	case "":
@@ -212,7 +212,7 @@ func (e *Entry) checkUpdate(ctx *Context, subresource string, obj, old api.Objec
 		}
 	}
 	if subresource != "status" || len(errs) > 0 { // No gate adds errors about a status.
-		errs = applyGates(ctx, errs, obj, old)
+		errs = append(applyGates(ctx, errs, obj, old), refuseGatedFields(ctx, obj, old)...)
 	}
 	if len(errs) > 0 {
 		return e.invalid(api.Meta(old).Name, errs)

@@ -57,11 +57,16 @@ func validateSigningRequest(r *certificatesv1.CertificateSigningRequest) (errs f
 }
 
 func validateSignerName(name string, at *field.Path) field.ErrorList {
+	if name == "kubernetes.io/legacy-unknown" {
+		return field.ErrorList{field.Invalid(at, name, "the legacy signerName is not allowed via this API version")}
+	}
+	return checkSignerName(name, at)
+}
+
+func checkSignerName(name string, at *field.Path) field.ErrorList {
 	switch {
 	case name == "":
 		return field.ErrorList{field.Required(at, "")}
-	case name == "kubernetes.io/legacy-unknown":
-		return field.ErrorList{field.Invalid(at, name, "the legacy signerName is not allowed via this API version")}
 	case strings.Count(name, "/") != 1:
 		return field.ErrorList{field.Invalid(at, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")}
 	}

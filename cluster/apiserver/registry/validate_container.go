@@ -2,6 +2,8 @@ package registry
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
@@ -14,6 +16,8 @@ var (
 	protocols       = []corev1.Protocol{corev1.ProtocolSCTP, corev1.ProtocolTCP, corev1.ProtocolUDP}
 	messagePolicies = []corev1.TerminationMessagePolicy{corev1.TerminationMessageReadFile, corev1.TerminationMessageFallbackToLogsOnError}
 	urlSchemes      = []corev1.URIScheme{corev1.URISchemeHTTP, corev1.URISchemeHTTPS}
+	httpProtocols   = []corev1.HTTPProtocol{corev1.HTTPProtocolHTTP1, corev1.HTTPProtocolHTTP2}
+	grpcModes       = []corev1.GRPCProbeMode{corev1.GRPCProbeModePlaintext, corev1.GRPCProbeModeTLS}
 )
 
 func validateContainer(s *corev1.PodSpec, c *corev1.Container, volumes map[string]bool, at *field.Path) field.ErrorList {
@@ -224,10 +228,11 @@ func validateProbe(p *corev1.Probe, at *field.Path) field.ErrorList {
 	return errs
 }
 
-func validateHooks(l *corev1.Lifecycle, grace *int64, at *field.Path) field.ErrorList {
+func validateHooks(l *corev1.Lifecycle, s *corev1.PodSpec, at *field.Path) field.ErrorList {
 	if l == nil {
 		return nil
 	}
+	grace := s.TerminationGracePeriodSeconds
 	var errs field.ErrorList
 	hook := func(h *corev1.LifecycleHandler, child string) {
 		if h == nil {
@@ -241,7 +246,40 @@ func validateHooks(l *corev1.Lifecycle, grace *int64, at *field.Path) field.Erro
 	}
 	hook(l.PostStart, "postStart")
 	hook(l.PreStop, "preStop")
+	switch {
+	case l.StopSignal == nil:
+	case s.OS == nil:
+		errs = append(errs, field.Forbidden(at.Child("stopSignal"), "may not be set for containers with empty `spec.os.name`"))
+	case s.OS.Name == corev1.Windows:
+		errs = append(errs, optionalOneOf(l.StopSignal, []corev1.Signal{corev1.SIGKILL, corev1.SIGTERM}, at, "stopSignal")...)
+	case s.OS.Name == corev1.Linux:
+		errs = append(errs, optionalOneOf(l.StopSignal, linuxSignals(), at, "stopSignal")...)
+	}
 	return errs
+}
+
+// linuxSignals returns the sorted values of stopSignal.
+func linuxSignals() (signals []corev1.Signal) {
+	names := strings.Fields(`ABRT ALRM BUS CHLD CLD CONT FPE HUP ILL INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT STOP SYS TERM TRAP
+		TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ RTMIN RTMIN+15 RTMAX`)
+	for i := 1; i < 15; i++ {
+		names = append(names, "RTMIN+"+itoa(i), "RTMAX-"+itoa(i))
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		signals = append(signals, corev1.Signal("SIG"+name))
+	}
+	return signals
+}
+
+func validateHTTPProtocol(g *corev1.HTTPGetAction, at *field.Path) field.ErrorList {
+	switch {
+	case g.Protocol == nil || *g.Protocol != corev1.HTTPProtocolHTTP2:
+		return optionalOneOf(g.Protocol, httpProtocols, at, "protocol")
+	case g.Scheme != corev1.URISchemeHTTP:
+		return field.ErrorList{field.Invalid(at.Child("protocol"), *g.Protocol, "is only supported with HTTP (H2C)")}
+	}
+	return invalidIf(g.Host != "", at.Child("host"), g.Host, "must be empty when `protocol` is \"HTTP2\"")
 }
 
 func validateHandler(h *corev1.LifecycleHandler, grpc *corev1.GRPCAction, at *field.Path) field.ErrorList {
@@ -263,6 +301,7 @@ func validateHandler(h *corev1.LifecycleHandler, grpc *corev1.GRPCAction, at *fi
 	if count(h.HTTPGet != nil, "httpGet") {
 		errs = append(errs, checkPortOrName(h.HTTPGet.Port, at.Child("httpGet", "port"))...)
 		errs = append(errs, oneOf(h.HTTPGet.Scheme, urlSchemes, true, at.Child("httpGet", "scheme"))...)
+		errs = append(errs, validateHTTPProtocol(h.HTTPGet, at.Child("httpGet"))...)
 		for _, header := range h.HTTPGet.HTTPHeaders {
 			errs = append(errs, invalid(at.Child("httpGet", "httpHeaders"), header.Name, validation.IsHTTPHeaderName(header.Name))...)
 		}
@@ -272,6 +311,7 @@ func validateHandler(h *corev1.LifecycleHandler, grpc *corev1.GRPCAction, at *fi
 	}
 	if count(grpc != nil, "grpc") {
 		errs = append(errs, checkPort(grpc.Port, at.Child("grpc", "port"))...)
+		errs = append(errs, optionalOneOf(grpc.Mode, grpcModes, at.Child("grpc"), "mode")...)
 	}
 	count(h.Sleep != nil, "sleep")
 	if handlers == 0 {

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/cel/environment"
@@ -33,9 +33,8 @@ func validateDeviceClass(c *resourcev1.DeviceClass) field.ErrorList {
 		checkList(c.Spec.Config, resourcev1.DeviceConfigMaxSize, specPath.Child("config"), func(c *resourcev1.DeviceClassConfiguration, at *field.Path) field.ErrorList {
 			return validateDeviceConfig(&c.DeviceConfiguration, at)
 		})...)
-	if n := c.Spec.ExtendedResourceName; n != nil && (!strings.Contains(*n, "/") || strings.Contains(*n, corev1.ResourceDefaultNamespacePrefix) ||
-		strings.HasPrefix(*n, corev1.DefaultResourceRequestsPrefix) || !isQualified(corev1.DefaultResourceRequestsPrefix+*n)) {
-		errs = append(errs, field.Invalid(specPath.Child("extendedResourceName"), *n, "must be a valid extended resource name"))
+	if n := c.Spec.ExtendedResourceName; n != nil {
+		errs = append(errs, checkFormat(validate.ExtendedResourceName, *n, specPath.Child("extendedResourceName"))...)
 	}
 	return errs
 }
@@ -68,7 +67,8 @@ func validateDeviceConfig(c *resourcev1.DeviceConfiguration, path *field.Path) f
 	if c.Opaque == nil {
 		return field.ErrorList{field.Required(at, "")}
 	}
-	return append(checkDriverName(c.Opaque.Driver, at.Child("driver")), checkJSONObject(c.Opaque.Parameters.Raw, resourcev1.OpaqueParametersMaxLength, at.Child("parameters"))...)
+	return append(requiredFormat(driverFormat, c.Opaque.Driver, at.Child("driver")),
+		checkJSONObject(c.Opaque.Parameters.Raw, resourcev1.OpaqueParametersMaxLength, at.Child("parameters"))...)
 }
 
 func checkJSONObject(raw []byte, limit int, at *field.Path) field.ErrorList {
@@ -103,16 +103,14 @@ func validateClaimTemplate(t *resourcev1.ResourceClaimTemplate) field.ErrorList 
 func validateDeviceClaim(spec *resourcev1.ResourceClaimSpec, path *field.Path) field.ErrorList {
 	d, path := &spec.Devices, path.Child("devices")
 	return slices.Concat(
-		checkSet(d.Requests, resourcev1.DeviceRequestsMaxSize, path.Child("requests"), func(r *resourcev1.DeviceRequest) string { return r.Name }, validateDeviceRequest),
+		checkKeyed(d.Requests, resourcev1.DeviceRequestsMaxSize, path.Child("requests"),
+			func(r *resourcev1.DeviceRequest) string { return r.Name }, validateDeviceRequest),
 		checkList(d.Constraints, resourcev1.DeviceConstraintsMaxSize, path.Child("constraints"), func(c *resourcev1.DeviceConstraint, at *field.Path) field.ErrorList {
 			errs := validateRequestRefs(c.Requests, d, at.Child("requests"))
-			switch {
-			case c.MatchAttribute != nil:
-				return append(errs, checkFullAttributeName(string(*c.MatchAttribute), at.Child("matchAttribute"))...)
-			case c.DistinctAttribute != nil:
-				return append(errs, checkFullAttributeName(string(*c.DistinctAttribute), at.Child("distinctAttribute"))...)
-			}
-			return append(errs, field.Required(at, `exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set`))
+			const one = `exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set`
+			return slices.Concat(errs, checkFullAttributeName(c.MatchAttribute, at.Child("matchAttribute")),
+				checkFullAttributeName(c.DistinctAttribute, at.Child("distinctAttribute")),
+				requiredIf(c.MatchAttribute == nil && c.DistinctAttribute == nil, at, one))
 		}),
 		checkList(d.Config, resourcev1.DeviceConfigMaxSize, path.Child("config"), func(c *resourcev1.DeviceClaimConfiguration, at *field.Path) field.ErrorList {
 			return append(validateRequestRefs(c.Requests, d, at.Child("requests")), validateDeviceConfig(&c.DeviceConfiguration, at)...)
@@ -127,19 +125,21 @@ func validateDeviceRequest(r *resourcev1.DeviceRequest, at *field.Path) field.Er
 	case e != nil && len(r.FirstAvailable) > 0:
 		return append(errs, field.Invalid(at, nil, "exactly one of `exactly` or `firstAvailable` is required, but multiple fields are set"))
 	case e != nil:
+		errs = append(errs, requiredSubdomain(e.DeviceClassName, at.Child("exactly", "deviceClassName"))...)
 		return append(errs, validateWantedDevices(&resourcev1.DeviceSubRequest{
 			DeviceClassName: e.DeviceClassName, Selectors: e.Selectors, AllocationMode: e.AllocationMode, Count: e.Count, Tolerations: e.Tolerations}, at.Child("exactly"))...)
 	}
-	return append(errs, checkSet(r.FirstAvailable, resourcev1.FirstAvailableDeviceRequestMaxSize, at.Child("firstAvailable"),
+	return append(errs, checkKeyed(r.FirstAvailable, resourcev1.FirstAvailableDeviceRequestMaxSize, at.Child("firstAvailable"),
 		func(s *resourcev1.DeviceSubRequest) string { return s.Name },
 		func(s *resourcev1.DeviceSubRequest, at *field.Path) field.ErrorList {
-			return append(checkDNSLabel(s.Name, at.Child("name")), validateWantedDevices(s, at)...)
+			return slices.Concat(checkDNSLabel(s.Name, at.Child("name")),
+				requiredFormat(validate.LongName, s.DeviceClassName, at.Child("deviceClassName")), validateWantedDevices(s, at))
 		})...)
 }
 
 // validateWantedDevices validates what an exact request and an alternative have in common.
 func validateWantedDevices(r *resourcev1.DeviceSubRequest, at *field.Path) field.ErrorList {
-	errs := slices.Concat(requiredSubdomain(r.DeviceClassName, at.Child("deviceClassName")), validateDeviceSelectors(r.Selectors, at.Child("selectors")),
+	errs := slices.Concat(validateDeviceSelectors(r.Selectors, at.Child("selectors")),
 		optionalOneOf(&r.AllocationMode, deviceAllocationModes, at, "allocationMode"))
 	if r.AllocationMode == resourcev1.DeviceAllocationModeAll && r.Count != 0 {
 		errs = append(errs, field.Invalid(at.Child("count"), r.Count, "must not be specified when allocationMode is 'All'"))
@@ -147,7 +147,11 @@ func validateWantedDevices(r *resourcev1.DeviceSubRequest, at *field.Path) field
 	if r.AllocationMode == resourcev1.DeviceAllocationModeExactCount && r.Count <= 0 {
 		errs = append(errs, field.Invalid(at.Child("count"), r.Count, "must be greater than zero"))
 	}
-	for i, t := range r.Tolerations {
+	return append(errs, validateDeviceTolerations(r.Tolerations, at)...)
+}
+
+func validateDeviceTolerations(tolerations []resourcev1.DeviceToleration, at *field.Path) (errs field.ErrorList) {
+	for i, t := range tolerations {
 		path := at.Child("tolerations").Index(i)
 		if t.Key != "" {
 			errs = append(errs, checkQualified(t.Key, path.Child("key"))...)
@@ -208,12 +212,11 @@ func checkAttributeName(name string, at *field.Path) (errs field.ErrorList) {
 	return slices.Concat(errs, atMostBytes(len(id), resourcev1.DeviceMaxIDLength, at), invalid(at, id, content.IsCIdentifier(id)))
 }
 
-func checkFullAttributeName(name string, at *field.Path) field.ErrorList {
-	errs := checkAttributeName(name, at)
-	if !strings.Contains(name, "/") {
-		errs = append(errs, field.Invalid(at, name, "a fully qualified name must be a domain and a name separated by a slash"))
+func checkFullAttributeName(name *resourcev1.FullyQualifiedName, at *field.Path) field.ErrorList {
+	if name == nil {
+		return nil
 	}
-	return errs
+	return checkFormat(validate.ResourceFullyQualifiedName, string(*name), at)
 }
 
 // checkAdminAccess refuses to ask for or grant administrative access to devices in a namespace that does not allow it.

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	resourcev1 "k8s.io/api/resource/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -33,7 +35,7 @@ func validateResourceSlice(slice, old *resourcev1.ResourceSlice) field.ErrorList
 		errs = slices.Concat(errs, fixedField(&s.Pool.Name, &old.Spec.Pool.Name, "pool.name"), fixedField(&s.Driver, &old.Spec.Driver, "driver"),
 			fixedField(s.NodeName, old.Spec.NodeName, "nodeName"))
 	}
-	errs = append(errs, validateSliceNodes(s)...)
+	errs = slices.Concat(errs, validateSliceNodes(s), validateSkippedOperations(s.SkipNodeOperations, specPath.Child("skipNodeOperations")))
 	if s.SharedCounters != nil && s.Devices != nil {
 		errs = append(errs, field.Invalid(specPath, "", "only one of `sharedCounters` or `devices` is allowed"))
 	}
@@ -43,9 +45,14 @@ func validateResourceSlice(slice, old *resourcev1.ResourceSlice) field.ErrorList
 	}
 	return slices.Concat(errs,
 		checkSet(s.Devices, limit, specPath.Child("devices"), func(d *resourcev1.Device) string { return d.Name }, func(d *resourcev1.Device, at *field.Path) field.ErrorList {
-			return append(validateDevice(d, at), validateDeviceNodes(d, api.Deref(s.PerDeviceNodeSelection, false), at)...)
+			stored := old != nil && anyOf(old.Spec.Devices, func(was *resourcev1.Device) bool {
+				return was.Name == d.Name && api.Same(&was.Capacity, &d.Capacity)
+			})
+			return slices.Concat(validateDevice(d, stored, at), validateDeviceNodes(d, api.Deref(s.PerDeviceNodeSelection, false), at),
+				validateNodeAllocatable(d, at.Child("nodeAllocatableResources")))
 		}),
-		checkSet(s.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, specPath.Child("sharedCounters"), func(c *resourcev1.CounterSet) string { return c.Name },
+		checkKeyed(s.SharedCounters, resourcev1.ResourceSliceMaxCounterSets, specPath.Child("sharedCounters"),
+			func(c *resourcev1.CounterSet) string { return c.Name },
 			func(c *resourcev1.CounterSet, at *field.Path) field.ErrorList {
 				return validateCounters("name", c.Name, c.Counters, resourcev1.ResourceSliceMaxCountersPerCounterSet, at)
 			}))
@@ -122,7 +129,8 @@ func validateDeviceNodes(d *resourcev1.Device, perDevice bool, at *field.Path) f
 	return field.ErrorList{field.Invalid(at, nil, "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec")}
 }
 
-func validateDevice(d *resourcev1.Device, at *field.Path) field.ErrorList {
+// validateDevice validates a device, but not its capacity if that is stored already.
+func validateDevice(d *resourcev1.Device, storedCapacity bool, at *field.Path) field.ErrorList {
 	errs := checkDNSLabel(d.Name, at.Child("name"))
 	if n, limit := len(d.Attributes)+len(d.Capacity), resourcev1.ResourceSliceMaxAttributesAndCapacitiesPerDevice; n > limit {
 		errs = append(errs, field.Invalid(at, n, "the total number of attributes and capacities must not exceed "+itoa(limit)))
@@ -136,6 +144,9 @@ func validateDevice(d *resourcev1.Device, at *field.Path) field.ErrorList {
 		errs = append(errs, validateAttribute(d.Attributes[name], attributes.Key(shortAttributeName(name)))...)
 	}
 	for _, name := range sortedKeys(d.Capacity) {
+		if storedCapacity {
+			break
+		}
 		errs = append(errs, checkAttributeName(string(name), capacity)...)
 		if c := d.Capacity[name]; c.RequestPolicy != nil {
 			errs = append(errs, validateRequestPolicy(c, api.Deref(d.AllowMultipleAllocations, false), capacity.Key(shortAttributeName(name)).Child("requestPolicy"))...)
@@ -145,7 +156,7 @@ func validateDevice(d *resourcev1.Device, at *field.Path) field.ErrorList {
 		checkList(d.Taints, resourcev1.DeviceTaintsMaxLength, at.Child("taints"), func(t *resourcev1.DeviceTaint, at *field.Path) field.ErrorList {
 			return slices.Concat(checkQualified(t.Key, at.Child("key")), labelValueErrors(t.Value, at.Child("value")), oneOf(t.Effect, deviceTaintEffects, true, at.Child("effect")))
 		}),
-		checkSet(d.ConsumesCounters, resourcev1.ResourceSliceMaxDeviceCounterConsumptionsPerDevice, at.Child("consumesCounters"),
+		checkKeyed(d.ConsumesCounters, resourcev1.ResourceSliceMaxDeviceCounterConsumptionsPerDevice, at.Child("consumesCounters"),
 			func(c *resourcev1.DeviceCounterConsumption) string { return c.CounterSet },
 			func(c *resourcev1.DeviceCounterConsumption, at *field.Path) field.ErrorList {
 				return validateCounters("counterSet", c.CounterSet, c.Counters, resourcev1.ResourceSliceMaxCountersPerDeviceCounterConsumption, at)
@@ -172,26 +183,24 @@ func validateAttribute(a resourcev1.DeviceAttribute, at *field.Path) (errs field
 		}
 		errs = append(errs, atMostBytes(len(*v), resourcev1.DeviceAttributeMaxValueLength, at.Child("version"))...)
 	}
-	values := 0
-	for _, set := range [...]bool{a.IntValue != nil, a.BoolValue != nil, a.StringValue != nil, a.VersionValue != nil} {
+	var members []string
+	for i, set := range [...]bool{a.IntValue != nil, a.BoolValue != nil, a.StringValue != nil, a.VersionValue != nil} {
 		if set {
-			values++
+			members = append(members, [...]string{"int", "bool", "string", "version"}[i])
 		}
 	}
-	if values == 0 {
-		errs = append(errs, field.Invalid(at, "", "exactly one value must be specified"))
-	} else if values > 1 {
-		errs = append(errs, field.Invalid(at, a, "exactly one value must be specified"))
+	const one = "one of: `int`, `bool`, `string`, `version`, `ints`, `bools`, `strings`, `versions`"
+	if len(members) == 0 {
+		errs = append(errs, field.Invalid(at, "", "must specify "+one))
+	} else if len(members) > 1 {
+		errs = append(errs, field.Invalid(at, "{"+strings.Join(members, ", ")+"}", "must specify exactly "+one))
 	}
 	return errs
 }
 
 // validateCounters validates a set of counters, or what a device consumes of one. The name of the set is in the field nameField.
 func validateCounters(nameField, name string, counters map[string]resourcev1.Counter, limit int, at *field.Path) field.ErrorList {
-	errs := requiredFields(at, nameField, name)
-	if name != "" {
-		errs = checkDNSLabel(name, at.Child(nameField))
-	}
+	errs := requiredFormat(validate.ShortName, name, at.Child(nameField))
 	switch at = at.Child("counters"); {
 	case len(counters) == 0:
 		return append(errs, field.Required(at, ""))
@@ -199,7 +208,7 @@ func validateCounters(nameField, name string, counters map[string]resourcev1.Cou
 		return append(errs, field.TooMany(at, len(counters), limit))
 	}
 	for _, counter := range sortedKeys(counters) {
-		errs = append(errs, checkDNSLabel(counter, at)...)
+		errs = append(errs, checkFormat(validate.ShortName, counter, at)...)
 	}
 	return errs
 }
@@ -277,21 +286,31 @@ func validateValidRange(r *resourcev1.CapacityRequestPolicyRange, usual, capacit
 		}
 	}
 	forbid("min", *r.Min, 1, capacity, "min is larger than capacity value")
-	forbid("min", usual, -1, *r.Min, "default is less than min")
+	forbid("default", usual, -1, *r.Min, "default is less than min")
 	if r.Max != nil {
 		forbid("max", *r.Min, 1, *r.Max, "min is larger than max")
 		forbid("max", *r.Max, 1, capacity, "max is larger than capacity value")
-		forbid("max", usual, 1, *r.Max, "default is more than max")
+		forbid("default", usual, 1, *r.Max, "default is more than max")
 	}
 	if r.Step == nil {
 		return errs
 	}
-	if r.Step.Value() == 0 { // Upstream divides by it, and answers with an internal error.
-		return append(errs, field.Invalid(at.Child("step"), r.Step.String(), "must not be zero"))
+	if r.Step.Sign() <= 0 {
+		return append(errs, field.Invalid(at.Child("step"), r.Step.String(), "must be greater than zero"))
 	}
 	first := r.Min.DeepCopy()
 	if first.Add(*r.Step); first.Cmp(capacity) > 0 {
 		errs = append(errs, field.Invalid(at.Child("step"), r.Step.String(), fmt.Sprintf("one step %s is larger than capacity value: %s", &first, &capacity)))
+	}
+	before := len(errs)
+	for i, q := range [...]*resource.Quantity{&usual, r.Min, r.Max, r.Step} {
+		if path := at.Child([...]string{"default", "min", "max", "step"}[i]); q != nil {
+			errs = slices.Concat(errs, nonNegativeQuantity(*q, path),
+				invalidIf(q.CmpInt64(math.MaxInt64) > 0, path, q.String(), "must not be larger than 9223372036854775807"))
+		}
+	}
+	if len(errs) > before {
+		return errs
 	}
 	for _, q := range []*resource.Quantity{&usual, r.Max} {
 		if q != nil && (q.Value()-r.Min.Value())%r.Step.Value() != 0 {

@@ -3,10 +3,9 @@ package registry
 import (
 	"math"
 	"slices"
-	"strings"
 
-	"github.com/google/uuid" //sim:allow random only checks the form of a UID
 	resourcev1 "k8s.io/api/resource/v1"
+	"k8s.io/apimachinery/pkg/api/validate"
 	unversioned "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -43,7 +42,7 @@ func allocatedDevices(a *resourcev1.AllocationResult) map[deviceShare]bool {
 // allocated claim can be reserved.
 func validateDeviceClaimStatus(c, old *resourcev1.ResourceClaim) field.ErrorList {
 	s := &c.Status
-	errs := checkSet(s.ReservedFor, resourcev1.ResourceClaimReservedForMaxSize, reservedForPath,
+	errs := checkKeyed(s.ReservedFor, resourcev1.ResourceClaimReservedForMaxSize, reservedForPath,
 		func(r *resourcev1.ResourceClaimConsumerReference) types.UID { return r.UID },
 		func(r *resourcev1.ResourceClaimConsumerReference, at *field.Path) field.ErrorList {
 			return requiredFields(at, "resource", r.Resource, "name", r.Name, "uid", string(r.UID))
@@ -67,7 +66,7 @@ func validateDeviceClaimStatus(c, old *resourcev1.ResourceClaim) field.ErrorList
 	case s.Allocation == nil:
 		return errs
 	case before != nil:
-		return append(errs, immutable(api.Equal(before, s.Allocation), s.Allocation, allocationPath)...)
+		return append(errs, invalidIf(!api.Equal(before, s.Allocation), allocationPath, nil, "field cannot be modified once set")...)
 	}
 	return append(errs, validateAllocation(s.Allocation, &c.Spec.Devices)...)
 }
@@ -75,8 +74,11 @@ func validateDeviceClaimStatus(c, old *resourcev1.ResourceClaim) field.ErrorList
 func validateAllocation(a *resourcev1.AllocationResult, claim *resourcev1.DeviceClaim) field.ErrorList {
 	path := allocationPath.Child("devices")
 	errs := checkList(a.Devices.Results, resourcev1.AllocationResultsMaxSize, path.Child("results"), func(r *resourcev1.DeviceRequestAllocationResult, at *field.Path) field.ErrorList {
-		return slices.Concat(validateRequestRef(r.Request, claim, at.Child("request")), validateDeviceShare(r.Driver, r.Pool, r.Device, (*string)(r.ShareID), at),
-			validateBindingConditions(r.BindingConditions, r.BindingFailureConditions, at))
+		return slices.Concat(validateRequestRef(r.Request, claim, at.Child("request")),
+			requiredFormat(driverFormat, r.Driver, at.Child("driver")), requiredFormat(validate.ResourcePoolName, r.Pool, at.Child("pool")),
+			validateDeviceShare(r.Device, (*string)(r.ShareID), at),
+			validateBindingConditions(r.BindingConditions, r.BindingFailureConditions, at), validateDeviceTolerations(r.Tolerations, at),
+			validateSkippedOperations(r.SkipNodeOperations, at.Child("skipNodeOperations")))
 	})
 	// A class and a claim can each have the largest number of configurations.
 	errs = append(errs, checkList(a.Devices.Config, 2*resourcev1.DeviceConfigMaxSize, path.Child("config"), func(c *resourcev1.DeviceAllocationConfiguration, at *field.Path) field.ErrorList {
@@ -89,22 +91,17 @@ func validateAllocation(a *resourcev1.AllocationResult, claim *resourcev1.Device
 	return errs
 }
 
-func validateDeviceShare(driver, pool, device string, share *string, at *field.Path) field.ErrorList {
-	errs := slices.Concat(checkDriverName(driver, at.Child("driver")), checkPoolName(pool, at.Child("pool")), checkDNSLabel(device, at.Child("device")))
+func validateDeviceShare(device string, share *string, at *field.Path) field.ErrorList {
+	errs := checkDNSLabel(device, at.Child("device"))
 	if share == nil {
 		return errs
 	}
-	if err := uuid.Validate(*share); err != nil {
-		errs = append(errs, field.Invalid(at.Child("shareID"), *share, "error validating uid: "+err.Error()))
-	} else if len(*share) != 36 || *share != strings.ToLower(*share) {
-		errs = append(errs, field.Invalid(at.Child("shareID"), *share,
-			"uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters"))
-	}
-	return errs
+	return append(errs, checkFormat(validate.UUID, *share, at.Child("shareID"))...)
 }
 
 func validateDeviceStatus(d *resourcev1.AllocatedDeviceStatus, allocated map[deviceShare]bool, at *field.Path) field.ErrorList {
-	errs := validateDeviceShare(d.Driver, d.Pool, d.Device, d.ShareID, at)
+	errs := slices.Concat(checkDriverName(d.Driver, at.Child("driver")), checkPoolName(d.Pool, at.Child("pool")),
+		validateDeviceShare(d.Device, d.ShareID, at))
 	if share := deviceShareOf(d); !allocated[share] {
 		errs = append(errs, field.Invalid(at, share, "must be an allocated device in the claim"))
 	}

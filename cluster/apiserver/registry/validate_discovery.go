@@ -35,7 +35,7 @@ func validateEndpointSlice(s, old *discoveryv1.EndpointSlice) field.ErrorList {
 		errs = append(errs, problems...)
 	}
 	if old != nil && s.AddressType != old.AddressType {
-		errs = append(errs, immutable(false, s.AddressType, addressTypePath)...)
+		errs = append(errs, immutable(false, nil, addressTypePath)...)
 	}
 	return errs
 }
@@ -75,7 +75,7 @@ func plainEndpoint(e *discoveryv1.Endpoint) bool {
 
 func validateSliceAddresses(addresses []string, t discoveryv1.AddressType, list *field.Path) field.ErrorList {
 	if len(addresses) == 0 {
-		return field.ErrorList{field.Required(list, "must contain at least 1 address")}
+		return field.ErrorList{field.Required(list, "")}
 	}
 	errs := atMostItems(len(addresses), maxAddresses, list)
 	for i, a := range addresses {

@@ -115,5 +115,6 @@ func validateDownwardFile(f *corev1.DownwardAPIVolumeFile, at *field.Path) field
 	case r != nil:
 		errs = append(errs, validateResourceRef(r, at.Child("resourceFieldRef"))...)
 	}
+	errs = append(errs, checkID(f.User, at, "user")...)
 	return append(errs, validateMode(f.Mode, at.Child("mode"))...)
 }

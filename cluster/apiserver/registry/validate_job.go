@@ -37,7 +37,10 @@ func validateJob(j, old *batchv1.Job) field.ErrorList {
 	if old != nil {
 		oldTemplate = &old.Spec.Template
 	}
-	errs := append(validateGeneratedSelector(j, oldTemplate), validateJobSpec(s, oldTemplate, specPath)...)
+	errs := validateJobSpec(s, oldTemplate, specPath)
+	if old == nil {
+		errs = append(validateGeneratedSelector(j, nil), errs...)
+	}
 	if s.Selector == nil {
 		errs = append(errs, field.Required(workloadSelectorPath, ""))
 	}

@@ -35,6 +35,21 @@ func checkSet[T any, K comparable](items []T, limit int, path *field.Path, key f
 	return append(checkList(items, limit, path, check), distinctItems(items, path, key)...)
 }
 
+// checkKeyed is checkSet for a list that upstream validates declaratively: the error about a duplicate shows the item, not its key.
+func checkKeyed[T any, K comparable](items []T, limit int, path *field.Path, key func(*T) K,
+	check func(item *T, at *field.Path) field.ErrorList,
+) field.ErrorList {
+	seen := map[K]bool{}
+	return checkList(items, limit, path, func(item *T, at *field.Path) field.ErrorList {
+		errs := check(item, at)
+		if seen[key(item)] {
+			errs = append(errs, field.Duplicate(at, item))
+		}
+		seen[key(item)] = true
+		return errs
+	})
+}
+
 // distinctItems reports each item that has the key of an earlier one.
 func distinctItems[T any, K comparable](items []T, path *field.Path, key func(*T) K) (errs field.ErrorList) {
 	if len(items) < 2 {

@@ -26,6 +26,11 @@ func validateNewNode(node *corev1.Node) field.ErrorList {
 func validateNodeSpec(node *corev1.Node, known []string) field.ErrorList {
 	errs := validateNodeAnnotations(node.Annotations)
 	errs = append(errs, validateTaints(node.Spec.Taints, taintsPath)...)
+	if p := node.Spec.PodPreemptionPolicy; p != nil {
+		check := func(owner *string, at *field.Path) field.ErrorList { return checkQualified(*owner, at) }
+		at := specPath.Child("podPreemptionPolicy", "disableResizePreemption")
+		errs = append(errs, checkSet(p.DisableResizePreemption, 20, at, itself, check)...) // The limit is that of the type.
+	}
 	ranges := node.Spec.PodCIDRs
 	if slices.Equal(ranges, known) {
 		return errs
@@ -53,7 +58,11 @@ func validateNodeUpdate(node, old *corev1.Node) field.ErrorList {
 		errs = append(errs, field.Forbidden(specPath.Child("podCIDRs"), `node updates may not change podCIDR except from "" to valid`))
 	}
 	if was.ProviderID != "" && s.ProviderID != was.ProviderID {
-		errs = append(errs, field.Forbidden(specPath.Child("providerID"), `node updates may not change providerID except from "" to valid`))
+		why := "field cannot be modified once set"
+		if s.ProviderID == "" {
+			why = "field cannot be cleared once set"
+		}
+		errs = append(errs, field.Invalid(specPath.Child("providerID"), nil, why))
 	}
 	if s.DoNotUseExternalID != was.DoNotUseExternalID {
 		errs = append(errs, field.Forbidden(specPath.Child("externalID"), "may not be updated"))

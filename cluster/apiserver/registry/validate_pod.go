@@ -19,7 +19,6 @@ var (
 // validatePod validates a new pod.
 func validatePod(pod *corev1.Pod) field.ErrorList {
 	errs := append(validatePodAnnotations(pod.Annotations, &pod.Spec, annotationsPath), validateSpecOfPod(pod)...)
-	errs = append(errs, validateSELinuxChange(&pod.Spec, nil, specPath)...)
 	if len(pod.Spec.EphemeralContainers) > 0 {
 		errs = append(errs, field.Forbidden(specPath.Child("ephemeralContainers"), "cannot be set on create"))
 	}
@@ -58,7 +57,6 @@ func validatePodTemplate(t, old *corev1.PodTemplateSpec, at *field.Path) field.E
 		return append(validatePodAnnotations(t.Annotations, &t.Spec, at.Child("annotations")), validatePodSpec(&t.Spec, nil, spec)...)
 	}, t, old)
 	errs = append(errs, validateTemplateMeta(&t.ObjectMeta, at)...) // As upstream, these paths lack "metadata".
-	errs = append(errs, validateSELinuxChange(&t.Spec, specOf(old), spec)...)
 	errs = append(errs, validateProfileAnnotations(t.Annotations, &t.Spec, spec)...)
 	if len(t.Spec.EphemeralContainers) > 0 {
 		errs = append(errs, field.Forbidden(spec.Child("ephemeralContainers"), "ephemeral containers not allowed in pod template"))
@@ -89,6 +87,7 @@ var (
 // validatePodSpec validates what pods and pod templates have in common. pod is the metadata of a pod, and nil for a template.
 func validatePodSpec(s *corev1.PodSpec, pod *metav1.ObjectMeta, path *field.Path) field.ErrorList {
 	volumes, errs := validateVolumes(s.Volumes, pod, path)
+	errs = append(errs, validateImageMounts(s, path)...)
 	errs = append(errs, validatePodClaims(s.ResourceClaims, pod, path)...)
 	errs = append(errs, validateContainers(s, volumes, path)...)
 	errs = append(errs, validateInitContainers(s, volumes, path)...)
@@ -157,7 +156,7 @@ func validateContainers(s *corev1.PodSpec, volumes map[string]bool, path *field.
 		}
 		at := list.Index(i)
 		errs = append(errs, validateContainer(s, c, volumes, at)...)
-		errs = append(errs, validateHooks(c.Lifecycle, s.TerminationGracePeriodSeconds, at.Child("lifecycle"))...)
+		errs = append(errs, validateHooks(c.Lifecycle, s, at.Child("lifecycle"))...)
 		errs = append(errs, validateProbes(c, at)...)
 		errs = append(errs, validateRestarts(c, at)...)
 		if nameTaken(s.Containers[:i], c.Name) {
@@ -192,7 +191,7 @@ func validateInitContainers(s *corev1.PodSpec, volumes map[string]bool, path *fi
 		}
 		errs = append(errs, validateHostPorts(s.InitContainers[i:i+1], path.Child("initContainers"))...) // Upstream always reports index 0.
 		if sidecar := c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways; sidecar {
-			errs = append(errs, validateHooks(c.Lifecycle, s.TerminationGracePeriodSeconds, at.Child("lifecycle"))...)
+			errs = append(errs, validateHooks(c.Lifecycle, s, at.Child("lifecycle"))...)
 			errs = append(errs, validateProbes(c, at)...)
 		} else {
 			errs = append(errs, forbidOnInit(c, at)...)

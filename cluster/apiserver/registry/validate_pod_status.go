@@ -49,6 +49,9 @@ func validatePodStatus(pod, old *corev1.Pod) (errs field.ErrorList) {
 	if s.ExtendedResourceClaimStatus != nil {
 		errs = append(errs, validateExtendedClaim(s.ExtendedResourceClaimStatus, &pod.Spec, statusPath.Child("extendedResourceClaimStatus"))...)
 	}
+	if s.PodIP == "" && len(s.PodIPs) > 0 {
+		errs = append(errs, field.Invalid(statusPath.Child("podIPs"), s.PodIPs, "podIP and podIPs must either both be set or both be unset"))
+	}
 	errs = append(errs, validateStatusIPs(s.PodIPs, was.PodIPs, "podIPs")...)
 	if len(s.HostIPs) > 0 && s.HostIPs[0].IP != s.HostIP {
 		errs = append(errs, field.Invalid(statusPath.Child("hostIPs").Index(0).Child("ip"), s.HostIPs[0].IP, "must be equal to `hostIP`"))
@@ -135,7 +138,8 @@ func validateLinuxUser(u *corev1.LinuxContainerUser, spec *corev1.PodSpec, at *f
 	if isWindows(spec) {
 		return field.ErrorList{field.Forbidden(at, "cannot be set for a windows pod")}
 	}
-	errs := append(checkID(&u.UID, at, "uid"), checkID(&u.GID, at, "gid")...)
+	errs := invalidIf(u.UID < 0 || u.UID > math.MaxUint32, at.Child("uid"), u.UID, "must be between 0 and 4294967295, inclusive")
+	errs = append(errs, checkID(&u.GID, at, "gid")...)
 	for i, id := range u.SupplementalGroups {
 		errs = append(errs, invalid(at.Child("supplementalGroups").Index(i), id, validation.IsValidGroupID(id))...)
 	}
@@ -175,7 +179,8 @@ func checkResourceOf(c *corev1.Container, name corev1.ResourceName, at *field.Pa
 		return invalidIf(!requested, at, name, "must match one of the container's resource requests")
 	}
 	used := slices.ContainsFunc(c.Resources.Claims, func(r corev1.ResourceClaim) bool { return claim == strings.TrimSuffix(r.Name+"/"+r.Request, "/") })
-	return invalidIf(!used, at, name, "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty")
+	return invalidIf(!used, at, name, "must match one of the container's resource claims as 'claim:<claimName>/<requestName>' "+
+		"when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty")
 }
 
 func validateClaimStatuses(pod *corev1.Pod) (errs field.ErrorList) {

@@ -16,7 +16,7 @@ const podImmutable = "pod updates may not change fields other than `spec.contain
 
 // validateSpecUpdate validates the spec of a pod as on create, except for what the old one is forgiven.
 func validateSpecUpdate(pod, old *corev1.Pod) field.ErrorList {
-	return append(forgive(validateSpecOfPod, pod, old), validateSELinuxChange(&pod.Spec, &old.Spec, specPath)...)
+	return forgive(validateSpecOfPod, pod, old)
 }
 
 // validatePodUpdate rejects changes of anything except the few mutable fields of a pod's spec.

@@ -26,19 +26,19 @@ func validatePriorityLevel(l *flowcontrolv1.PriorityLevelConfiguration) (errs fi
 	if (l.Name == flowcontrolv1.PriorityLevelConfigurationNameExempt) != (spec.Type == flowcontrolv1.PriorityLevelEnablementExempt) {
 		errs = append(errs, field.Invalid(path.Child("type"), spec.Type, "must be 'Exempt' if and only if `name` is 'exempt'"))
 	}
+	limited, exempt := spec.Type == flowcontrolv1.PriorityLevelEnablementLimited, spec.Type == flowcontrolv1.PriorityLevelEnablementExempt
+	errs = append(errs, forbiddenIf(spec.Limited != nil && !limited, path.Child("limited"), "")...)
+	errs = append(errs, forbiddenIf(spec.Exempt != nil && !exempt, path.Child("exempt"), "")...)
+	if spec.Limited != nil {
+		errs = append(errs, validateResponseType(&spec.Limited.LimitResponse, path.Child("limited", "limitResponse"))...)
+	}
 	switch spec.Type {
 	case flowcontrolv1.PriorityLevelEnablementExempt:
-		if spec.Limited != nil {
-			errs = append(errs, field.Forbidden(path.Child("limited"), "must be nil if the type is not Limited"))
-		}
 		if e := spec.Exempt; e != nil {
 			errs = append(errs, validateShares(e.NominalConcurrencyShares, path.Child("exempt"))...)
 			errs = append(errs, validateLendable(e.LendablePercent, path.Child("exempt"))...)
 		}
 	case flowcontrolv1.PriorityLevelEnablementLimited:
-		if spec.Exempt != nil {
-			errs = append(errs, field.Forbidden(path.Child("exempt"), "must be nil if the type is Limited"))
-		}
 		errs = append(errs, validateLimitedLevel(spec.Limited, path.Child("limited"))...)
 	case "":
 		errs = append(errs, field.Required(path.Child("type"), ""))
@@ -78,18 +78,15 @@ func validateLendable(percent *int32, path *field.Path) field.ErrorList {
 
 func validateLimitedLevel(l *flowcontrolv1.LimitedPriorityLevelConfiguration, path *field.Path) field.ErrorList {
 	if l == nil {
-		return field.ErrorList{field.Required(path, "must not be empty when type is Limited")}
+		return field.ErrorList{field.Required(path, "")}
 	}
 	errs := validateShares(l.NominalConcurrencyShares, path)
 	switch response, at := &l.LimitResponse, path.Child("limitResponse"); response.Type {
-	case flowcontrolv1.LimitResponseTypeReject:
-		if response.Queuing != nil {
-			errs = append(errs, field.Forbidden(at.Child("queuing"), "must be nil if limited.limitResponse.type is not Limited"))
-		}
+	case flowcontrolv1.LimitResponseTypeReject, "": // See validateResponseType.
 	case flowcontrolv1.LimitResponseTypeQueue:
-		errs = append(errs, validateQueuing(response.Queuing, at.Child("queuing"))...)
-	case "":
-		errs = append(errs, field.Required(at.Child("type"), ""))
+		if response.Queuing != nil {
+			errs = append(errs, validateQueuing(response.Queuing, at.Child("queuing"))...)
+		}
 	default:
 		errs = append(errs, field.NotSupported(at.Child("type"), response.Type, []string{"Queue", "Reject"}))
 	}
@@ -100,10 +97,16 @@ func validateLimitedLevel(l *flowcontrolv1.LimitedPriorityLevelConfiguration, pa
 	return errs
 }
 
-func validateQueuing(q *flowcontrolv1.QueuingConfiguration, path *field.Path) (errs field.ErrorList) {
-	if q == nil {
-		return field.ErrorList{field.Required(path, "must not be empty if limited.limitResponse.type is Limited")}
+// validateResponseType requires a type, and queuing exactly for the type Queue. Upstream checks this for a level of any type.
+func validateResponseType(r *flowcontrolv1.LimitResponse, at *field.Path) field.ErrorList {
+	errs, queues := requiredIf(r.Type == "", at.Child("type"), ""), r.Type == flowcontrolv1.LimitResponseTypeQueue
+	if r.Queuing == nil {
+		return append(errs, requiredIf(queues, at.Child("queuing"), "")...)
 	}
+	return append(errs, forbiddenIf(!queues, at.Child("queuing"), "")...)
+}
+
+func validateQueuing(q *flowcontrolv1.QueuingConfiguration, path *field.Path) (errs field.ErrorList) {
 	refuse := func(name string, value int32, problem string) {
 		errs = append(errs, field.Invalid(path.Child(name), value, problem))
 	}

@@ -13,7 +13,7 @@ func validateRoleRules(rules []rbacv1.PolicyRule, namespaced bool) (errs field.E
 		r := &rules[i]
 		at := func(name string) *field.Path { return field.NewPath("rules").Index(i).Child(name) }
 		if len(r.Verbs) == 0 {
-			errs = append(errs, field.Required(at("verbs"), "verbs must contain at least one value"))
+			errs = append(errs, field.Required(at("verbs"), ""))
 		}
 		if len(r.NonResourceURLs) > 0 {
 			if namespaced {

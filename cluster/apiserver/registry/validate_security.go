@@ -37,11 +37,13 @@ func validatePodSecurity(s *corev1.PodSpec, path *field.Path) field.ErrorList {
 	errs := validateHostUsers(s, path)
 	at := path.Child("securityContext")
 	if s.HostPID && s.ShareProcessNamespace != nil && *s.ShareProcessNamespace {
-		errs = append(errs, field.Invalid(at.Child("shareProcessNamespace"), true, "ShareProcessNamespace and HostPID cannot both be enabled"))
+		errs = append(errs, field.Invalid(path.Child("shareProcessNamespace"), true,
+			"ShareProcessNamespace and HostPID cannot both be enabled"))
 	}
 	if c == nil {
 		return errs
 	}
+	errs = append(errs, optionalOneOf(c.SELinuxChangePolicy, seLinuxChanges, at, "seLinuxChangePolicy")...)
 	errs = append(errs, checkID(c.FSGroup, at, "fsGroup")...)
 	errs = append(errs, checkID(c.RunAsUser, at, "runAsUser")...)
 	errs = append(errs, checkID(c.RunAsGroup, at, "runAsGroup")...)
@@ -54,18 +56,6 @@ func validatePodSecurity(s *corev1.PodSpec, path *field.Path) field.ErrorList {
 	errs = append(errs, validateSeccomp(c.SeccompProfile, at.Child("seccompProfile"))...)
 	errs = append(errs, validateAppArmor(c.AppArmorProfile, at.Child("appArmorProfile"))...)
 	return append(errs, validateSysctls(s, at.Child("sysctls"))...)
-}
-
-// validateSELinuxChange allows MountOption, which needs the feature gate SELinuxMount, only if the old spec has a policy. old may be nil.
-func validateSELinuxChange(s, old *corev1.PodSpec, path *field.Path) field.ErrorList {
-	if s.SecurityContext == nil || s.SecurityContext.SELinuxChangePolicy == nil {
-		return nil
-	}
-	allowed := seLinuxChanges[1:]
-	if old != nil && old.SecurityContext != nil && old.SecurityContext.SELinuxChangePolicy != nil {
-		allowed = seLinuxChanges
-	}
-	return optionalOneOf(s.SecurityContext.SELinuxChangePolicy, allowed, path.Child("securityContext"), "seLinuxChangePolicy")
 }
 
 func checkID(id *int64, at *field.Path, child string) field.ErrorList {
@@ -201,7 +191,8 @@ func validateSecurity(s *corev1.PodSpec, c *corev1.SecurityContext, at *field.Pa
 		errs = append(errs, field.Invalid(at, c, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"))
 	}
 	if c.Capabilities != nil && slices.Contains(c.Capabilities.Add, "CAP_SYS_ADMIN") {
-		errs = append(errs, field.Invalid(at, c, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"))
+		const why = "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"
+		errs = append(errs, field.Invalid(at, c, why).WithOrigin(legacyOrigin+"CAP_SYS_ADMIN"))
 	}
 	return errs
 }

@@ -82,10 +82,10 @@ func validateAllowedTopologies(terms []corev1.TopologySelectorTerm) (errs field.
 }
 
 func validateStorageClassUpdate(c, old *storagev1.StorageClass) field.ErrorList {
-	return slices.Concat(immutable(sameStrings(c.Parameters, old.Parameters), c.Parameters, field.NewPath("parameters")),
-		immutable(c.Provisioner == old.Provisioner, c.Provisioner, field.NewPath("provisioner")),
-		immutable(*c.ReclaimPolicy == *old.ReclaimPolicy, c.ReclaimPolicy, field.NewPath("reclaimPolicy")),
-		immutable(*c.VolumeBindingMode == *old.VolumeBindingMode, c.VolumeBindingMode, field.NewPath("volumeBindingMode")))
+	return slices.Concat(immutable(sameStrings(c.Parameters, old.Parameters), nil, field.NewPath("parameters")),
+		immutable(c.Provisioner == old.Provisioner, nil, field.NewPath("provisioner")),
+		immutable(*c.ReclaimPolicy == *old.ReclaimPolicy, nil, field.NewPath("reclaimPolicy")),
+		immutable(*c.VolumeBindingMode == *old.VolumeBindingMode, nil, field.NewPath("volumeBindingMode")))
 }
 
 func storageClassWarnings(c, _ *storagev1.StorageClass) (warnings []string) {
@@ -99,9 +99,14 @@ func storageClassWarnings(c, _ *storagev1.StorageClass) (warnings []string) {
 	return warnings
 }
 
-func validateAttachment(a *storagev1.VolumeAttachment) field.ErrorList {
+// validateAttachment validates an attachment. old is nil on create.
+func validateAttachment(a, old *storagev1.VolumeAttachment) field.ErrorList {
 	const one = "must specify exactly one of inlineVolumeSpec and persistentVolumeName"
-	errs := checkDriverName(a.Spec.Attacher, specPath.Child("attacher"))
+	errs := requiredFormat(driverFormat, a.Spec.Attacher, specPath.Child("attacher"))
+	if old != nil { // Upstream words these errors differently for an update.
+		errs = append(checkDriverName(a.Spec.Attacher, specPath.Child("attacher")),
+			immutable(api.Equal(&a.Spec, &old.Spec), nil, specPath)...)
+	}
 	inline, name, at := a.Spec.Source.InlineVolumeSpec, a.Spec.Source.PersistentVolumeName, specPath.Child("source")
 	switch {
 	case inline == nil && name == nil:
@@ -128,7 +133,7 @@ func validateAttachmentStatus(a, _ *storagev1.VolumeAttachment) field.ErrorList 
 	}
 	check := func(e *storagev1.VolumeError, name string) {
 		if e != nil && len(e.Message) > longestVolumeError {
-			errs = append(errs, field.TooLong(field.NewPath("status", name, "message"), "", maxStorageMapBytes)) // Upstream names this limit.
+			errs = append(errs, field.TooLong(field.NewPath("status", name, "message"), "", longestVolumeError))
 		}
 		if e != nil && api.Deref(e.ErrorCode, 0) < 0 {
 			errs = append(errs, field.Invalid(field.NewPath("status", name, "errorCode"), *e.ErrorCode, validation.InclusiveRangeError(0, math.MaxInt32)))

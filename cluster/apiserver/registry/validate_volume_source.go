@@ -3,12 +3,15 @@ package registry
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // sources collects the errors of a struct of which exactly one field must be set.
@@ -82,22 +85,26 @@ func validateVolumeSource(v *corev1.Volume, pod *metav1.ObjectMeta, at *field.Pa
 			u.errs = append(u.errs, field.Invalid(at.Child("name"), v.Name, fmt.Sprintf("PVC name %q: %s", claim, problem)))
 		}
 	}
-	if source(u, "image", v.Image, validateImageVolume) && pod != nil {
-		u.errs = append(u.errs, requiredFields(at.Child("image"), "reference", v.Image.Reference)...)
+	if source(u, "image", v.Image, validateImageVolume) {
+		u.errs = append(u.errs, legacy(imageReferences, requiredFields(at.Child("image"), "reference", v.Image.Reference))...)
 	}
 	return u.result()
 }
 
 func validateEmptyDir(s *corev1.EmptyDirVolumeSource, at *field.Path) field.ErrorList {
-	return forbiddenIf(s.SizeLimit != nil && s.SizeLimit.Sign() < 0, at.Child("sizeLimit"), "SizeLimit field must be a valid resource quantity")
+	negative, mode := s.SizeLimit != nil && s.SizeLimit.Sign() < 0, api.Deref(s.Mode, 0)
+	return append(forbiddenIf(negative, at.Child("sizeLimit"), "SizeLimit field must be a valid resource quantity"),
+		invalidIf(mode < 0 || mode > 0o1777, at.Child("mode"), mode, "must be a number between 0 and 01777 (octal), both inclusive")...)
 }
 
 func validateSecretVolume(s *corev1.SecretVolumeSource, at *field.Path) field.ErrorList {
-	return append(requiredFields(at, "secretName", s.SecretName), validateItems(s.Items, s.DefaultMode, at)...)
+	return slices.Concat(requiredFields(at, "secretName", s.SecretName), validateItems(s.Items, s.DefaultMode, at),
+		checkID(s.DefaultUser, at, "defaultUser"))
 }
 
 func validateConfigMapVolume(s *corev1.ConfigMapVolumeSource, at *field.Path) field.ErrorList {
-	return append(requiredFields(at, "name", s.Name), validateItems(s.Items, s.DefaultMode, at)...)
+	return slices.Concat(requiredFields(at, "name", s.Name), validateItems(s.Items, s.DefaultMode, at),
+		checkID(s.DefaultUser, at, "defaultUser"))
 }
 
 func validateClaimVolume(s *corev1.PersistentVolumeClaimVolumeSource, at *field.Path) field.ErrorList {
@@ -106,6 +113,25 @@ func validateClaimVolume(s *corev1.PersistentVolumeClaimVolumeSource, at *field.
 
 func validateImageVolume(s *corev1.ImageVolumeSource, at *field.Path) field.ErrorList {
 	return oneOf(s.PullPolicy, pullPolicies, true, at.Child("pullPolicy"))
+}
+
+// imageReferences is the rule that an image volume needs a reference. Before v1.37 it did not apply to templates.
+const imageReferences = "references of images"
+
+// validateImageMounts rejects the mounts of image volumes without a reference, as upstream does for every invalid volume.
+func validateImageMounts(s *corev1.PodSpec, path *field.Path) (errs field.ErrorList) {
+	for i := range s.Volumes {
+		if v := &s.Volumes[i]; v.Image != nil && v.Image.Reference == "" {
+			eachContainer(s, path, func(c *corev1.Container, at *field.Path) {
+				for j, m := range c.VolumeMounts {
+					if m.Name == v.Name {
+						errs = append(errs, field.NotFound(at.Child("volumeMounts").Index(j).Child("name"), m.Name))
+					}
+				}
+			})
+		}
+	}
+	return legacy(imageReferences, errs)
 }
 
 func validateEphemeralVolume(s *corev1.EphemeralVolumeSource, volume *field.Path) field.ErrorList {
@@ -155,7 +181,7 @@ func validateNFS(s *corev1.NFSVolumeSource, at *field.Path) field.ErrorList {
 }
 
 func validateDownwardAPI(s *corev1.DownwardAPIVolumeSource, at *field.Path) field.ErrorList {
-	errs := validateMode(s.DefaultMode, at.Child("defaultMode"))
+	errs := append(validateMode(s.DefaultMode, at.Child("defaultMode")), checkID(s.DefaultUser, at, "defaultUser")...)
 	for i := range s.Items {
 		errs = append(errs, validateDownwardFile(&s.Items[i], at)...)
 	}
@@ -197,6 +223,7 @@ func validateItems(items []corev1.KeyToPath, mode *int32, at *field.Path) field.
 		}
 		errs = append(errs, validateFilePath(item.Path, path.Child("path"))...)
 		errs = append(errs, validateMode(item.Mode, path.Child("mode"))...)
+		errs = append(errs, checkID(item.User, path, "user")...)
 	}
 	return errs
 }

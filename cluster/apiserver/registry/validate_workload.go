@@ -285,17 +285,16 @@ func statefulTemplate(s *appsv1.StatefulSet) *corev1.PodTemplateSpec {
 	return t
 }
 
+// statefulImmutable is the message of versions before v1.37.
 const statefulImmutable = "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden"
 
 func validateStatefulSetUpdate(s, old *appsv1.StatefulSet) field.ErrorList {
-	c := s.Spec
-	c.Replicas, c.Ordinals, c.Template = old.Spec.Replicas, old.Spec.Ordinals, old.Spec.Template
-	c.UpdateStrategy, c.RevisionHistoryLimit = old.Spec.UpdateStrategy, old.Spec.RevisionHistoryLimit
-	c.PersistentVolumeClaimRetentionPolicy, c.MinReadySeconds = old.Spec.PersistentVolumeClaimRetentionPolicy, old.Spec.MinReadySeconds
-	if !api.Same(&c, &old.Spec) {
-		return field.ErrorList{field.Forbidden(specPath, statefulImmutable)}
-	}
-	return nil
+	now, was := &s.Spec, &old.Spec
+	sameClaims := api.Same(&now.VolumeClaimTemplates, &was.VolumeClaimTemplates)
+	return slices.Concat(sameSelector(now.Selector, was.Selector),
+		immutable(sameClaims, now.VolumeClaimTemplates, specPath.Child("volumeClaimTemplates")),
+		fixedField(&now.ServiceName, &was.ServiceName, "serviceName"),
+		fixedField(&now.PodManagementPolicy, &was.PodManagementPolicy, "podManagementPolicy"))
 }
 
 func validateRevision(r, old *appsv1.ControllerRevision) field.ErrorList {

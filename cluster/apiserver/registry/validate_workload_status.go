@@ -101,6 +101,11 @@ func validateAutoscalerStatus(h, _ *autoscalingv2.HorizontalPodAutoscaler) field
 	var c statusCounts
 	c.count("currentReplicas", h.Status.CurrentReplicas)
 	c.count("desiredReplicas", h.Status.DesiredReplicas)
+	for i, condition := range h.Status.Conditions {
+		if g := condition.ObservedGeneration; g != nil && *g < 0 {
+			c.errs = append(c.errs, nonNegative(*g, statusConditionsPath.Index(i).Child("observedGeneration"))...)
+		}
+	}
 	return c.errs
 }
 

@@ -3,6 +3,7 @@ package registry
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -22,6 +23,12 @@ func (e *Entry) addWarnings(ctx *Context, subresource string, obj, old api.Objec
 		ctx.warn(e.warnUpdate(obj, old))
 	case old != nil && subresource == "status" && e.warnStatus != nil:
 		ctx.warn(e.warnStatus(obj, old))
+	}
+	if ctx.minor() < 37 {
+		ctx.Warnings = slices.DeleteFunc(ctx.Warnings, func(w string) bool { return strings.HasPrefix(w, setOfType) })
+	}
+	if ctx.WantsWarnings && ctx.enabled("ExcludeAdmissionWebhookVirtualResources") {
+		ctx.warn(reviewRuleWarnings(obj))
 	}
 }
 

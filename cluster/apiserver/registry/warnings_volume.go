@@ -1,11 +1,14 @@
 package registry
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 const (
@@ -87,6 +90,13 @@ func (w *warnings) projections(volume string, sources []corev1.VolumeProjection)
 			files = append(files, filesOfFields(s.DownwardAPI.Items, " (DownwardAPI)")...)
 		case s.ServiceAccountToken != nil:
 			files = append(files, fileAt(s.ServiceAccountToken.Path, " (ServiceAccountToken)"))
+		case s.ClusterTrustBundle != nil:
+			b := s.ClusterTrustBundle
+			files = append(files, fileAt(b.Path, fmt.Sprintf(" (ClusterTrustBundle %q)", api.Deref(cmp.Or(b.Name, b.SignerName), ""))))
+		case s.PodCertificate != nil:
+			c := s.PodCertificate
+			files = append(files, fileAt(c.CertificateChainPath, " (PodCertificate chain)"), fileAt(c.KeyPath, " (PodCertificate key)"),
+				fileAt(c.CredentialBundlePath, " (PodCertificate credential bundle)"))
 		}
 	}
 	w.overlaps(volume, "Projected", files)

@@ -1,5 +1,5 @@
 // Package validation compares our defaults, validation, warnings and field selectors with kube-apiserver's own code,
-// k8s.io/kubernetes v1.36 with its default feature gates.
+// k8s.io/kubernetes v1.37 with its default feature gates.
 //
 // It is in a module of its own, cluster/oracle, so that nothing else depends on k8s.io/kubernetes. Nothing here runs in the simulator.
 //

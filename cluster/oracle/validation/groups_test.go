@@ -45,7 +45,6 @@ import (
 	"k8s.io/kubernetes/pkg/registry/resource/resourceclaim"
 	"k8s.io/kubernetes/pkg/registry/resource/resourceclaimtemplate"
 	"k8s.io/kubernetes/pkg/registry/resource/resourceslice"
-	"k8s.io/kubernetes/pkg/registry/scheduling/podgroup"
 	"k8s.io/kubernetes/pkg/registry/scheduling/priorityclass"
 	"k8s.io/kubernetes/pkg/registry/storage/csidriver"
 	"k8s.io/kubernetes/pkg/registry/storage/csinode"
@@ -70,12 +69,11 @@ func init() {
 		resource: api.RuntimeClasses, strategy: runtimeclass.Strategy, values: map[string][]string{"Overhead.PodFixed": oddResources},
 	}, kind{
 		resource: api.PriorityClasses, strategy: priorityclass.Strategy, legacy: true,
-	}, kind{
-		resource: api.PodGroups, strategy: podgroup.NewStrategy(), subresources: subresources{"status": podgroup.NewStatusStrategy(podgroup.NewStrategy())},
 	})
 }
 
 func registerWorkloads() {
+	const dropped = "the whole of spec.scheduling is dropped"
 	indexes := []string{"0", "3", "9", "1-3", "3-1", "2,1", "1-2-3", "1-x", "1-9", "x,3"}
 	register(kind{
 		resource: api.Deployments, sampled: true, strategy: deployment.Strategy, subresources: subresources{"status": deployment.StatusStrategy},
@@ -91,11 +89,14 @@ func registerWorkloads() {
 		resource: api.ControllerRevisions, strategy: controllerrevision.Strategy,
 	}, kind{
 		resource: api.Jobs, sampled: true, strategy: job.Strategy, subresources: subresources{"status": job.StatusStrategy}, attrs: job.GetAttrs,
-		values: map[string][]string{"JobStatus.CompletedIndexes": indexes, "JobStatus.FailedIndexes": indexes, "SuccessPolicyRule.SucceededIndexes": indexes},
+		unreached: map[string]string{"JobSchedulingConfiguration": dropped, "WorkloadPodGroupSchedulingPolicy": dropped},
+		values: map[string][]string{"JobStatus.CompletedIndexes": indexes, "JobStatus.FailedIndexes": indexes,
+			"SuccessPolicyRule.SucceededIndexes": indexes},
 	}, kind{
 		resource: api.CronJobs, sampled: true, strategy: cronjob.Strategy, subresources: subresources{"status": cronjob.StatusStrategy},
 		unreached: map[string]string{"JobSpec.Selector": "forbidden in a template", "JobSpec.SuccessPolicy": "compared with jobs",
-			"PodFailurePolicyRule.OnExitCodes": "compared with jobs"},
+			"PodFailurePolicyRule.OnExitCodes": "compared with jobs",
+			"JobSchedulingConfiguration":       dropped, "WorkloadPodGroupSchedulingPolicy": dropped},
 		values: map[string][]string{
 			"CronJobSpec.Schedule": {"@hourly", "@every 1x", "61 * * * *", "* * * * * *", "CRON_TZ=UTC 0 * * * *", "TZ=Nowhere 0 * * * *"},
 			"CronJobSpec.TimeZone": {"Local", "local", "UTC", "europe/berlin"},
@@ -156,7 +157,7 @@ func registerStorageAndDevices() {
 	}, kind{
 		resource: api.CSIDrivers, strategy: csidriver.Strategy,
 	}, kind{
-		resource: api.CSINodes, strategy: csinode.Strategy,
+		resource: api.CSINodes, strategy: csinode.Strategy, subresources: subresources{"status": csinode.StatusStrategy},
 	}, kind{
 		resource: api.VolumeAttachments, strategy: volumeattachment.Strategy, subresources: subresources{"status": volumeattachment.StatusStrategy},
 		unreached: map[string]string{"PersistentVolumeSpec": "compared with volumes", "PersistentVolumeSource": "compared with volumes", "CSIPersistentVolumeSource": "compared with volumes"},

@@ -47,7 +47,7 @@ type kind struct {
 	scheme *runtime.Scheme
 	// attrs is upstream's GetAttrs, for a kind with field selectors of its own.
 	attrs func(runtime.Object) (labels.Set, fields.Set, error)
-	// gates are enabled on both sides.
+	// gates are enabled on both sides. The seeds then need to set only the fields of these gates.
 	gates []featuregate.Feature
 	// seeds is the name of the file in testdata, if it is not the resource's name.
 	seeds string
@@ -85,7 +85,7 @@ func register(list ...kind) {
 }
 
 // comparedElsewhere gives the reason why a served resource is not registered.
-var comparedElsewhere = map[*api.Resource]string{}
+var comparedElsewhere = map[*api.Resource]string{api.PodGroups: "only v1.36 has v1alpha2: see registry's TestPodGroups"}
 
 func TestEveryServedKindIsCompared(t *testing.T) {
 	for _, r := range api.Resources() {
@@ -106,7 +106,9 @@ func TestKinds(t *testing.T) {
 				featuretesting.SetFeatureGateDuringTest(t, utilfeature.DefaultFeatureGate, gate, true)
 			}
 			seeds := k.load(t)
-			k.checkReach(t, seeds)
+			if len(k.gates) == 0 {
+				k.checkReach(t, seeds)
+			}
 			k.checkStrategy(t)
 			m := newMutator(t, k, seeds)
 			synctest.Test(t, func(t *testing.T) { // Upstream reads the clock, which stands still here.
@@ -123,7 +125,7 @@ func (k *kind) checkStrategy(t *testing.T) {
 	if want := k.subresources["status"] != nil; e.Status != want {
 		t.Errorf("status subresource: here %v, upstream %v", e.Status, want)
 	}
-	if want := k.strategy.AllowCreateOnUpdate(); e.CreateOnUpdate != want {
+	if want := k.strategy.AllowCreateOnUpdate(t.Context()); e.CreateOnUpdate != want {
 		t.Errorf("create on update: here %v, upstream %v", e.CreateOnUpdate, want)
 	}
 	if want := k.strategy.NamespaceScoped(); k.resource.Namespaced != want {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"fmt"
 	"time"
-	"unsafe"
 
-	schedulingv1alpha2 "k8s.io/api/scheduling/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -19,7 +17,6 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
-	"github.com/fauxkube/fauxkube/cluster/api/scheduling/v1alpha2"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/registry"
 )
 
@@ -135,7 +132,7 @@ func (k *kind) update(ctx context.Context, subresource string, obj, old runtime.
 		strategy = k.strategy
 	}
 	m := obj.(metav1.Object)
-	if m.GetResourceVersion() == "" && strategy.AllowUnconditionalUpdate() {
+	if m.GetResourceVersion() == "" && strategy.AllowUnconditionalUpdate(ctx) {
 		m.SetResourceVersion(old.(metav1.Object).GetResourceVersion())
 	} else if m.GetResourceVersion() == "" {
 		return apierrors.NewInvalid(schema.GroupKind{}, m.GetName(), field.ErrorList{
@@ -152,9 +149,6 @@ func (k *kind) update(ctx context.Context, subresource string, obj, old runtime.
 // internal returns a copy of an object as upstream's decoder returns it.
 func (k *kind) internal(obj api.Object) runtime.Object {
 	decoded := obj.DeepCopyObject()
-	if g, ok := decoded.(*v1alpha2.PodGroup); ok { // cluster/oracle/versions checks that the two types have the same fields.
-		decoded = (*schedulingv1alpha2.PodGroup)(unsafe.Pointer(g))
-	}
 	k.scheme.Default(decoded)
 	return k.convert(decoded, runtime.InternalGroupVersioner)
 }
@@ -165,9 +159,6 @@ func (k *kind) external(obj runtime.Object) api.Object {
 	out.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{})
 	out.SetSelfLink("")
 	k.scheme.Default(out)
-	if g, ok := out.(*schedulingv1alpha2.PodGroup); ok {
-		return (*v1alpha2.PodGroup)(unsafe.Pointer(g))
-	}
 	return out
 }
 

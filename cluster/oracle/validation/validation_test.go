@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	podutil "k8s.io/kubernetes/pkg/api/pod"
 	"k8s.io/kubernetes/pkg/apis/apps"
@@ -18,7 +19,6 @@ import (
 	appsvalidation "k8s.io/kubernetes/pkg/apis/apps/validation"
 	"k8s.io/kubernetes/pkg/apis/autoscaling"
 	_ "k8s.io/kubernetes/pkg/apis/autoscaling/install"
-	autoscalingvalidation "k8s.io/kubernetes/pkg/apis/autoscaling/validation"
 	"k8s.io/kubernetes/pkg/apis/batch"
 	_ "k8s.io/kubernetes/pkg/apis/batch/install"
 	batchvalidation "k8s.io/kubernetes/pkg/apis/batch/validation"
@@ -29,10 +29,12 @@ import (
 	_ "k8s.io/kubernetes/pkg/apis/policy/install"
 	policyvalidation "k8s.io/kubernetes/pkg/apis/policy/validation"
 	"k8s.io/kubernetes/pkg/capabilities"
+	"k8s.io/kubernetes/pkg/registry/autoscaling/horizontalpodautoscaler"
 	"k8s.io/kubernetes/pkg/registry/core/persistentvolumeclaim"
 	"k8s.io/kubernetes/pkg/registry/core/pod"
 	"sigs.k8s.io/yaml"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/internal/manifests"
 )
 
@@ -101,6 +103,7 @@ func decode(t *testing.T, data []byte) runtime.Object {
 func validatePatch(t *testing.T, manifest []byte, c manifests.Case) field.ErrorList {
 	old := decode(t, manifest).(*core.Pod)
 	old.Namespace, old.ResourceVersion, old.Spec.ServiceAccountName = "demo", "7", "default"
+	old.Spec.DeprecatedServiceAccount = old.Spec.ServiceAccountName
 	before, err := runtime.Encode(legacyscheme.Codecs.LegacyCodec(corev1.SchemeGroupVersion), old)
 	if err != nil {
 		t.Fatal(err)
@@ -126,7 +129,7 @@ func validateObject(t *testing.T, obj runtime.Object) field.ErrorList {
 	obj.(metav1.Object).SetNamespace("demo")
 	switch o := obj.(type) {
 	case *core.Pod:
-		o.Spec.ServiceAccountName = "default" // as admission does
+		o.Spec.ServiceAccountName, o.Spec.DeprecatedServiceAccount = "default", "default" // as admission does
 		return pod.Strategy.Validate(t.Context(), o)
 	case *core.Service:
 		allocate(o)
@@ -139,10 +142,7 @@ func validateObject(t *testing.T, obj runtime.Object) field.ErrorList {
 		persistentvolumeclaim.Strategy.PrepareForCreate(t.Context(), o)
 		return validation.ValidatePersistentVolumeClaim(o, validation.ValidationOptionsForPersistentVolumeClaimCreate())
 	case *autoscaling.HorizontalPodAutoscaler:
-		options := autoscalingvalidation.HorizontalPodAutoscalerSpecValidationOptions{MinReplicasLowerBound: 1}
-		options.ScaleTargetRefValidationOptions.AllowEmptyAPIGroup = o.Spec.ScaleTargetRef.Kind == "ReplicationController"
-		options.ObjectMetricsValidationOptions.AllowEmptyAPIGroup = true
-		return autoscalingvalidation.ValidateHorizontalPodAutoscaler(o, options)
+		return rest.ValidateCreate((&kind{resource: api.HorizontalPodAutoscalers}).context(write{}), o, horizontalpodautoscaler.Strategy)
 	case *policy.PodDisruptionBudget:
 		return policyvalidation.ValidatePodDisruptionBudget(o, policyvalidation.PodDisruptionBudgetValidationOptions{})
 	case *apps.Deployment:
@@ -150,12 +150,14 @@ func validateObject(t *testing.T, obj runtime.Object) field.ErrorList {
 	case *apps.DaemonSet:
 		return appsvalidation.ValidateDaemonSet(o, podutil.GetValidationOptionsFromPodTemplate(&o.Spec.Template, nil))
 	case *apps.StatefulSet:
-		return appsvalidation.ValidateStatefulSet(o, podutil.GetValidationOptionsFromPodTemplate(&o.Spec.Template, nil))
+		return appsvalidation.ValidateStatefulSet(o, appsvalidation.StatefulSetValidationOptions{},
+			podutil.GetValidationOptionsFromPodTemplate(&o.Spec.Template, nil))
 	case *batch.Job:
 		o.Spec.Selector = &metav1.LabelSelector{MatchLabels: o.Spec.Template.Labels}
 		o.Spec.ManualSelector = new(bool)
 		*o.Spec.ManualSelector = true
-		return batchvalidation.ValidateJob(o, batchvalidation.JobValidationOptions{PodValidationOptions: podutil.GetValidationOptionsFromPodTemplate(&o.Spec.Template, nil)})
+		return batchvalidation.ValidateJobCreate(o,
+			batchvalidation.JobValidationOptions{PodValidationOptions: podutil.GetValidationOptionsFromPodTemplate(&o.Spec.Template, nil)})
 	case *batch.CronJob:
 		return batchvalidation.ValidateCronJobCreate(o, podutil.GetValidationOptionsFromPodTemplate(&o.Spec.JobTemplate.Spec.Template, nil))
 	}

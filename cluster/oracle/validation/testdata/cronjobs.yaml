@@ -20,3 +20,7 @@ spec:
       {parallelism: 9, completions: 9, completionMode: Indexed, backoffLimitPerIndex: 1, maxFailedIndexes: 3, activeDeadlineSeconds: 60, backoffLimit: 3,
        ttlSecondsAfterFinished: 5, podReplacementPolicy: Failed, managedBy: example.com/queue, suspend: true, manualSelector: false, selector: null,
        podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}, {type: Other, status: "False"}]}]}, template: {metadata: {labels: {app: web}}, spec: {restartPolicy: Never, containers: [{name: c, image: "app:1"}]}}}
+---
+spec:
+  schedule: "@hourly"
+  jobTemplate: {spec: {scheduling: {schedulingPolicy: {basic: {}}}, template: {spec: {restartPolicy: Never, containers: [{name: c, image: "app:1"}]}}}}

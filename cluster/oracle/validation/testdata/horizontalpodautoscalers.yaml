@@ -16,7 +16,7 @@ status:
   lastScaleTime: "2001-01-01T00:00:00Z"
   currentReplicas: 2
   desiredReplicas: 3
-  conditions: [{type: Some, status: "True", reason: Why, message: text, lastTransitionTime: "2001-01-01T00:00:00Z"}]
+  conditions: [{type: Some, status: "True", reason: Why, message: text, lastTransitionTime: "2001-01-01T00:00:00Z", observedGeneration: 1}]
   currentMetrics:
   - type: Resource
     resource: {name: cpu, current: {value: 1, averageValue: 1, averageUtilization: 1}}

@@ -1,4 +1,5 @@
 spec:
+  scheduling: {schedulingPolicy: {basic: {}}}
   parallelism: 2
   completions: 4
   activeDeadlineSeconds: 60

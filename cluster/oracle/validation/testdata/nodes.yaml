@@ -42,3 +42,6 @@ metadata:
   annotations:
     scheduler.alpha.kubernetes.io/taints: '[{"key": "a b"}]'
     scheduler.alpha.kubernetes.io/preferAvoidPods: '{"preferAvoidPods": [{}, {"podSignature": {"podController": {"controller": false}}}]}'
+---
+spec: {podPreemptionPolicy: {disableResizePreemption: [example.com/a]}}
+status: {nodeInfo: {runningInUserNamespace: true}}

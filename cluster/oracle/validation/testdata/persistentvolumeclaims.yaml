@@ -14,6 +14,7 @@ status:
   allocatedResources: {storage: 2Gi}
   allocatedResourceStatuses: {storage: NodeResizePending}
   currentVolumeAttributesClassName: silver
+  healthStatus: {healthConditions: [{status: Degraded, reason: Slow, message: text}], lastTransitionTime: "2001-01-01T00:00:00Z"}
   modifyVolumeStatus: {targetVolumeAttributesClassName: gold, status: Pending}
 ---
 spec:

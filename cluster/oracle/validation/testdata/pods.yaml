@@ -107,7 +107,8 @@ spec:
 status:
   resourceClaimStatuses: [{name: nic, resourceClaimName: made}]
   extendedResourceClaimStatus: {resourceClaimName: extended, requestMappings: [{containerName: app, resourceName: example.com/gpu, requestName: first}]}
-  nodeAllocatableResourceClaimStatuses: [{resourceClaimName: shared, containers: [app], resources: {cpu: 1}}]
+  nodeAllocatableResourceClaimStatuses: [{resourceClaimName: shared, containers: [app], mapping: [{name: cpu, quantity: 1}], overhead: [{name: cpu, perPod: 1, perContainer: 1}]}]
+  volumeHealth: [{name: data, healthConditions: [{status: Degraded, reason: Slow, message: text}], lastTransitionTime: "2001-01-01T00:00:00Z"}]
   containerStatuses:
   - name: app
     allocatedResourcesStatus: [{name: example.com/gpu, resources: [{resourceID: a, health: Healthy, message: fine}]}, {name: "claim:gpu/first"}]
@@ -289,15 +290,46 @@ spec:
       - downwardAPI: {items: [{path: name, fieldRef: {fieldPath: metadata.name}}]}
       - serviceAccountToken: {audience: vault, expirationSeconds: 600, path: token}
 ---
-# Sources that need feature gates.
+# Certificates.
 spec:
   containers: [{name: app, image: app}]
   volumes:
   - name: projected
     projected:
       sources:
-      - clusterTrustBundle: {name: roots, signerName: example.com/a, labelSelector: {}, optional: true, path: roots}
-      - podCertificate: {signerName: example.com/a, keyType: ED25519, maxExpirationSeconds: 3600, credentialBundlePath: a, keyPath: b, certificateChainPath: c, userAnnotations: {a: b}}
+      - clusterTrustBundle: {name: "example.com:a:roots", optional: true, path: roots}
+      - clusterTrustBundle: {signerName: example.com/a, labelSelector: {matchLabels: {a: b}}, path: more}
+      - podCertificate: {signerName: example.com/a, keyType: ED25519, maxExpirationSeconds: 3600, credentialBundlePath: a, keyPath: b, certificateChainPath: c, userAnnotations: {example.com/a: b}}
+---
+# Fields whose feature gates are off.
+spec:
+  evictionResponders: [{name: example.com/a, priority: 1}]
+  containers: [{name: app, image: app, volumeMounts: [{name: empty, mountPath: /a, bindMountOptions: [noexec]}]}]
+  volumes: [{name: empty, emptyDir: {}}]
+---
+# Fields whose feature gates are on from v1.38.
+spec:
+  os: {name: linux}
+  serviceAccountName: default
+  containers:
+  - name: app
+    image: app
+    livenessProbe: {httpGet: {port: 80, protocol: HTTP2}}
+    readinessProbe: {grpc: {port: 81, mode: TLS}}
+    startupProbe: {httpGet: {port: 80}}
+    lifecycle: {preStop: {httpGet: {port: 80, protocol: HTTP1}}, stopSignal: SIGQUIT}
+  volumes:
+  - {name: empty, emptyDir: {mode: 1023}}
+  - {name: secret, secret: {secretName: a, defaultUser: 1, items: [{key: a, path: a, user: 2}]}}
+  - {name: settings, configMap: {name: a, defaultUser: 1}}
+  - {name: facts, downwardAPI: {defaultUser: 1, items: [{path: a, user: 2, fieldRef: {fieldPath: metadata.name}}]}}
+  - name: projected
+    projected:
+      defaultUser: 1
+      sources:
+      - serviceAccountToken: {path: a, user: 2}
+      - clusterTrustBundle: {name: roots, path: b, user: 2}
+      - podCertificate: {signerName: example.com/a, keyType: ED25519, keyPath: c, user: 2}
 ---
 spec:
   containers: [{name: app, image: app}]

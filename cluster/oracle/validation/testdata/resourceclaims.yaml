@@ -2,12 +2,12 @@ spec:
   devices:
     requests:
     - name: one
-      exactly: {deviceClassName: gpu, allocationMode: ExactCount, count: 2, adminAccess: false, capacity: {requests: {memory: 1Gi}},
+      exactly: {deviceClassName: gpu, allocationMode: ExactCount, count: 2, derivedAttributes: [{name: example.com/rack, expression: "1"}], adminAccess: false, capacity: {requests: {memory: 1Gi}},
         tolerations: [{key: broken, operator: Equal, value: "yes", effect: NoExecute, tolerationSeconds: 5}]}
     - name: any
       firstAvailable:
       - {name: large, deviceClassName: gpu, allocationMode: All, capacity: {requests: {memory: 1Gi}}, tolerations: [{operator: Exists}]}
-      - {name: small, deviceClassName: gpu, count: 1}
+      - {name: small, deviceClassName: gpu, count: 1, derivedAttributes: [{name: example.com/rack, expression: "1"}]}
     constraints: [{requests: [one, any/large], matchAttribute: example.com/rack}, {distinctAttribute: example.com/port}]
     config: [{requests: [any], opaque: {driver: gpu.example.com, parameters: {mode: fast}}}]
 status:
@@ -17,7 +17,7 @@ status:
     devices:
       results:
       - {request: one, driver: gpu.example.com, pool: rack/n1, device: gpu-0, adminAccess: false, shareID: 00000000-0000-4000-8000-00000000000a, consumedCapacity: {memory: 1Gi},
-         tolerations: [{key: broken, operator: Exists}], bindingConditions: [Ready], bindingFailureConditions: [Broken]}
+         tolerations: [{key: broken, operator: Exists}], skipNodeOperations: ["*"], bindingConditions: [Ready], bindingFailureConditions: [Broken]}
       config: [{source: FromClaim, requests: [any/small], opaque: {driver: gpu.example.com, parameters: {mode: fast}}}]
   reservedFor: [{apiGroup: example.com, resource: pods, name: one, uid: "1"}]
   devices:

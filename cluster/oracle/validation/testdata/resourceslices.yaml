@@ -11,7 +11,7 @@ spec:
     bindsToNode: true
     bindingConditions: [Ready]
     bindingFailureConditions: [Broken]
-    nodeAllocatableResourceMappings: {memory: {capacityKey: memory, allocationMultiplier: 2}}
+    nodeAllocatableResources: {memory: {mapping: {capacityKey: memory, capacityMultiplier: 2}}, cpu: {mapping: {deviceMultiplier: 1}, overhead: {perPod: 1, perContainer: 1}}}
 ---
 spec:
   driver: Nic.example.com
@@ -37,3 +37,12 @@ spec: {driver: gpu.example.com, pool: {name: empty, resourceSliceCount: 1}, allN
 ---
 # as is
 spec: {driver: gpu.example.com, pool: {name: lists, resourceSliceCount: 1}, allNodes: true, devices: [{name: a, attributes: {all: {ints: [1], bools: [true], strings: [a], versions: [1.0.0]}}}]}
+---
+# Fields whose feature gates are off.
+spec:
+  driver: gpu.example.com
+  pool: {name: gated, resourceSliceCount: 1}
+  allNodes: true
+  partitionTypeAttribute: example.com/kind
+  skipNodeOperations: ["*"]
+  devices: [{name: a, consumesCounters: [{counterSet: card, counters: {memory: {value: 1}}, compatibilityGroups: [a]}]}]

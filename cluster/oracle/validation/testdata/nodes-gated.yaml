@@ -1,0 +1,1 @@
+spec: {podPreemptionPolicy: {disableResizePreemption: [example.com/a]}}
