@@ -162,7 +162,7 @@ func compareCreated(t *testing.T, w *world, file string, r *api.Resource, in, wa
 	if got := api.ResourceOf(in); got != r {
 		return
 	}
-	ctx := w.context()
+	ctx := w.recordedContext()
 	ctx.Now = wm.CreationTimestamp.Time
 	ctx.UID = func() types.UID { return wm.UID }
 	before := in.DeepCopyObject()

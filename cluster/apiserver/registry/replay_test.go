@@ -177,7 +177,7 @@ func outcomes(t *testing.T, w *world, tgt writeTarget, rec *auditRecord, old api
 	}
 	var outs []Outcome
 	for _, now := range []time.Time{rec.T, rec.T.Add(-time.Second)} {
-		ctx := w.context()
+		ctx := w.recordedContext()
 		ctx.Now = now
 		before := old.DeepCopyObject().(api.Object)
 		if out, err := decide(t, ctx, tgt, rec, old); err == nil {
@@ -240,7 +240,7 @@ func nearest(t *testing.T, w *world, tgt writeTarget, rec *auditRecord, h histor
 		if h[i] == nil {
 			continue
 		}
-		ctx := w.context()
+		ctx := w.recordedContext()
 		ctx.Now = rec.T
 		out, err := decide(t, ctx, tgt, rec, h[i])
 		text := ""

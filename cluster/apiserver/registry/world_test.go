@@ -76,3 +76,10 @@ func (w *world) inhabit(namespace string) {
 	w.add(&corev1.Namespace{ObjectMeta: named("", namespace), Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}})
 	w.add(&corev1.ServiceAccount{ObjectMeta: named(namespace, "default")})
 }
+
+// recordedContext is context for the version of the cluster whose requests were recorded.
+func (w *world) recordedContext() *Context {
+	ctx := w.context()
+	ctx.Minor, ctx.Gates = 36, api.GatesOf(36, nil)
+	return ctx
+}
