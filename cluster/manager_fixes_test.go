@@ -51,12 +51,12 @@ func TestAJobDoesNotExpectThePodsOfItsPredecessor(t *testing.T) {
 		w.create(job("train", "train:1", batchv1.JobSpec{}))
 		w.run(5 * time.Second)
 		// No sync falls between the deletion and the creation.
-		gap := &client.WatchFault{Resources: []*api.Resource{api.Jobs}, Coalesce: true}
+		gap := &client.WatchFault{Resources: []*api.Resource{api.Jobs}, Coalesce: true, Delay: 2 * time.Second}
 		liftJobs := w.c.HoldWatches(w.c.ControllerManagerProcesses()[0], gap)
 		w.delete(api.Jobs, "default", "train", metav1.DeletePropagationBackground)
 		w.create(job("train", "train:2", batchv1.JobSpec{}))
-		liftJobs()
 		w.run(5 * time.Second)
+		liftJobs()
 		lift()
 		w.run(time.Minute)
 		s := get[*batchv1.Job](w, api.Jobs, "default/train").Status

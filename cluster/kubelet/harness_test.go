@@ -67,6 +67,7 @@ func newWorldFrom(t testing.TB, config sim.Config, images map[string]runtime.Ima
 	w.server.Spawn("kube-apiserver", func(p *host.Process) {
 		apiserver.Start(p, apiserver.Config{
 			Network: w.network, Address: apiAddress, Etcd: []network.Address{"cp-0:2379"}, Detector: w.detector,
+			Gates: map[string]bool{"ContainerStopSignals": true}, // For the tests of v1.38.
 			Audit: func(r apiserver.AuditRecord) { w.audit = append(w.audit, r) },
 		})
 	})
