@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"maps"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/coredns"
 	"github.com/fauxkube/fauxkube/cluster/ingress"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
@@ -28,18 +30,18 @@ func controlPlaneCapacity(p ControlPlane) corev1.ResourceList {
 // staticPod is a control-plane process as kubeadm runs it: image, CPU request and health endpoint of kubeadm's manifests
 // (cmd/kubeadm/app/phases/controlplane and etcd).
 type staticPod struct {
-	name, image, cpu, memory string
-	port                     int32
-	path                     string
+	name, cpu, memory string
+	port              int32
+	path              string
 }
 
 const imagePrefix = "registry.k8s.io/"
 
 var staticPodTable = []staticPod{
-	{"etcd", "etcd:3.6.8-0", "100m", "100Mi", 2381, "/livez"},
-	{"kube-apiserver", "kube-apiserver:v1.36.3", "250m", "", 6443, "/livez"},
-	{"kube-controller-manager", "kube-controller-manager:v1.36.3", "200m", "", 10257, "/healthz"},
-	{"kube-scheduler", "kube-scheduler:v1.36.3", "100m", "", 10259, "/livez"},
+	{"etcd", "100m", "100Mi", 2381, "/livez"},
+	{"kube-apiserver", "250m", "", 6443, "/livez"},
+	{"kube-controller-manager", "200m", "", 10257, "/healthz"},
+	{"kube-scheduler", "100m", "", 10259, "/livez"},
 }
 
 // staticPods returns a pod for each process of the host. Only the first hosts have a member of the store and an API server.
@@ -49,12 +51,21 @@ func (h *controlPlaneHost) staticPods() []*corev1.Pod {
 		if s.name == "etcd" && h.member == nil || s.name == "kube-apiserver" && h.apiServer == nil {
 			continue
 		}
-		pods = append(pods, s.pod())
+		pods = append(pods, s.pod(h.cluster.topology.Minor))
 	}
 	return pods
 }
 
-func (s staticPod) pod() *corev1.Pod {
+// image returns the image for a minor version of Kubernetes. That of etcd is kubeadm's DefaultEtcdVersion, of v1.36 for older versions too.
+func (s staticPod) image(minor int) string {
+	if s.name != "etcd" {
+		return imagePrefix + s.name + ":" + api.VersionOf(minor)
+	}
+	tags := map[int]string{37: "3.7.0-0", 38: "3.7.3-0"}
+	return imagePrefix + "etcd:" + cmp.Or(tags[cmp.Or(minor, api.DefaultMinor)], "3.6.8-0")
+}
+
+func (s staticPod) pod(minor int) *corev1.Pod {
 	requests := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(s.cpu)}
 	if s.memory != "" {
 		requests[corev1.ResourceMemory] = resource.MustParse(s.memory)
@@ -68,7 +79,7 @@ func (s staticPod) pod() *corev1.Pod {
 			HostNetwork: true, PriorityClassName: "system-node-critical", Priority: &priority,
 			Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}},
 			Containers: []corev1.Container{{
-				Name: s.name, Image: imagePrefix + s.image, ImagePullPolicy: corev1.PullIfNotPresent, Command: []string{s.name},
+				Name: s.name, Image: s.image(minor), ImagePullPolicy: corev1.PullIfNotPresent, Command: []string{s.name},
 				Resources:     corev1.ResourceRequirements{Requests: requests},
 				LivenessProbe: s.liveness(),
 			}},
@@ -93,7 +104,7 @@ func (c *Cluster) withOwnImages(images map[string]runtime.Image) map[string]runt
 		all[ingress.Image] = c.ingressImage()
 	}
 	for _, s := range staticPodTable {
-		all[imagePrefix+s.image] = runtime.Image{
+		all[s.image(c.topology.Minor)] = runtime.Image{
 			Bytes: 60 << 20, Startup: 500 * time.Millisecond,
 			CPU: runtime.Constant(50), Memory: runtime.Constant(100 << 20), // An assumption: about what each uses in an idle cluster.
 		}

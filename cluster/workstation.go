@@ -31,7 +31,7 @@ func newWorkstation(c *Cluster) *workstation {
 			return
 		}
 		w.kubectl = client.New(p, client.Config{
-			Network: c.network, Server: apiAddress, UserAgent: "kubectl/v1.36.3",
+			Network: c.network, Server: apiAddress, UserAgent: "kubectl/" + api.KubernetesVersion,
 			User: Administrator(),
 		})
 	})

@@ -69,7 +69,7 @@ func (o *Outcome) excuse(f *Found) {
 	if g := f.group; o.Hunt.isKnownBug(&g.Finding) {
 		f.Excuse = reports.KnownBug
 		o.Notes = append(o.Notes, reports.Note{Kind: reports.Remark, Code: "known-bug", Subject: g.Upstream, Message: fmt.Sprintf(
-			"%s ended with %s, a known bug of Kubernetes v1.36 and not of the application", units.Count(g.Runs, "run"), g.Upstream)})
+			"%s ended with %s, a known bug of Kubernetes and not of the application", units.Count(g.Runs, "run"), g.Upstream)})
 	} else if entry := o.Hunt.acceptance(&g.Finding); entry != nil {
 		f.Excuse, f.Remarks = reports.AcceptedByUser, append(f.Remarks, entry.Reason+" ("+entry.Place+")")
 		if o.Hunt.ground.IsMomentary(&g.Finding) {

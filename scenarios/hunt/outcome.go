@@ -159,7 +159,7 @@ func (o *Outcome) foundOf(g *Group) *Found {
 		f.Remarks = append(f.Remarks, crashing)
 	}
 	if g.Upstream != "" {
-		f.Title += " (a known bug of Kubernetes v1.36)"
+		f.Title += " (a known bug of Kubernetes)"
 		f.Remarks = []string{fmt.Sprintf("see fauxkube show %s; --ignore %[1]s accepts it", g.Upstream)}
 	}
 	return f

@@ -44,8 +44,8 @@ func (l lookup) Each(r *api.Resource, namespace string, fn func(api.Object) bool
 // caused by values that were redacted.
 func (b *builder) tryReplacements() {
 	ctx := &registry.Context{
-		Gates: api.GatesOf(int(b.Minor.Simulated()), nil),
-		Now:   b.Time, UID: func() types.UID { return "trial" }, Random: func() uint64 { return 0 }, DryRun: true, User: &api.User{},
+		Gates: api.GatesOf(int(b.Minor.Simulated()), nil), Minor: int(b.Minor.Simulated()),
+		Now: b.Time, UID: func() types.UID { return "trial" }, Random: func() uint64 { return 0 }, DryRun: true, User: &api.User{},
 		Lookup: lookup{b, map[*api.Resource]map[string][]api.Object{}}, NodeTolerations: registry.NodeTolerations(defaultTolerationSeconds, defaultTolerationSeconds),
 	}
 	n := reports.Note{Kind: reports.Remark, Code: codeRefused}

@@ -27,6 +27,9 @@ func (r *Reader) Arguments(program string, c settings.Component, given []format.
 			r.ignore(program, s) // Objects of an API that is not simulated are refused when they are created.
 		case program == "kube-apiserver" && s.Name == "service-node-port-range" && widerPortRange(s.Value):
 			r.assume(s, "node ports are 30000-32767, and a Service that asks for another is rejected")
+		case s.Name == "emulated-version" && versions.Parse(s.Value) == r.Minor.Simulated(),
+			s.Name == "min-compatibility-version" && versions.Parse(s.Value) == r.Minor.Simulated()-1:
+			r.ignore(program, s) // These are the defaults.
 		case program == "kube-scheduler" && s.Name == "config" && r.SchedulerFile:
 			r.ignore(program, s)
 		case program == "kube-controller-manager" && s.Name == "controllers":

@@ -13,7 +13,7 @@ func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
 	elsewhere := []string{
 		"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures", "StorageCapacityScoring", // of the scheduler
 		"MutatingAdmissionPolicy", "VolumeAttributesClass", "DynamicResourceAllocation", // kinds
-		"WebhookRoundTripLoadBalancing",
+		"WebhookRoundTripLoadBalancing", "ExcludeAdmissionWebhookVirtualResources", "HPAGeneration", // of the API server
 	}
 	for _, g := range gates() {
 		if follows := slices.Contains(slices.Concat(api.VersionedGates(), elsewhere), g.Name); follows != (g.Class == Simulated) {
