@@ -158,7 +158,9 @@ func checkTermination(c *Checker, broken report) {
 		if old == nil || new == nil || old.DeletionTimestamp != nil || new.DeletionTimestamp == nil || new.Spec.NodeName == "" || isMirror(new) {
 			return
 		}
-		grace := time.Duration(api.Deref(new.DeletionGracePeriodSeconds, 0)) * time.Second
+		// The kubelet may already be stopping the pod with its own grace period, which a deletion does not shorten before v1.38.
+		seconds := max(api.Deref(new.DeletionGracePeriodSeconds, 0), api.Deref(new.Spec.TerminationGracePeriodSeconds, 0))
+		grace := time.Duration(seconds) * time.Second
 		c.later(c.now.Add(grace+patience), func() { late(new) })
 	})
 }
