@@ -255,6 +255,9 @@ func (s *Store) Resources() []*api.Resource {
 	return slices.DeleteFunc(slices.Clone(s.resources.Resources()), func(r *api.Resource) bool { return r.Stored() != r })
 }
 
+// Minor returns the minor version of Kubernetes that the cluster simulates.
+func (s *Store) Minor() int { return s.resources.Minor() }
+
 // Get returns an object by its key, namespace/name or name. It is shared: do not change it.
 func (s *Store) Get(r *api.Resource, key string) (api.Object, bool) {
 	o, ok := s.kinds.At(r.Stored()).Get(key)

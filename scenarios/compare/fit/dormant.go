@@ -85,7 +85,10 @@ func replicasWhenAwake(store *cluster.Store, o api.Object) int {
 
 // admitted returns a pod with what the API server adds, such as the requests that follow from limits and from LimitRanges.
 func admitted(store *cluster.Store, pod *corev1.Pod) *corev1.Pod {
-	ctx := &registry.Context{UID: func() types.UID { return "fit" }, Random: func() uint64 { return 0 }, DryRun: true, User: &api.User{}, Lookup: withoutQuotas{store}}
+	ctx := &registry.Context{
+		Minor: store.Minor(), Gates: api.GatesOf(store.Minor(), nil), Lookup: withoutQuotas{store},
+		UID: func() types.UID { return "fit" }, Random: func() uint64 { return 0 }, DryRun: true, User: &api.User{},
+	}
 	if created, err := registry.For(api.Pods).Create(ctx, pod.Namespace, pod.DeepCopy()); err == nil {
 		return created.Object.(*corev1.Pod)
 	}

@@ -14,6 +14,7 @@ func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
 		"SchedulerAsyncPreemption", "OpportunisticBatching", "NodeDeclaredFeatures", "StorageCapacityScoring", // of the scheduler
 		"MutatingAdmissionPolicy", "VolumeAttributesClass", "DynamicResourceAllocation", // kinds
 		"WebhookRoundTripLoadBalancing", "ExcludeAdmissionWebhookVirtualResources", "HPAGeneration", // of the API server
+		"PersistentVolumeClaimUnusedSinceTime", "StaleControllerConsistencyHPA", // of controllers
 	}
 	for _, g := range gates() {
 		if follows := slices.Contains(slices.Concat(api.VersionedGates(), elsewhere), g.Name); follows != (g.Class == Simulated) {

@@ -47,8 +47,6 @@ var reasons = []reason{
 		"ready-on-dead-node", ".*",
 		"the bug is a race between goroutines of the new controller manager; here, the one that prevents it always wins",
 	},
-	{".*", `persistentvolumeclaims \S+ .status.conditions\[Unused\].*`, "PersistentVolumeClaimUnusedSinceTime is listed as not simulated"},
-	{".*", `horizontalpodautoscalers \S+ .status.observedGeneration`, "HPAGeneration is listed as not simulated"},
 }
 
 func hasReason(test string, d Difference) bool {
