@@ -43,10 +43,11 @@ func (t *Topology) programs() ([]*containers.Program, error) {
 		return nil, nil
 	}
 	all, err := t.findPrograms()
+	minor := cmp.Or(t.Minor, api.DefaultMinor)
 	for _, p := range all {
-		emulation := launch.Emulation(p.Release, cmp.Or(t.Minor, api.DefaultMinor))
+		emulation := launch.Emulation(p.Release, minor)
 		p.Version, p.Emulates, p.Activity.Controller = p.Release, emulation != nil, p.Component.Program()
-		given := slices.Concat(emulation, launch.WithoutNewKinds(t.Minor), t.Programs.Arguments[p.Component])
+		given := slices.Concat(emulation, launch.WithoutNewKinds(minor), t.Programs.Arguments[p.Component])
 		if p.Component == foreign.ControllerManager {
 			p.Command = t.managerCommand(given)
 		} else if p.Command, err = t.schedulerCommand(given); err != nil {

@@ -46,7 +46,7 @@ func ParseManifests(path string, data []byte, namespace string, explicit bool, f
 		if err := e.misplaced(); err != nil {
 			return nil, err
 		}
-		minor := versions.Minor(files.Minor)
+		minor := versions.Minor(files.Minor).Simulated()
 		isBeta := minor.IsBetaPodGroup(e.raw)
 		if isBeta {
 			converted, err := minor.ConvertPodGroup(e.raw)

@@ -52,9 +52,7 @@ func (b *Builder) components(t *cluster.Topology) error {
 		problems = append(problems, err, settings.Apply(component.program, component.settings, all))
 	}
 	minor := b.Minor().Simulated()
-	if minor != versions.Default {
-		t.Minor = int(minor)
-	}
+	t.Minor = int(minor)
 	b.addPatchGates(gates)
 	t.Gates, b.schedulerGates = featureGates(gates, c.Scheduler.FeatureGates, minor)
 	if _, set := b.schedulerGates["GangScheduling"]; set && minor >= versions.BetaGangs {
