@@ -183,7 +183,7 @@ func (p *pressure) evictOne(t *eviction.Threshold, seen *eviction.Observations) 
 		candidates[i] = eviction.Candidate{Pod: w.pod, Stats: w.stats(k.now())}
 		k.dependOn(w, t.Signal.Resource())
 	}
-	eviction.Rank(candidates, t.Signal)
+	eviction.Rank(candidates, t.Signal, k.minor())
 	if p.reckless {
 		slices.Reverse(candidates)
 	}

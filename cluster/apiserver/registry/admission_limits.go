@@ -48,10 +48,14 @@ func withinLimits(ctx *Context, req *attributes) error {
 			return nil
 		}
 	}
+	var old *corev1.Pod
+	if pod, ok := req.old.(*corev1.Pod); ok && ctx.minor() >= 38 { // Only the values that a resize changes are checked.
+		old = pod
+	}
 	for _, l := range req.limitRanges {
 		var errs []error
 		for i := range l.Spec.Limits {
-			errs = append(errs, against(&l.Spec.Limits[i], req.obj)...)
+			errs = append(errs, against(&l.Spec.Limits[i], req.obj, old)...)
 		}
 		if err := utilerrors.NewAggregate(errs); err != nil {
 			by := decision.Obstacle{Class: decision.Limit, By: decision.Of(l)}
@@ -61,10 +65,10 @@ func withinLimits(ctx *Context, req *attributes) error {
 	return nil
 }
 
-func against(item *corev1.LimitRangeItem, obj api.Object) []error {
+func against(item *corev1.LimitRangeItem, obj api.Object, old *corev1.Pod) []error {
 	switch obj := obj.(type) {
 	case *corev1.Pod:
-		return podAgainst(item, obj)
+		return podAgainst(item, obj, old)
 	case *corev1.PersistentVolumeClaim:
 		return claimAgainst(item, obj)
 	}
@@ -133,20 +137,44 @@ func fillList(have, defaults corev1.ResourceList) (corev1.ResourceList, []string
 	return have, set
 }
 
-func podAgainst(item *corev1.LimitRangeItem, pod *corev1.Pod) []error {
-	var errs []error
-	switch item.Type {
-	case corev1.LimitTypeContainer:
-		for i := range pod.Spec.Containers {
-			errs = append(errs, within(item, &pod.Spec.Containers[i].Resources)...)
+// podAgainst checks the resources of a pod, except those that are the same in old, which may be nil.
+func podAgainst(item *corev1.LimitRangeItem, pod, old *corev1.Pod) (errs []error) {
+	was := limitedParts(item.Type, old)
+	for i, r := range limitedParts(item.Type, pod) {
+		checked := item
+		if i < len(was) {
+			checked = withoutUnchanged(item, r, was[i])
 		}
-		for i := range pod.Spec.InitContainers {
-			errs = append(errs, within(item, &pod.Spec.InitContainers[i].Resources)...)
-		}
-	case corev1.LimitTypePod:
-		errs = within(item, podResources(pod))
+		errs = append(errs, within(checked, r)...)
 	}
 	return errs
+}
+
+// limitedParts returns the resources to which a type of limit applies.
+func limitedParts(t corev1.LimitType, pod *corev1.Pod) (all []*corev1.ResourceRequirements) {
+	switch {
+	case pod == nil:
+	case t == corev1.LimitTypePod:
+		all = append(all, podResources(pod))
+	case t == corev1.LimitTypeContainer:
+		for i := range pod.Spec.Containers {
+			all = append(all, &pod.Spec.Containers[i].Resources)
+		}
+		for i := range pod.Spec.InitContainers {
+			all = append(all, &pod.Spec.InitContainers[i].Resources)
+		}
+	}
+	return all
+}
+
+func withoutUnchanged(item *corev1.LimitRangeItem, is, was *corev1.ResourceRequirements) *corev1.LimitRangeItem {
+	item = item.DeepCopy()
+	for _, bounds := range []corev1.ResourceList{item.Min, item.Max, item.MaxLimitRequestRatio} {
+		maps.DeleteFunc(bounds, func(name corev1.ResourceName, _ resource.Quantity) bool {
+			return is.Requests[name].Equal(was.Requests[name]) && is.Limits[name].Equal(was.Limits[name])
+		})
+	}
+	return item
 }
 
 // podResources returns the pod's total resources: those that it states itself, or else what its containers, sidecars and init containers

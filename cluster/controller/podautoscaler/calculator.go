@@ -12,6 +12,7 @@ type Calculator struct {
 	ToleranceDown, ToleranceUp float64
 	Now                        time.Time
 	Current                    int32
+	Minor                      int // of Kubernetes
 	Pods                       []*corev1.Pod
 	// Samples are by the name of the pod.
 	Samples map[string]Sample
@@ -25,7 +26,7 @@ func (c *Calculator) ForAverage(name corev1.ResourceName, target int64) (replica
 
 // ForUtilization aims at a percentage of what a container requests, or the whole pod if container is empty.
 func (c *Calculator) ForUtilization(name corev1.ResourceName, container string, target int32) (replicas, utilization int32, average int64, err error) {
-	replicas, now, err := c.run(name, int64(target), func() (map[string]int64, error) { return requestsOf(c.Pods, container, name) })
+	replicas, now, err := c.run(name, int64(target), func() (map[string]int64, error) { return c.requestsOf(container, name) })
 	return replicas, now.utilization, now.average, err
 }
 
@@ -35,7 +36,7 @@ func (c *Calculator) run(name corev1.ResourceName, target int64, requests func()
 	}
 	one := calculation{
 		settings: c.Settings, tolerance: tolerance{c.ToleranceDown, c.ToleranceUp}, now: c.Now, current: c.Current,
-		pods: c.Pods, samples: c.Samples, target: target, readRequests: requests,
+		pods: c.Pods, samples: c.Samples, target: target, readRequests: requests, minor: c.Minor,
 	}
 	return one.run(name == corev1.ResourceCPU)
 }

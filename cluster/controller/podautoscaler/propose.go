@@ -203,7 +203,10 @@ func (s *pass) proposeForUsage(name corev1.ResourceName, container string, targe
 
 func (s *pass) calculator(samples map[string]Sample, selector labels.Selector) *Calculator {
 	t := s.tolerance()
-	return &Calculator{Settings: &s.settings, ToleranceDown: t.down, ToleranceUp: t.up, Now: s.env.Clock(), Current: s.current, Pods: s.podsOf(selector), Samples: samples}
+	return &Calculator{
+		Settings: &s.settings, ToleranceDown: t.down, ToleranceUp: t.up, Now: s.env.Clock(), Current: s.current, Minor: s.env.Minor(),
+		Pods: s.podsOf(selector), Samples: samples,
+	}
 }
 
 // tolerance is that of the autoscaler's behavior, or that of the controller.

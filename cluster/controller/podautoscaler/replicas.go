@@ -24,6 +24,7 @@ type calculation struct {
 	tolerance tolerance
 	now       time.Time
 	current   int32
+	minor     int
 	pods      []*corev1.Pod
 	samples   map[string]Sample
 	target    int64 // thousandths for each pod, or percent of the request
@@ -148,7 +149,7 @@ func (c *calculation) group(cpu bool) (g groups) {
 	for _, pod := range c.pods {
 		s, measured := c.samples[pod.Name]
 		switch {
-		case pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed:
+		case pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed, c.minor >= 38 && pod.Status.Phase == corev1.PodSucceeded:
 			g.ignored = append(g.ignored, pod.Name)
 		case pod.Status.Phase == corev1.PodPending:
 			g.unready = append(g.unready, pod.Name)
@@ -178,11 +179,16 @@ func (c *calculation) warmsUp(pod *corev1.Pod, s Sample) bool {
 }
 
 // requestsOf returns what each pod requests of a resource, in thousandths. Targets in percent need a request everywhere.
-func requestsOf(pods []*corev1.Pod, container string, name corev1.ResourceName) (map[string]int64, error) {
+// From v1.38, a pod's own requests count without its overhead, and only for the resources that they name.
+func (c *Calculator) requestsOf(container string, name corev1.ResourceName) (map[string]int64, error) {
 	requests := map[string]int64{}
-	for _, pod := range pods {
-		if container == "" && resourcehelpers.IsPodLevelRequestsSet(pod) {
-			all := resourcehelpers.PodRequests(pod, resourcehelpers.PodResourcesOptions{})
+	for _, pod := range c.Pods {
+		isOwn := resourcehelpers.IsPodLevelRequestsSet(pod)
+		if isOwn && c.Minor >= 38 {
+			_, isOwn = pod.Spec.Resources.Requests[name]
+		}
+		if container == "" && isOwn {
+			all := resourcehelpers.PodRequests(pod, resourcehelpers.PodResourcesOptions{ExcludeOverhead: c.Minor >= 38})
 			request, ok := all[name]
 			if !ok {
 				return nil, fmt.Errorf("missing pod-level request for %s in Pod %s", name, pod.Name)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -98,6 +99,28 @@ func TestYoungPodsCountWhenTheyHaveBeenReady(t *testing.T) {
 		calc := &calculation{settings: &settings, now: now}
 		if got := calc.warmsUp(pod, Sample{At: now, Window: 15 * time.Second}); got != c.warmsUp {
 			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestAPodsOwnRequestExcludesItsOverheadFromV138(t *testing.T) {
+	cpu := func(amount string) corev1.ResourceList {
+		return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(amount)}
+	}
+	pod := &corev1.Pod{Spec: corev1.PodSpec{Overhead: cpu("250m"), Resources: &corev1.ResourceRequirements{Requests: cpu("1")}}}
+	for minor, want := range map[int]int64{37: 1250, 38: 1000} {
+		c := &Calculator{Minor: minor, Pods: []*corev1.Pod{pod}}
+		if got, err := c.requestsOf("", corev1.ResourceCPU); err != nil || got[pod.Name] != want {
+			t.Errorf("v1.%d: got %v, %v, want %d", minor, got, err, want)
+		}
+	}
+}
+
+func TestASucceededPodIsIgnoredFromV138(t *testing.T) {
+	for minor, want := range map[int]int{37: 0, 38: 1} {
+		c := &calculation{minor: minor, pods: []*corev1.Pod{{Status: corev1.PodStatus{Phase: corev1.PodSucceeded}}}}
+		if g := c.group(false); len(g.ignored) != want {
+			t.Errorf("v1.%d: %+v", minor, g)
 		}
 	}
 }

@@ -136,7 +136,7 @@ func (s *pass) run(candidates []*corev1.Pod) error {
 func (s *pass) claimPods(candidates []*corev1.Pod) (err error) {
 	m := &controller.Claimer{
 		Client: s.client, Owner: s.set, Selector: api.Selector(s.set.Spec.Selector), Resource: api.Pods, Wrote: s.wrote,
-		Accepts: func(o api.Object) bool { return isMember(s.set, o.(*corev1.Pod)) },
+		Accepts: func(o api.Object) bool { return isMember(s.set, o.(*corev1.Pod), s.env.Minor()) },
 	}
 	s.pods, err = controller.Claim(s.t, m, candidates)
 	return err

@@ -37,10 +37,10 @@ func podName(set *appsv1.StatefulSet, ordinal int) string {
 	return fmt.Sprintf("%s-%d", set.Name, ordinal)
 }
 
-// isMember reports whether the pod's name is one that the set gives.
-func isMember(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
-	parent, _ := splitName(pod.Name)
-	return parent == set.Name
+// isMember reports whether the pod's name is one that the set gives. Before v1.38, the ordinal may have leading zeros.
+func isMember(set *appsv1.StatefulSet, pod *corev1.Pod, minor int) bool {
+	parent, ordinal := splitName(pod.Name)
+	return parent == set.Name && (minor < 38 || pod.Name == podName(set, ordinal))
 }
 
 // firstOrdinal is the ordinal of the first replica.

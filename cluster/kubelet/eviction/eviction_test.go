@@ -105,7 +105,7 @@ func TestRank(t *testing.T) {
 		PIDAvailable:    "within much-over little-over important unknown",
 	} {
 		ranked := slices.Clone(pods)
-		Rank(ranked, s)
+		Rank(ranked, s, api.DefaultMinor)
 		var names []string
 		for _, c := range ranked {
 			names = append(names, c.Pod.Name)

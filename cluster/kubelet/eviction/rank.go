@@ -18,7 +18,7 @@ type Candidate struct {
 // Rank sorts pods in the order in which they are evicted for a resource: pods that use more than they request, then pods
 // with a low priority, then those that use most in excess of their requests. Nobody can request process IDs, so that
 // only priority and use count for them.
-func Rank(pods []Candidate, s Signal) {
+func Rank(pods []Candidate, s Signal, minor int) {
 	r := s.Resource()
 	ranked := make([]rank, len(pods))
 	for i, p := range pods {
@@ -27,8 +27,8 @@ func Rank(pods []Candidate, s Signal) {
 			continue
 		}
 		used := p.Stats.used(r)
-		ranked[i].exceeds = used > requested(p.Pod, r)
-		ranked[i].excess = used - requested(p.Pod, comparedWith(r))
+		ranked[i].exceeds = used > requested(p.Pod, r, minor)
+		ranked[i].excess = used - requested(p.Pod, comparedWith(r), minor)
 	}
 	slices.SortStableFunc(ranked, func(a, b rank) int { return a.compare(&b, r) })
 	for i := range ranked {

@@ -53,10 +53,10 @@ func (s *Stats) used(r corev1.ResourceName) int64 {
 }
 
 // requested returns how much of a resource the pod requests: for the pod as a whole if given there, or else for its
-// containers. Overhead counts only if there is a request.
-func requested(pod *corev1.Pod, r corev1.ResourceName) int64 {
+// containers. Overhead counts only if there is a request. Before v1.38, the containers count for no resource if the pod names any.
+func requested(pod *corev1.Pod, r corev1.ResourceName, minor int) int64 {
 	all := resource.PodRequests(pod, resource.PodResourcesOptions{
-		SkipContainerLevelResources: resource.IsPodLevelResourcesSet(pod), ExcludeOverhead: true,
+		SkipContainerLevelResources: minor < 38 && resource.IsPodLevelResourcesSet(pod), ExcludeOverhead: true,
 	})
 	q := all[r]
 	if overhead, has := pod.Spec.Overhead[r]; has && !q.IsZero() {

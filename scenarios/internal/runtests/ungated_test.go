@@ -76,12 +76,60 @@ func TestChangesWithoutAGate(t *testing.T) {
   expect:
   - finally: list('Pod', 'default').size() == 1 && list('Pod', 'other').map(p, p.metadata.name) == ['urgent']
 `},
+		{"a StatefulSet leaves a pod whose ordinal has a leading zero", 38, `
+  steps:
+  - kubectl: run db-01 --image=db --labels=app=db
+  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {
+        selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}
+  expect:
+  - finally: list('Pod', 'default').size() == 2
+`},
+		{"a LimitRange checks only what a resize changes", 38, `
+  steps:
+  - kubectl: apply -f -
+    manifest: |
+      {apiVersion: v1, kind: Pod, metadata: {name: p},
+        spec: {containers: [{name: c, image: web, resources: {requests: {cpu: "1", memory: 2Gi}, limits: {memory: 2Gi}}}]}}
+      ---
+      {apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, max: {memory: 1Gi}}]}}
+  - at: 30s
+    mayFail: true
+    kubectl:
+    - patch pod p --subresource=resize -p '{"spec":{"containers":[{"name":"c","resources":{"requests":{"cpu":"2"}}}]}}'
+    - patch pod p --subresource=resize -p '{"spec":{"containers":[{"name":"c","resources":{"limits":{"memory":"3Gi"}}}]}}'
+  expect:
+  - finally: get('Pod', 'default/p').spec.containers.all(c, c.resources.requests.cpu == '2' && c.resources.limits.memory == '2Gi')
+`},
 	} {
 		for _, minor := range []int{c.minor - 1, c.minor} {
 			r := run(t, fmt.Sprintf("\n  kubernetes: \"1.%d\"", minor)+c.spec, scenarios.Options{Seed: 1, NoExperiments: true})
 			if r.Held() != (minor == c.minor) || r.Timeline[len(r.Timeline)-1].Ended == nil {
 				t.Errorf("%s: v1.%d is %s: %v", c.name, minor, r.Verdict(), r.Findings())
 			}
+		}
+	}
+}
+
+// Before v1.38, the kubelet overlooks the container's request. That is no violation of a guarantee.
+func TestEvictionCountsAContainersStorageBesideThePodsOwnRequestsFromV138(t *testing.T) {
+	for minor, victim := range map[int]string{37: "within", 38: "over"} {
+		r := run(t, fmt.Sprintf(`
+  kubernetes: "1.%d"
+  acceptUnready: [pod/default/*]
+  cluster:
+    nodePools: [{name: node, count: 1, capacity: {cpu: "4", memory: 16Gi, ephemeral-storage: 100Gi}}]
+    images: {big: {usage: {writableLayer: {0s: 1Mi, 2m: 60Gi}}}, small: {usage: {writableLayer: {0s: 1Mi, 2m: 33Gi}}}}
+  steps:
+  - kubectl: [apply -f -, run over --image=small]
+    manifest: |
+      {apiVersion: v1, kind: Pod, metadata: {name: within}, spec: {resources: {requests: {cpu: 100m}},
+        containers: [{name: c, image: big, resources: {requests: {ephemeral-storage: 70Gi}}}]}}
+  - {wait: "list('Pod', 'default').filter(p, p.status.phase == 'Failed').map(p, p.metadata.name) == ['%s']", within: 10m}
+`, minor, victim), scenarios.Options{Seed: 1, NoExperiments: true})
+		if !r.Held() {
+			t.Errorf("v1.%d: %v", minor, r.Findings())
 		}
 	}
 }
