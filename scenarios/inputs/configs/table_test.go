@@ -26,8 +26,10 @@ func TestTablesHaveUpstreamsFields(t *testing.T) {
 			scheduler = append(scheduler, paths(args, "profiles.pluginConfig.args.", true)...)
 		}
 	}
+	kubelet := paths(reflect.TypeFor[kubeletv1beta1.KubeletConfiguration](), "", false)
+	kubelet = append(kubelet, "clientCertificateKeyAlgorithm", "serverCertificateKeyAlgorithm") // of v1.38
 	for table, fields := range map[*table][]string{
-		kubeletTable():              paths(reflect.TypeFor[kubeletv1beta1.KubeletConfiguration](), "", false),
+		kubeletTable():              kubelet,
 		proxyTable():                paths(reflect.TypeFor[proxyv1alpha1.KubeProxyConfiguration](), "", false),
 		tableOf(kindScheduler, nil): scheduler,
 	} {

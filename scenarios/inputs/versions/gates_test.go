@@ -1,6 +1,7 @@
 package versions
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -26,6 +27,27 @@ func TestTheClusterFollowsTheSimulatedGates(t *testing.T) {
 			if g := FindGate(name); g == nil || g.On(m) != api.Enabled(api.GatesOf(int(m), nil), name) {
 				t.Errorf("the table and the cluster disagree about %s in %s", name, m)
 			}
+		}
+	}
+}
+
+func TestARowCanNeedAnObjectAndAStep(t *testing.T) {
+	const udp = "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {ports: [{port: 53, protocol: UDP}]}}"
+	const slice = "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s}, spec: {devices: [{attributes: {a: {%s}}}]}}"
+	for _, c := range []struct{ object, step, want string }{
+		{udp, "kubectl delete service s", "clearing of UDP flows to a deleted Service (service/s)"},
+		{udp, "kubectl delete pod p", ""},
+		{strings.Replace(udp, "UDP", "TCP", 1), "kubectl delete service s", ""},
+		{fmt.Sprintf(slice, "ints: [1, 2]"), "", "DRAListTypeAttributes on"},
+		{fmt.Sprintf(slice, "int: 1"), "", ""},
+	} {
+		o, _, err := api.Decode([]byte(c.object))
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := unsimulatedGates(38, Input{[]api.Object{o}, []string{c.step}})
+		if !strings.Contains(fmt.Sprint(notes), c.want) || (notes == nil) != (c.want == "") {
+			t.Errorf("%+v: got %v", c, notes)
 		}
 	}
 }
