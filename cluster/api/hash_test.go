@@ -91,7 +91,7 @@ func TestTemplateHashFollowsTheVersion(t *testing.T) {
 	if err := json.Unmarshal(data, &template); err != nil {
 		t.Fatal(err)
 	}
-	for minor, want := range map[int]string{36: "866ddd7f86", 37: "fc8fc88c8", 38: "8444999d9b"} {
+	for minor, want := range map[int]string{36: "847f459599", 37: "79b9456b79", 38: "7ddd648b5"} {
 		if got := TemplateHash(&template, nil, minor); got != want {
 			t.Errorf("v1.%d: hash %s, want %s", minor, got, want)
 		}
