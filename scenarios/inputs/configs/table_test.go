@@ -66,10 +66,10 @@ func paths(t reflect.Type, prefix string, intoLists bool) []string {
 	}
 	var all []string
 	for field := range t.Fields() {
-		switch name, options, _ := strings.Cut(field.Tag.Get("json"), ","); {
+		switch name, _, _ := strings.Cut(field.Tag.Get("json"), ","); {
 		case name != "":
 			all = append(all, paths(field.Type, prefix+name+".", intoLists)...)
-		case strings.Contains(options, "inline"):
+		case field.Anonymous:
 			all = append(all, paths(field.Type, prefix, intoLists)...)
 		}
 	}

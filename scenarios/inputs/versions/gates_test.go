@@ -35,7 +35,7 @@ func TestARowCanNeedAnObjectAndAStep(t *testing.T) {
 	const udp = "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {ports: [{port: 53, protocol: UDP}]}}"
 	const slice = "{apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: s}, spec: {devices: [{attributes: {a: {%s}}}]}}"
 	for _, c := range []struct{ object, step, want string }{
-		{udp, "kubectl delete service s", "clearing of UDP flows to a deleted Service (service/s)"},
+		{udp, "kubectl delete service s", "clearing of UDP flows to a deleted Service"},
 		{udp, "kubectl delete pod p", ""},
 		{strings.Replace(udp, "UDP", "TCP", 1), "kubectl delete service s", ""},
 		{fmt.Sprintf(slice, "ints: [1, 2]"), "", "DRAListTypeAttributes on"},
