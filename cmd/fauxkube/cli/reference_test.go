@@ -195,7 +195,7 @@ func visibleCommands(c *cobra.Command) []*cobra.Command {
 // describeFlag returns how a flag is written, and its usage with the default, as --help shows them.
 func describeFlag(f *pflag.Flag) (spelling, usage string) {
 	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
-	alone.AddFlag(f)
+	alone.AddFlag(forHelp(f))
 	spelling, usage, _ = strings.Cut(strings.TrimSpace(alone.FlagUsages()), "  ")
 	return spelling, strings.Join(strings.Fields(usage), " ")
 }

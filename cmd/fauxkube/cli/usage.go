@@ -86,13 +86,22 @@ func usageText(c *cobra.Command, width int) string {
 		for _, flags := range []*pflag.FlagSet{c.LocalFlags(), c.InheritedFlags()} {
 			flags.VisitAll(func(f *pflag.Flag) {
 				if f.Name != "help" && cmp.Or(purposeOf(c, f.Name), otherPurpose) == p.title {
-					some.AddFlag(f)
+					some.AddFlag(forHelp(f))
 				}
 			})
 		}
 		add(p.title, some.FlagUsagesWrapped(width))
 	}
 	return strings.Join(blocks, "\n")
+}
+
+// forHelp returns a copy of a flag that pflag describes by its name alone if it is boolean. Otherwise pflag appends "[=true|false]".
+func forHelp(f *pflag.Flag) *pflag.Flag {
+	shown := *f
+	if f.Value.Type() == "bool" {
+		shown.Value = struct{ pflag.Value }{f.Value}
+	}
+	return &shown
 }
 
 // commandOverview describes the commands of the four jobs, and names the others.
