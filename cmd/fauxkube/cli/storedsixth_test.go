@@ -61,7 +61,7 @@ func checkInputsOfTheSixthRelease(t *testing.T, s programFolder) {
 func checkStoredMeasures(t *testing.T, s programFolder, edition, count int) {
 	decodesWhole[reports.Report](t, read(t, s.path("measured.json")))
 	s.expect(t, 0, "report diff measured.json measured.json", "are equal")
-	storedOutput{file: "measured.json", line: "run measured.yaml --pods-csv new-pods.csv --json"}.check(t, s)
+	storedOutput{file: "measured.json", line: "run measured.yaml --kubernetes-version 1.36 --pods-csv new-pods.csv --json"}.check(t, s)
 	var stored, now reports.Report
 	for name, report := range map[string]*reports.Report{"measured.json": &stored, "new-measured.json": &now} {
 		if err := json.Unmarshal(read(t, s.path(name)), report); err != nil {
