@@ -53,6 +53,7 @@ func Replay(recording *Transcript, config sim.Config) (*Transcript, error) {
 		ControlPlane: cluster.ControlPlane{
 			APIServers: 1, EtcdMembers: 1, Cores: 2, Region: "r1", Headless: true,
 		},
+		Minor:          36, // as the recorded control plane
 		WithoutStorage: true, ControllerManager: &managers, Audit: r.audit,
 		Costs: map[string]host.Cost{"etcd.fsync": {Dist: withoutStalls{disk.CloudSSD()}}},
 	})
