@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -159,23 +158,5 @@ func run(tb testing.TB, s *scenarios.Scenario, o scenarios.Options) (Facts, *rep
 		return nil, nil, err
 	}
 	facts, err := FactsOf(e.Cluster(), report)
-	if *version != "" {
-		facts = withoutHashes(facts)
-	}
 	return facts, report, err
-}
-
-// templateHash matches the hash of a pod template. It covers the names of all fields, and the model always has those of v1.36.
-var templateHash = regexp.MustCompile(`\b[4-9bcdf]{6,10}\b`)
-
-func withoutHashes(all Facts) Facts {
-	left := Facts{}
-	for fact, values := range all { //sim:unordered the values are sorted
-		fact.Object = templateHash.ReplaceAllString(fact.Object, "*")
-		for _, value := range values {
-			left[fact] = append(left[fact], templateHash.ReplaceAllString(value, "*"))
-		}
-		slices.Sort(left[fact])
-	}
-	return left
 }
