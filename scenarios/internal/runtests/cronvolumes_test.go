@@ -37,7 +37,7 @@ const cronJobWithClaim = `
   - chaos: {kind: VolumeChaos, spec: {action: %s, mode: all, selector: {nodes: [node-*]}}}
   timeout: %s`
 
-// The Job ends a few seconds before the shorter timeout.
+// The Job ends a few seconds before the shorter timeout. With this seed, the disk would be detached by then without the fault.
 func TestTheLastingVolumeOfACronJobGetsTimeToDetach(t *testing.T) {
 	isUnjudged := func(n reports.Note) bool {
 		return n.Code == "turnover-unjudged" && n.Objects[0].Kind == "VolumeAttachment"
@@ -50,7 +50,7 @@ func TestTheLastingVolumeOfACronJobGetsTimeToDetach(t *testing.T) {
 		{action: "detach-slow", timeout: "170s", fails: true},
 		{action: "detach-fail", timeout: "80s", fails: true},
 	} {
-		r := runHeartbeats(t, fmt.Sprintf(cronJobWithClaim, c.action, c.timeout), scenarios.Options{Seed: 1})
+		r := runHeartbeats(t, fmt.Sprintf(cronJobWithClaim, c.action, c.timeout), scenarios.Options{Seed: 2})
 		isReported := strings.Contains(fmt.Sprint(messages(r)), "volumeattachment")
 		if r.Held() == c.fails || isReported != c.fails || slices.ContainsFunc(r.AllNotes(), isUnjudged) == c.fails {
 			t.Errorf("%s until %s: %q, notes %v", c.action, c.timeout, messages(r), r.Notes)

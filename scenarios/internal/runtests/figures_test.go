@@ -163,7 +163,7 @@ func TestFiguresMoveByWhatIsAdded(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			with := func(value string) map[string]float64 {
-				return figuresByName(runHeartbeats(t, fmt.Sprintf(c.spec, value), scenarios.Options{}))
+				return figuresByName(runHeartbeats(t, fmt.Sprintf(c.spec, value), scenarios.Options{Seed: 1}))
 			}
 			before, after := with(c.before), with(c.after)
 			for name, want := range c.want {

@@ -109,8 +109,11 @@ func TestConfigurationFiles(t *testing.T) {
 		{"a misspelt field", asKubelet, kubeletHead + "maxPod: 5", "error f:3 | did you mean maxPods?"},
 		{"an unknown field in the scenario", inline("nothingLikeIt: 5"), "", "error | no such setting"},
 		{"other documents", asKubelet, kubeletHead + "maxPods: 5\n---\n" + kubeletHead + "maxPods: 6\n---\n" + proxyHead, "maxPods=5 | document-ignored f:5: | document-ignored f:9:"},
-		{"gates", inline("featureGates: {RotateKubeletServerCertificate: false, SidecarContainers: true}"), "", "feature gates RotateKubeletServerCertificate, SidecarContainers"},
-		{"a gate with an effect", inline("featureGates: {MemoryQoS: true}"), "", "error | MemoryQoS=true is not modelled"},
+		{"gates", inline("featureGates: {RotateKubeletServerCertificate: false, NodeSwap: true}"), "",
+			"feature gates RotateKubeletServerCertificate, NodeSwap"},
+		{"a gate that v1.37 removes", inline("featureGates: {SidecarContainers: true}"), "", "setting-assumed | v1.37 no longer has"},
+		{"a gate that v1.38 adds", inline("featureGates: {PerPodPIDLimit: false}"), "", "error | which v1.38 adds"},
+		{"a gate with an effect", inline("featureGates: {EventedPLEG: true}"), "", "error | EventedPLEG=true is not modelled"},
 		{"all beta features", inline("featureGates: {AllBeta: true}"), "", "error | AllBeta is not modelled"},
 		{"a gate that is gone", inline("featureGates: {TTLAfterFinished: true}"), "", "error | no feature gate TTLAfterFinished"},
 		{"one that cannot have mattered", inline("featureGates: {DynamicKubeletConfig: false}"), "", "setting-assumed | DynamicKubeletConfig"},
@@ -141,8 +144,8 @@ func TestConfigurationFiles(t *testing.T) {
 			"controllerManager: {extraArgs: {controllers: '*,bootstrapsigner', node-cidr-mask-size-ipv4: 25}}\netcd: {local: {extraArgs: {listen-metrics-urls: x}}}",
 			"kube-apiserver audit-log-path, enable-admission-plugins | node-cidr-mask-size=25 | etcd listen-metrics-urls | setting-assumed f:3:"},
 		{"a plugin with an effect", asCluster, clusterHead + "apiServer: {extraArgs: {enable-admission-plugins: 'NodeRestriction,AlwaysPullImages'}}", "error f:3: | : AlwaysPullImages is not modelled"},
-		{"an argument that the scenario replaces", asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: MemoryQoS=false}}",
-			clusterHead + "apiServer: {extraArgs: {watch-cache: false, feature-gates: MemoryQoS=true}}", "!error"},
+		{"an argument that the scenario replaces", asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: EventedPLEG=false}}",
+			clusterHead + "apiServer: {extraArgs: {watch-cache: false, feature-gates: EventedPLEG=true}}", "!error"},
 		{"a field that it replaces", inline("file: f, cpuManagerPolicy: none"), kubeletHead + "cpuManagerPolicy: static", "!error"},
 		{"no election", asCluster, clusterHead + "scheduler: {extraArgs: {leader-elect: false}}", "setting-assumed f:3: scheduler.extraArgs.leader-elect"},
 		{"a disabled API", "apiServer: {extraArgs: {runtime-config: batch/v1=false}}", "", "error | runtime-config"},
@@ -150,7 +153,7 @@ func TestConfigurationFiles(t *testing.T) {
 		{"a cloud", asCluster, initHead + "nodeRegistration: {kubeletExtraArgs: {cloud-provider: external}}", "cloud-provider=external"},
 
 		{"kind alone", asCluster, kindHead, "servers 1, members 1 | host 0 []\n | !pool | imageGCHighThresholdPercent=100 | evictionHard.memory.available=0% | cluster-cidr=10.244.0.0/16 | !settings-ignored"},
-		{"kind's nodes", asCluster, kindHead + `featureGates: {MaxUnavailableStatefulSet: true}
+		{"kind's nodes", asCluster, kindHead + `featureGates: {MaxUnavailableStatefulSet: false}
 kubeadmConfigPatches:
 - |
   kind: KubeletConfiguration
@@ -174,7 +177,7 @@ nodes:
   kubeadmConfigPatches:
   - '{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: [{name: max-pods, value: "8"}]}}'
   - '{kind: KubeletConfiguration, maxPods: 99}'`,
-			"gates map[MaxUnavailableStatefulSet:true] | host 0 [ingress-ready=true node-role.kubernetes.io/control-plane:NoSchedule] | pool worker 2 [] [] | pool worker2 1 [z] | " +
+			"gates map[MaxUnavailableStatefulSet:false] | host 0 [ingress-ready=true node-role.kubernetes.io/control-plane:NoSchedule] | pool worker 2 [] [] | pool worker2 1 [z] | " +
 				"kubelet(worker) maxPods=20 | kubelet(worker2) maxPods=8 | !=99 | !imageGCHigh | node-monitor-period=2s | document-ignored f:10: | document-ignored f:26: | nodes.extraPortMappings"},
 		{"a patch for an older image", asCluster, kindHead + "nodes: [{image: 'kindest/node:v1.31.0@sha256:1'}]\nkubeadmConfigPatches:\n- |\n  apiVersion: kubeadm.k8s.io/v1beta3\n" +
 			"  kind: ClusterConfiguration\n  apiServer: {extraArgs: {event-ttl: 2h}}", "event-ttl=2h0m0s | setting-assumed | v1.31.0"},

@@ -278,7 +278,8 @@ spec:
   - {name: roll, after: peak+5m, kubectl: ['set image deployment/web web=web:2', rollout status deployment/web]}
   measure:
   - {metric: convergence_seconds, fault: peak, min: 15, max: 150}
-  - {metric: convergence_seconds, fault: roll, min: 3, max: 40}
+  # The roll-out takes 8 s, the new pods have metrics up to 30 s later, and the autoscaler looks every 15 s.
+  - {metric: convergence_seconds, fault: roll, min: 3, max: 53}
 ---
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
