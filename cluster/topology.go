@@ -43,7 +43,8 @@ type Topology struct {
 	Scheduler *config.Configuration
 	// Programs are real programs that take the place of the controller managers or the schedulers.
 	Programs Programs
-	// Minor is the minor version of Kubernetes; 0 is the default. It sets the defaults of the simulated feature gates, including the scheduler's.
+	// Minor is the minor version of Kubernetes; 0 is the default.
+	// It sets the defaults of the simulated feature gates, including the scheduler's.
 	Minor int
 	// Gates are the control plane's feature gates that are not at their default, as far as they concern the API. The scheduler has its own.
 	Gates map[string]bool

@@ -24,7 +24,8 @@ var (
 		" User:(*int64)<nil>", "",
 	)
 	asInV138 = strings.NewReplacer(
-		" EvictionResponders:([]v1.EvictionResponder)<nil>", " EvictionResponders:([]v1.EvictionResponder)<nil> PodNetwork:(*v1.PodNetwork)<nil>",
+		" EvictionResponders:([]v1.EvictionResponder)<nil>",
+		" EvictionResponders:([]v1.EvictionResponder)<nil> PodNetwork:(*v1.PodNetwork)<nil>",
 		"} AppArmorProfile:", " OCI:(*v1.SecurityProfileOCI)<nil>} AppArmorProfile:", // The end of a seccomp profile.
 		"} Stdin:", " CgroupOptions:(*v1.CgroupOptions)<nil>} HostCgroupNamespace:(*bool)<nil> Stdin:", // The end of a security context.
 		" Stdin:", " HostCgroupNamespace:(*bool)<nil> Stdin:",

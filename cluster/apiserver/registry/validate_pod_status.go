@@ -50,7 +50,8 @@ func validatePodStatus(pod, old *corev1.Pod) (errs field.ErrorList) {
 		errs = append(errs, validateExtendedClaim(s.ExtendedResourceClaimStatus, &pod.Spec, statusPath.Child("extendedResourceClaimStatus"))...)
 	}
 	if s.PodIP == "" && len(s.PodIPs) > 0 {
-		errs = append(errs, field.Invalid(statusPath.Child("podIPs"), s.PodIPs, "podIP and podIPs must either both be set or both be unset"))
+		const unpaired = "podIP and podIPs must either both be set or both be unset"
+		errs = append(errs, field.Invalid(statusPath.Child("podIPs"), s.PodIPs, unpaired))
 	}
 	errs = append(errs, validateStatusIPs(s.PodIPs, was.PodIPs, "podIPs")...)
 	if len(s.HostIPs) > 0 && s.HostIPs[0].IP != s.HostIP {

@@ -47,7 +47,8 @@ func newUpstream(fakes *testcluster.Fakes) *upstream {
 	ctx := context.Background()
 	client := fake.NewClientset()
 	u := &upstream{
-		snapshot: icache.NewEmptySnapshot(), cache: icache.New(ctx, nil, false, false), known: informers.NewSharedInformerFactory(client, 0),
+		snapshot: icache.NewEmptySnapshot(), cache: icache.New(ctx, nil, false, false),
+		known: informers.NewSharedInformerFactory(client, 0),
 	}
 	enabled := defaults.PluginsV1.DeepCopy()
 	var keep []config.Plugin

@@ -1,6 +1,6 @@
 // Package versions knows how the versions of Kubernetes differ. gates.txt has the feature gates whose defaults differ, and the changes
-// that are not simulated. Notes says which of them an input uses. lifetimes.txt says which versions have a gate, and newer.txt has the kinds
-// and fields that we lack.
+// that are not simulated. Notes says which of them an input uses. lifetimes.txt says which versions have a gate, and newer.txt has the
+// kinds and fields that we lack.
 //
 // Convert converts objects from other versions of their API to the one that the simulated cluster serves. It follows the
 // conversions in pkg/apis of Kubernetes v1.36, and the types of k8s.io/api for versions that are no longer served.

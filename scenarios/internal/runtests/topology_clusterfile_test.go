@@ -144,7 +144,8 @@ func TestConfigurationFiles(t *testing.T) {
 			"controllerManager: {extraArgs: {controllers: '*,bootstrapsigner', node-cidr-mask-size-ipv4: 25}}\netcd: {local: {extraArgs: {listen-metrics-urls: x}}}",
 			"kube-apiserver audit-log-path, enable-admission-plugins | node-cidr-mask-size=25 | etcd listen-metrics-urls | setting-assumed f:3:"},
 		{"a plugin with an effect", asCluster, clusterHead + "apiServer: {extraArgs: {enable-admission-plugins: 'NodeRestriction,AlwaysPullImages'}}", "error f:3: | : AlwaysPullImages is not modelled"},
-		{"an argument that the scenario replaces", asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: EventedPLEG=false}}",
+		{"an argument that the scenario replaces",
+			asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: EventedPLEG=false}}",
 			clusterHead + "apiServer: {extraArgs: {watch-cache: false, feature-gates: EventedPLEG=true}}", "!error"},
 		{"a field that it replaces", inline("file: f, cpuManagerPolicy: none"), kubeletHead + "cpuManagerPolicy: static", "!error"},
 		{"no election", asCluster, clusterHead + "scheduler: {extraArgs: {leader-elect: false}}", "setting-assumed f:3: scheduler.extraArgs.leader-elect"},
@@ -177,7 +178,9 @@ nodes:
   kubeadmConfigPatches:
   - '{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: [{name: max-pods, value: "8"}]}}'
   - '{kind: KubeletConfiguration, maxPods: 99}'`,
-			"gates map[MaxUnavailableStatefulSet:false] | host 0 [ingress-ready=true node-role.kubernetes.io/control-plane:NoSchedule] | pool worker 2 [] [] | pool worker2 1 [z] | " +
+			"gates map[MaxUnavailableStatefulSet:false] | " +
+				"host 0 [ingress-ready=true node-role.kubernetes.io/control-plane:NoSchedule] | " +
+				"pool worker 2 [] [] | pool worker2 1 [z] | " +
 				"kubelet(worker) maxPods=20 | kubelet(worker2) maxPods=8 | !=99 | !imageGCHigh | node-monitor-period=2s | document-ignored f:10: | document-ignored f:26: | nodes.extraPortMappings"},
 		{"a patch for an older image", asCluster, kindHead + "nodes: [{image: 'kindest/node:v1.31.0@sha256:1'}]\nkubeadmConfigPatches:\n- |\n  apiVersion: kubeadm.k8s.io/v1beta3\n" +
 			"  kind: ClusterConfiguration\n  apiServer: {extraArgs: {event-ttl: 2h}}", "event-ttl=2h0m0s | setting-assumed | v1.31.0"},
