@@ -110,7 +110,8 @@ func TestStoredFilesOfAllFormats(t *testing.T) {
 // checkStoredInputs gives files that a release wrote to the commands that read them.
 func checkStoredInputs(t *testing.T, s programFolder) {
 	s.expect(t, 0, "run init.yaml --seed 1", "held")
-	s.expect(t, statusFailed, "run found.yaml", "all nodes stay ready")
+	// The finding depends on draws, which differ between versions.
+	s.expect(t, statusFailed, "run found.yaml --kubernetes-version 1.36", "all nodes stay ready")
 	s.expect(t, 0, "run scenario.yaml --cost-table costs.yaml -v", "the cost table is prod")
 	s.expect(t, 0, "get deployment web --cluster cluster.json", "web 2/2")
 	s.expect(t, 0, "get nodes --cluster nodes.yaml", "worker-0")
@@ -178,7 +179,8 @@ const stuck = `{apiVersion: fauxkube.dev/v1alpha1, kind: Scenario, metadata: {na
 
 var commonOutputs = []storedOutput{
 	{file: "report.json", line: "run scenario.yaml --csv new.csv --junit new.xml --json"},
-	{file: "findings.json", line: "run found.yaml --findings", status: statusFailed, further: "run untraced.yaml --findings"},
+	{file: "findings.json", line: "run found.yaml --kubernetes-version 1.36 --findings", status: statusFailed,
+		further: "run untraced.yaml --findings"},
 	{file: "part1.json", line: "compare scenario.yaml --scheduler default,most-allocated --seeds 2 --shard 1/2 --json"},
 	{file: "drill.json", line: "merge parts/drill-1.part parts/drill-2.part --json",
 		further: "drill -f app.yaml -f service.yaml --nodes 2 --external-control-plane --json"},

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +22,9 @@ import (
 	"github.com/fauxkube/fauxkube/sim/disk"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
+
+// recordedMinor is the version of the recorded control plane.
+const recordedMinor = 36
 
 // withoutStalls is the default disk without its one flush in a million that takes over a second. Whether a replay meets one
 // changes with every shift in timing, and no recording is compared with it.
@@ -53,7 +57,7 @@ func Replay(recording *Transcript, config sim.Config) (*Transcript, error) {
 		ControlPlane: cluster.ControlPlane{
 			APIServers: 1, EtcdMembers: 1, Cores: 2, Region: "r1", Headless: true,
 		},
-		Minor:          36, // as the recorded control plane
+		Minor:          recordedMinor,
 		WithoutStorage: true, ControllerManager: &managers, Audit: r.audit,
 		Costs: map[string]host.Cost{"etcd.fsync": {Dist: withoutStalls{disk.CloudSSD()}}},
 	})
@@ -110,7 +114,9 @@ func (r *replay) audit(a apiserver.AuditRecord) {
 	if !r.recorded || a.Resource == api.Leases {
 		return
 	}
-	request, err := requestOf(a.User, a.UserAgent, a.Verb, a.URI, a.Code)
+	// Simulated clients name the default version in every cluster.
+	agent := strings.Replace(a.UserAgent, api.KubernetesVersion, api.VersionOf(recordedMinor), 1)
+	request, err := requestOf(a.User, agent, a.Verb, a.URI, a.Code)
 	r.fail(err)
 	if body := a.Request.Object; body != nil && api.ResourceOf(body) != nil {
 		request.note(objectOf(api.ResourceOf(body), body))
