@@ -55,7 +55,8 @@ func TestNamedKindsAreInEveryPlanOrExplained(t *testing.T) {
 }
 
 func TestAHuntHitsWhatARollOutLeaves(t *testing.T) {
-	const kinds = "  hunt: {faults: [roll-out, pod kill]}\n"
+	// With the draws of v1.37, the first finding keeps earlier roll-outs, because they decide which pod is killed.
+	const kinds = "  kubernetes: '1.36'\n  hunt: {faults: [roll-out, pod kill]}\n"
 	out := mustRun(t, decoded(t, rolling(2)+kinds), Options{Seeds: seedsUpTo(20), FailFast: true, Stories: 1})
 	if !out.Failed() || out.Findings[0].Object != "serves" || out.Findings[0].Shrunk.Faults() != 2 {
 		t.Fatalf("want one finding with a pair: %v", out)
