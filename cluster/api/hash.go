@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/dump"
+	"k8s.io/utils/dump"
 )
 
 // TemplateHash is the value of pod-template-hash and the suffix of a ReplicaSet's name: the hash that the real controllers of a

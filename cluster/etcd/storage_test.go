@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"errors"
 	"math"
 	"slices"
 	"testing"
@@ -67,7 +68,7 @@ func compareStorage(t *rapid.T, ours *logStorage, theirs *raft.MemoryStorage) {
 	size := rapid.SampledFrom([]uint64{0, 20, 50, math.MaxUint64}).Draw(t, "size")
 	x, err := ours.Entries(low, high, size)
 	y, err2 := theirs.Entries(low, high, size)
-	if err != err2 || !slices.Equal(x, y) {
+	if !errors.Is(err, err2) || !slices.Equal(x, y) {
 		t.Fatalf("entries [%d, %d) up to %d bytes: %v, %v instead of %v, %v", low, high, size, x, err, y, err2)
 	}
 }

@@ -14,10 +14,9 @@ import (
 
 // evaluationCompleted is the condition by which the scheduler says that a deferred resize needs no preemption. The kubelet removes it to
 // have the resize evaluated again. The types of v1.38 are the first to name it.
-const (
-	evaluationCompleted  corev1.PodConditionType = "SchedulerEvaluationCompleted"
-	reasonDeferredResize                         = "DeferredPodResize"
-)
+const evaluationCompleted corev1.PodConditionType = "SchedulerEvaluationCompleted"
+
+const reasonDeferredResize = "DeferredPodResize"
 
 // awaitsEvaluation reports whether a pod belongs in the queue because of a deferred resize. The pod may be nil.
 func (s *Scheduler) awaitsEvaluation(pod *corev1.Pod) bool {

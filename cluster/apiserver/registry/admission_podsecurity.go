@@ -29,20 +29,23 @@ var privileged = func() *PodSecurity {
 	return &PodSecurity{Defaults: psa.Policy{Enforce: latest, Audit: latest, Warn: latest}}
 }()
 
-// evaluators caches the results of podChecks by minor version.
-var evaluators sync.Map
+// evaluators has the evaluator of each minor version. Upstream's module has no checks of later versions than the default.
+var evaluators = func() (all [api.DefaultMinor + 1]func() policy.Evaluator) {
+	for minor := range all {
+		all[minor] = sync.OnceValue(func() policy.Evaluator {
+			e, err := policy.NewEvaluator(policy.DefaultChecks(), new(psa.MajorMinorVersion(1, minor)))
+			if err != nil {
+				panic(fmt.Sprintf("registry: the pod security checks: %v", err))
+			}
+			return e
+		})
+	}
+	return all
+}()
 
 // podChecks returns an evaluator for the Pod Security Standards up to the context's version.
 func podChecks(ctx *Context) policy.Evaluator {
-	if e, ok := evaluators.Load(ctx.minor()); ok {
-		return e.(policy.Evaluator)
-	}
-	e, err := policy.NewEvaluator(policy.DefaultChecks(), new(psa.MajorMinorVersion(1, ctx.minor())))
-	if err != nil {
-		panic(fmt.Sprintf("registry: the pod security checks: %v", err))
-	}
-	evaluators.Store(ctx.minor(), e)
-	return e
+	return evaluators[min(ctx.minor(), api.DefaultMinor)]()
 }
 
 // securesPods reports whether the plugin checks objects of this resource.

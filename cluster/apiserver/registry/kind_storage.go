@@ -58,7 +58,11 @@ func storageEntries() []*Entry {
 			n.Spec, n.Status = old.Spec, old.Status
 			metav1.ResetObjectMetaForStatus(n, old)
 		}),
-	}, {
+	}, attachmentEntry()}
+}
+
+func attachmentEntry() *Entry {
+	return &Entry{
 		Resource:        api.VolumeAttachments,
 		conditionalOnly: true,
 		deep:            true,
@@ -79,7 +83,7 @@ func storageEntries() []*Entry {
 		validateNew:  onCreate(validateAttachment),
 		updateStatus: both(validateAttachmentStatus),
 		update:       both(validateAttachment),
-	}}
+	}
 }
 
 func defaultCSIDriver(d *storagev1.CSIDriver) {

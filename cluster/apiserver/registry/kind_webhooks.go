@@ -111,7 +111,7 @@ func reviewRuleWarnings(obj api.Object) []string {
 			for _, group := range rule.APIGroups {
 				for _, name := range reviews[group] {
 					w.add(slices.Contains(rule.Resources, name), at,
-						name+"."+group+" is excluded from admission webhooks; this rule will have no effect")
+						"%s.%s is excluded from admission webhooks; this rule will have no effect", name, group)
 				}
 			}
 		}
