@@ -168,11 +168,11 @@ func takeThePlace(t *testing.T) {
 	o.wantHeld(t)
 	o.wantInLog(t, "creates pod/default/web-", "binds pod/default/web-")
 	for _, p := range o.ControlPlane {
-		if p.Starts != 3 || p.Version != "v1.36.99" || p.File != "plane" {
+		if p.Starts != 3 || p.Version != "v1.37.99" || p.File != "plane" {
 			t.Errorf("the report has %+v", p)
 		}
 	}
-	if said := o.note(reports.CodeRealProgram); strings.Count(said, "v1.36.99; its computation takes no simulated time") != 2 {
+	if said := o.note(reports.CodeRealProgram); strings.Count(said, "v1.37.99; its computation takes no simulated time") != 2 {
 		t.Errorf("the notes say %q", said)
 	}
 	if said := o.note(reports.CodeChecksIdle); said != "" {

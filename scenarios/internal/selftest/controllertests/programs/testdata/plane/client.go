@@ -55,7 +55,7 @@ func (c client) as(account string) client {
 func (c client) send(method, path, body, token string) (*http.Response, error) {
 	r, _ := http.NewRequest(method, "https://kubernetes.default.svc"+path, strings.NewReader(body))
 	r.Header.Set("Authorization", "Bearer "+token)
-	r.Header.Set("User-Agent", "plane/v1.36.99 (linux) plane/0/"+c.name)
+	r.Header.Set("User-Agent", "plane/v1.37.99 (linux) plane/0/"+c.name)
 	r.Header.Set("Content-Type", "application/json")
 	if method == "PATCH" {
 		r.Header.Set("Content-Type", "application/merge-patch+json")
