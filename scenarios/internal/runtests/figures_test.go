@@ -142,7 +142,9 @@ func TestFiguresMoveByWhatIsAdded(t *testing.T) {
 		name, spec, before, after string
 		want                      moves
 	}{
-		{"slower requests", "  cluster: {controlPlane: {cpu: 64}, costs: {" + evenDisk + ", apiserver.decode: {fixed: %s}}}\n" + killed, "1ms", "21ms",
+		// With the draws of v1.37, one of the few bindings is slow in the first run only.
+		{"slower requests", "  kubernetes: '1.36'\n" +
+			"  cluster: {controlPlane: {cpu: 64}, costs: {" + evenDisk + ", apiserver.decode: {fixed: %s}}}\n" + killed, "1ms", "21ms",
 			moves{apiLatency + " p50": .02, apiLatency + " p99": .02, scheduling + " p50": .02, scheduling + " p99": .02}},
 		{"slower starts", "  cluster: {images: {'w:1': {startup: %s}}}\n" + killed, "1s", "21s",
 			moves{"pod_startup p50": 20, "pod_startup p99": 20, `convergence_seconds{fault="kill"}`: 20, reports.Unavailability: 3 * 20}},
@@ -163,7 +165,7 @@ func TestFiguresMoveByWhatIsAdded(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			with := func(value string) map[string]float64 {
-				return figuresByName(runHeartbeats(t, fmt.Sprintf(c.spec, value), scenarios.Options{Seed: 1}))
+				return figuresByName(runHeartbeats(t, fmt.Sprintf(c.spec, value), scenarios.Options{}))
 			}
 			before, after := with(c.before), with(c.after)
 			for name, want := range c.want {

@@ -110,7 +110,7 @@ func TestConfigurationFiles(t *testing.T) {
 		{"an unknown field in the scenario", inline("nothingLikeIt: 5"), "", "error | no such setting"},
 		{"other documents", asKubelet, kubeletHead + "maxPods: 5\n---\n" + kubeletHead + "maxPods: 6\n---\n" + proxyHead, "maxPods=5 | document-ignored f:5: | document-ignored f:9:"},
 		{"gates", inline("featureGates: {RotateKubeletServerCertificate: false, NodeSwap: true}"), "",
-			"feature gates RotateKubeletServerCertificate, NodeSwap"},
+			"feature gates NodeSwap, RotateKubeletServerCertificate"},
 		{"a gate that v1.37 removes", inline("featureGates: {SidecarContainers: true}"), "", "setting-assumed | v1.37 no longer has"},
 		{"a gate that v1.38 adds", inline("featureGates: {PerPodPIDLimit: false}"), "", "error | which v1.38 adds"},
 		{"a gate with an effect", inline("featureGates: {EventedPLEG: true}"), "", "error | EventedPLEG=true is not modelled"},

@@ -2,6 +2,7 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: generated}
 spec:
+  kubernetes: "1.36" # The faults meet only with the draws of this version.
   timeout: 1h
   cluster:
     controlPlane: {apiservers: 1, etcd: 3}
