@@ -47,7 +47,7 @@ func (t *Topology) programs() ([]*containers.Program, error) {
 	for _, p := range all {
 		emulation := launch.Emulation(p.Release, minor)
 		p.Version, p.Emulates, p.Activity.Controller = p.Release, emulation != nil, p.Component.Program()
-		given := slices.Concat(emulation, launch.WithoutNewKinds(minor), t.Programs.Arguments[p.Component])
+		given := slices.Concat(emulation, t.Programs.Arguments[p.Component])
 		if p.Component == foreign.ControllerManager {
 			p.Command = t.managerCommand(given)
 		} else if p.Command, err = t.schedulerCommand(given); err != nil {

@@ -82,7 +82,7 @@ func (k *programStart) run(t *sim.Task) {
 	g := gate.Start(p, gate.Config{
 		Guest: guest, Front: via.Front, Proxy: via, Network: k, Observer: k, Exited: k.exited, Failed: c.Simulation.Stop,
 		Authenticate: func() (*api.User, error) { return k.Identify("") }, Jobs: newJobs(k.runner, k.Controller),
-		Worked: func(w turns.Work) { k.program.Activity.addWork(c, w) },
+		Worked: func(w turns.Work) { k.program.Activity.addWork(c, w) }, EmptyKinds: launch.UnservedKinds(),
 	})
 	g.Attach(turns.ToNetwork, podsockets.Refuse(p, g.Deliver, func(address string) error {
 		g.NoteOutside(address)

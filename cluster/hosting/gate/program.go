@@ -6,6 +6,8 @@ package gate
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/client/rest"
 	"github.com/fauxkube/fauxkube/cluster/hosting/proxy"
@@ -28,6 +30,8 @@ type Config struct {
 	Proxy *proxy.Connection
 	// Network is nil unless the guest is a built program.
 	Network Network
+	// EmptyKinds are kinds that the API lacks, and that the guest may list and watch all the same. They have no objects.
+	EmptyKinds []schema.GroupVersionKind
 	// Punctual gives each timer of the guest a turn at its time: see leastGap.
 	Punctual bool
 	// NeedsLastTurn, if not nil, says whether Inspect does anything.

@@ -27,7 +27,7 @@ const documentDelay = time.Millisecond
 func (g *Program) send(o *turns.Output) {
 	r := &request{program: g, id: o.ID}
 	g.requests[o.ID] = r
-	if g.callPod(o, r) {
+	if g.callPod(o, r) || g.answerEmpty(o, r) {
 		return
 	}
 	call, reply := g.read(o)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/fauxkube/fauxkube/cluster/hosting/keypair"
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
@@ -97,15 +98,12 @@ func Emulation(version string, minor int) []string {
 	return []string{fmt.Sprintf("--emulated-version=1.%d", minor)}
 }
 
-// WithoutNewKinds returns the argument that switches off the features for which a version has kinds that the simulated API lacks. A program
-// would wait for ever to list them.
-func WithoutNewKinds(minor int) []string {
-	const firstMinor = 37
-	if minor < firstMinor {
-		return nil
+// UnservedKinds returns the kinds that programs from v1.37 on watch, and that the simulated API lacks. A program waits until it has listed
+// them, and from v1.38 on not all of their features can be switched off.
+func UnservedKinds() []schema.GroupVersionKind {
+	return []schema.GroupVersionKind{
+		{Group: "certificates.k8s.io", Version: "v1", Kind: "PodCertificateRequest"},
+		{Group: "resource.k8s.io", Version: "v1", Kind: "DeviceTaintRule"},
+		{Group: "storagemigration.k8s.io", Version: "v1", Kind: "StorageVersionMigration"},
 	}
-	return Gates(map[string]bool{
-		"ClusterTrustBundle": false, "ClusterTrustBundleProjection": false, "DRADeviceTaintRules": false, "PodCertificateRequest": false,
-		"StorageVersionMigrator": false,
-	})
 }
