@@ -178,9 +178,9 @@ func withoutUnchanged(item *corev1.LimitRangeItem, is, was *corev1.ResourceRequi
 }
 
 // podResources returns the pod's total resources: those that it states itself, or else what its containers, sidecars and init containers
-// need together at any time.
+// need together at any time. The overhead of its RuntimeClass does not count.
 func podResources(pod *corev1.Pod) *corev1.ResourceRequirements {
-	options := resourcehelper.PodResourcesOptions{}
+	options := resourcehelper.PodResourcesOptions{ExcludeOverhead: true}
 	return &corev1.ResourceRequirements{Requests: resourcehelper.PodRequests(pod, options), Limits: resourcehelper.PodLimits(pod, options)}
 }
 
@@ -241,9 +241,8 @@ func inRatio(t corev1.LimitType, name corev1.ResourceName, bound resource.Quanti
 	case !hasLimit || limit.IsZero():
 		return fmt.Errorf("%s max limit to request ratio per %s is %s, but no limit is specified or limit is 0", name, t, bound.String())
 	}
-	// Compare limit*1000 > ratio*request, where ratio is in thousandths, with integers only.
-	if l, q, b := limit.MilliValue(), request.MilliValue(), bound.MilliValue(); l/q*1000+l%q*1000/q > b {
-		return fmt.Errorf("%s max limit to request ratio per %s is %s, but provided ratio is %f", name, t, bound.String(), float64(l)/float64(q))
+	if ratio := float64(limit.MilliValue()) / float64(request.MilliValue()); ratio*1000 > float64(bound.MilliValue()) {
+		return fmt.Errorf("%s max limit to request ratio per %s is %s, but provided ratio is %f", name, t, bound.String(), ratio)
 	}
 	return nil
 }
