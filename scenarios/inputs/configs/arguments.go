@@ -22,13 +22,13 @@ type Gates map[string]bool
 func (r *Reader) Arguments(program string, c settings.Component, given []format.Setting) ([]format.Setting, Gates, error) {
 	var rest []format.Setting
 	for _, s := range given {
-		switch {
+		switch version := strings.TrimPrefix(s.Value, "kube="); {
 		case program == "kube-apiserver" && s.Name == "runtime-config" && onlyEnables(s.Value):
 			r.ignore(program, s) // Objects of an API that is not simulated are refused when they are created.
 		case program == "kube-apiserver" && s.Name == "service-node-port-range" && widerPortRange(s.Value):
 			r.assume(s, "node ports are 30000-32767, and a Service that asks for another is rejected")
-		case s.Name == "emulated-version" && versions.Parse(s.Value) == r.Minor.Simulated(),
-			s.Name == "min-compatibility-version" && versions.Parse(s.Value) == r.Minor.Simulated()-1:
+		case s.Name == "emulated-version" && versions.Parse(version) == r.Minor.Simulated(),
+			s.Name == "min-compatibility-version" && versions.Parse(version) == r.Minor.Simulated()-1:
 			r.ignore(program, s) // These are the defaults.
 		case program == "kube-scheduler" && s.Name == "config" && r.SchedulerFile:
 			r.ignore(program, s)

@@ -143,6 +143,8 @@ func TestConfigurationFiles(t *testing.T) {
 		{"arguments", asCluster, clusterHead + "apiServer: {extraArgs: {audit-log-path: /x, enable-admission-plugins: 'NodeRestriction,PodSecurity', service-node-port-range: 80-32767}}\n" +
 			"controllerManager: {extraArgs: {controllers: '*,bootstrapsigner', node-cidr-mask-size-ipv4: 25}}\netcd: {local: {extraArgs: {listen-metrics-urls: x}}}",
 			"kube-apiserver audit-log-path, enable-admission-plugins | node-cidr-mask-size=25 | etcd listen-metrics-urls | setting-assumed f:3:"},
+		{"the emulated version of a component", asCluster, clusterHead + "apiServer: {extraArgs: {emulated-version: kube=1.37}}",
+			"kube-apiserver emulated-version"},
 		{"a plugin with an effect", asCluster, clusterHead + "apiServer: {extraArgs: {enable-admission-plugins: 'NodeRestriction,AlwaysPullImages'}}", "error f:3: | : AlwaysPullImages is not modelled"},
 		{"an argument that the scenario replaces",
 			asCluster + ", apiServer: {extraArgs: {watch-cache: true, feature-gates: EventedPLEG=false}}",
