@@ -4,7 +4,8 @@ import "slices"
 
 // valuePackages are the packages of reports that show no result. They import only each other.
 var valuePackages = []string{
-	"reports", "reports/catalogue", "reports/figures", "reports/internal/codes", "reports/layout", "reports/statistics", "reports/units",
+	"reports", "reports/catalogue", "reports/figures", "reports/internal/codes", "reports/known", "reports/layout", "reports/statistics",
+	"reports/units",
 }
 
 // commandFolders are the folders of scenarios that show results. The tests in internal read them.
