@@ -267,6 +267,9 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 	if v.name == "create" && before < len(c.args) && !c.createsWithCommand(before) {
 		return nil, fmt.Errorf("kubectl %s: only create deployment NAME and create job NAME take a command after --", line)
 	}
+	if flags.Changed("from-literal") && len(c.surplus(before)) > 0 { // The error must not repeat a part of the value.
+		return nil, fmt.Errorf("kubectl %s: there are too many arguments: put quotes around a value of --from-literal that has spaces", line)
+	}
 	if extra := c.surplus(before); len(extra) > 0 {
 		return nil, fmt.Errorf("kubectl %s: nothing takes %q: want kubectl %s %s, and each command by itself", line, strings.Join(extra, " "), v.name, v.usage)
 	}
@@ -294,12 +297,17 @@ func (c *Command) surplus(before int) []string {
 	case c.verb.usage == "-f FILE", hasFiles && (c.verb.least < 2 || c.verb.name == "create"):
 		takes = 0
 	case c.verb.name == "create" && before > 0:
-		takes = 2 // KIND NAME
-		if r := c.resources.ForName(c.args[0]); r == api.Secrets || r == api.Services {
-			takes = 3
-		}
+		takes = argumentsOfCreate(c.resources.ForName(c.args[0]))
 	}
 	return c.args[min(takes, before):before]
+}
+
+// argumentsOfCreate returns how many arguments create takes for a resource: its kind, a type for some, and a name.
+func argumentsOfCreate(r *api.Resource) int {
+	if r == api.Secrets || r == api.Services {
+		return 3
+	}
+	return 2
 }
 
 // checkResources refuses arguments that name a kind which is not served.

@@ -53,6 +53,7 @@ func TestParseRefuses(t *testing.T) {
 		"apply -f a.yaml apply":                 `nothing takes "apply"`,
 		"create pdb web --selector=app=web":     "create pdb is not simulated",
 		"create secret tls a --cert=b":          "create secret tls is not simulated",
+		"create cm a --from-literal=k=b c":      "too many arguments: put quotes around",
 		"apply a.yaml":                          `nothing takes "a.yaml"`,
 		"set image deploy/web":                  "want kubectl set image TYPE NAME CONTAINER=IMAGE...",
 	} {

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // Syntax is a command line in its parts.
@@ -30,6 +32,15 @@ type Part struct {
 // Flags returns the flags with one of the long names, in their order.
 func (s Syntax) Flags(names ...string) []Part {
 	return slices.DeleteFunc(slices.Clone(s.flags), func(p Part) bool { return !slices.Contains(names, p.Name) })
+}
+
+// HasSplitLiteral reports whether a command has --from-literal and more arguments than it takes. They may be the rest of a value that lacks
+// its quotes.
+func (s Syntax) HasSplitLiteral() bool {
+	if len(s.Args) == 0 || len(s.Flags("from-literal")) == 0 {
+		return false
+	}
+	return len(s.Args) > argumentsOfCreate(api.ForName(s.Args[0].Value))
 }
 
 // Scan tells the verb, the arguments and the flags of a line apart, as Parse does. It reads no file and checks no value.

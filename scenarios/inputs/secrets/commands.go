@@ -97,7 +97,7 @@ func maskCommand(line string) string {
 		if syntax.Verb == "" {
 			continue
 		}
-		if syntax.HasUnknownFlag {
+		if syntax.HasUnknownFlag || syntax.HasSplitLiteral() {
 			break
 		}
 		if parts := maskedParts(line+missingQuote, syntax); len(parts) > 0 {
@@ -112,7 +112,7 @@ func maskCommand(line string) string {
 }
 
 // firstValue matches what may stand before free text in a command.
-var firstValue = regexp.MustCompile(`=|\s--\s+|\s['"]?[{\[]`)
+var firstValue = regexp.MustCompile(`=|\s--[\w-]*\s+|\s['"]?[{\[]`)
 
 // maskedParts returns the parts of a command that have free text, each with the value to show.
 func maskedParts(line string, syntax kubectl.Syntax) (parts []kubectl.Part) {
