@@ -32,7 +32,7 @@ func TestInterrupts(t *testing.T) {
 	if err := os.WriteFile(file, []byte(endless), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const hangUp = "the terminal is closed"
+	const hangUp, killed = "the terminal is closed", "the command is killed"
 	cases := []struct {
 		name, plant string
 		args        []string
@@ -43,6 +43,7 @@ func TestInterrupts(t *testing.T) {
 		{"run", "announce", []string{"run", file}, 1, statusInterrupted, "stopped after"},
 		{"run in a step that does not end", "stuck", []string{"run", file}, 1, statusInterrupted, "stopped in the middle of a step that did not end"},
 		{hangUp, "announce", []string{"run", file}, 1, statusInterrupted, "stopped after"},
+		{killed, "announce", []string{"run", file}, 1, -1, ""},
 		{"run, twice", "stuck", []string{"run", file}, 2, -1, ""},
 		{"test", "stuck", []string{"test", file, "quickstart", "--jobs", "1"}, 1, statusInterrupted, "0 of 2 scenarios held"},
 		{"compare", "stuck", []string{"compare", file, "--seeds", "1-2", "--jobs", "1"}, 1, statusInterrupted, "interrupted after 0 of"},
@@ -74,6 +75,9 @@ func TestInterrupts(t *testing.T) {
 			if c.name == hangUp && !signal.Ignored(syscall.SIGHUP) {
 				sent = syscall.SIGHUP
 			}
+			if c.name == killed {
+				sent = os.Kill
+			}
 			for range c.signals {
 				if err := command.Process.Signal(sent); err != nil {
 					t.Fatal(err)
@@ -96,7 +100,7 @@ func TestInterrupts(t *testing.T) {
 			if c.signals == 2 && exit.Sys().(syscall.WaitStatus).Signal() != syscall.SIGINT {
 				t.Errorf("the second signal did not end it: %v", err)
 			}
-			checkNothingIsLeftOver(t, folder)
+			checkNothingIsLeftOver(t, folder, c.name == killed)
 		})
 	}
 }
@@ -110,7 +114,7 @@ func olderResultsIn(t *testing.T, folder string) (words []string) {
 	return words
 }
 
-func checkNothingIsLeftOver(t *testing.T, folder string) {
+func checkNothingIsLeftOver(t *testing.T, folder string, mayHaveTemporaries bool) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +122,7 @@ func checkNothingIsLeftOver(t *testing.T, folder string) {
 	for _, e := range entries {
 		older, isResult := olderOfKind[resultKinds[e.Name()]]
 		isOlder := isResult && textAt(filepath.Join(folder, e.Name())) == older
-		if strings.HasPrefix(e.Name(), ".") || isOlder {
+		if strings.HasPrefix(e.Name(), ".") && !mayHaveTemporaries || isOlder {
 			t.Errorf("%s is older or temporary, and is still there", e.Name())
 		}
 	}

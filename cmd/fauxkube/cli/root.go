@@ -5,6 +5,8 @@ import (
 	"io"
 
 	"github.com/spf13/cobra"
+
+	"github.com/fauxkube/fauxkube/scenarios/batch"
 )
 
 const rootLong = `Fauxkube simulates a whole Kubernetes v1.37 in one process, on a virtual clock, with machines, disks
@@ -34,6 +36,7 @@ func (a *app) rootCommand() *cobra.Command {
 				return err
 			}
 			a.startProgress(c)
+			c.SetContext(batch.OnWork(c.Context(), a.outputs.ExpireVerdicts)) // A command that is killed can remove nothing.
 			if a.programs, err = registerPrograms(c); err != nil {
 				return err
 			}

@@ -255,6 +255,9 @@ func (s *Set) Expire() {
 	s.expire()
 }
 
+// ExpireVerdicts is Expire for the files that have the verdict of an earlier command.
+func (s *Set) ExpireVerdicts() { s.expireVerdicts(nil) }
+
 // Abandon is Expire and RemoveTemporaries for a process that is about to end. Any later use of the set blocks, so that the command
 // neither begins another file nor ends with an error about a removed one.
 func (s *Set) Abandon() {
