@@ -16,7 +16,10 @@ func TestAWrittenScenarioHasCopiesOfItsManifests(t *testing.T) {
 	configMap := func(name string) string { return "{apiVersion: v1, kind: ConfigMap, metadata: {name: " + name + "}}\n" }
 	write(t, filepath.Join(own, "long.yaml"), configMap("long")+strings.Repeat("# a long definition\n", 30_000))
 	write(t, filepath.Join(own, "more/a.yaml"), configMap("a"))
-	write(t, filepath.Join(own, "secret.yaml"), "{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {password: opensesame}}\n")
+	secret := func(password string) string {
+		return "{apiVersion: v1, kind: Secret, metadata: {name: s}, stringData: {password: " + password + "}}\n"
+	}
+	write(t, filepath.Join(own, "secret.yaml"), secret("opensesame"))
 	write(t, filepath.Join(own, "kustomization.yaml"), "{resources: [more/a.yaml], namePrefix: x-}\n")
 	write(t, filepath.Join(own, "small.yaml"), small+`  - kubectl: apply -f long.yaml
   - kubectl: [apply -f more -f secret.yaml, apply -k ., get configmap long a x-a]
@@ -30,7 +33,14 @@ func TestAWrittenScenarioHasCopiesOfItsManifests(t *testing.T) {
 	if strings.Contains(trial.Scenario, "a long definition") {
 		t.Error("each trial contains the long manifest")
 	}
-	want := trial.Run(t.Context()).Digest
+	// The digest covers the values of Secrets, but no time depends on them.
+	original := trial.Run(t.Context())
+	write(t, filepath.Join(own, "secret.yaml"), secret("xxxxxxxxx0"))
+	withStandIn := trial.Run(t.Context())
+	want := withStandIn.Digest
+	if withStandIn.Simulated != original.Simulated {
+		t.Errorf("the trial takes %v with a stand-in, and %v with the value", withStandIn.Simulated, original.Simulated)
+	}
 	if err := os.RemoveAll(own); err != nil {
 		t.Fatal(err)
 	}
@@ -39,8 +49,8 @@ func TestAWrittenScenarioHasCopiesOfItsManifests(t *testing.T) {
 	}
 	copies, _ := filepath.Glob(filepath.Join(out, "manifest-*"))
 	for _, path := range copies {
-		if info, err := os.Stat(path); err != nil || strings.Contains(read(t, path), "opensesame") && info.Mode().Perm() != 0o600 {
-			t.Errorf("others can read the Secret in %s: %v", path, err)
+		if strings.Contains(read(t, path), "opensesame") {
+			t.Errorf("%s has the value of the Secret", path)
 		}
 	}
 }

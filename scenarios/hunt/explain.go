@@ -3,23 +3,18 @@ package hunt
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
-	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/findings"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
-	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // maxReasons is how many different reasons for one finding are explained.
@@ -167,49 +162,6 @@ func (o *Outcome) writePlan() error {
 	seed := o.options.Seeds[0]
 	o.PlanPath = o.folder.free(fmt.Sprintf("%s-seed-%d", o.Scenario, seed)) + ".yaml"
 	_, err := o.writeTrial(o.PlanPath, "the faults and operations of one seed", o.Hunt.Plan(seed))
-	return err
-}
-
-// writeTrial writes the scenario of a trial, and beside it the manifests that it does not contain. Their names have a hash of the content,
-// so that findings share them, and those of earlier hunts keep theirs. It returns a trial that runs what was written.
-func (o *Outcome) writeTrial(path, title string, t *trials.Trial) (*trials.Trial, error) {
-	s, err := trials.Decode(t)
-	if err != nil { // That is the trial's finding.
-		return t, o.writeScenario(path, shrink.FileOf(title, t.Scenario))
-	}
-	copied := false
-	s, err = compose.WithCopies(s, func(text string) (string, error) {
-		hash := sha256.Sum256([]byte(text))
-		name := fmt.Sprintf("manifest-%x.yaml", hash[:6])
-		copied = true
-		return name, o.writeScenario(o.folder.in(name), text)
-	})
-	if err != nil {
-		return nil, err
-	}
-	written := *t
-	if copied {
-		written.Scenario = string(format.Encode(s))
-		if alone, err := scenarios.Decode(path, []byte(written.Scenario)); err == nil && planning.Check(alone[0]) == nil {
-			written.File = path
-		} else { // It reads files of other kinds too, and runs only beside the original.
-			written.Scenario = t.Scenario
-		}
-	}
-	return &written, o.writeScenario(path, shrink.FileOf(title, written.Scenario))
-}
-
-const codeContainsSecrets reports.Code = "contains-secrets"
-
-// writeScenario writes a scenario or a manifest, and adds a note if it contains Secrets.
-func (o *Outcome) writeScenario(path, text string) error {
-	private, err := writeScenario(path, text)
-	o.Notes = slices.DeleteFunc(o.Notes, func(n reports.Note) bool { return n.Code == codeContainsSecrets && n.Subject == path })
-	if private && err == nil {
-		o.Notes = append(o.Notes, reports.Note{
-			Kind: reports.Remark, Code: codeContainsSecrets, Subject: path, Message: path + " contains the values of Secrets; only you can read it (mode 0600)",
-		})
-	}
 	return err
 }
 

@@ -14,7 +14,6 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 	"github.com/fauxkube/fauxkube/scenarios/hunt/shrink"
-	"github.com/fauxkube/fauxkube/scenarios/hunt/trials"
 )
 
 // folder is where hunts in one scenario write: a journal, a page, and three files for each finding. Files that no hunt has written
@@ -102,14 +101,6 @@ func writePage(path string, render func(io.Writer) error) error {
 	}
 	text.WriteString("\n" + writtenByHunt)
 	return writeFile(path, text.Bytes(), 0o666)
-}
-
-// writeScenario writes a scenario. If it contains Secrets, only its owner can read it.
-func writeScenario(path, text string) (private bool, err error) {
-	if trials.SecretsOf(text).Empty() {
-		return false, writeFile(path, []byte(text), 0o666)
-	}
-	return true, writeFile(path, []byte(text), 0o600)
 }
 
 func writeFile(path string, text []byte, mode fs.FileMode) error {

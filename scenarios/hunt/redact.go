@@ -31,7 +31,7 @@ func redactStory(s *story.Story, hide func(string) string) {
 			trials.Redact(hide, &c.Lines[i])
 		}
 	}
-	const note = "The values of Secrets and the free text of objects are redacted here. The scenario's file contains them."
+	const note = "The values of Secrets and the free text of objects are redacted here. The scenario's file contains the free text."
 	if s.Scenario != scenario && !slices.Contains(s.Notes, note) {
 		s.Notes = append(s.Notes, note)
 	}

@@ -236,36 +236,43 @@ spec:
 	}
 }
 
-func TestSecretsAreOnlyInPrivateScenarios(t *testing.T) {
+func TestFilesHaveTheValuesOfSecretsOnlyIfTheRunReadsThem(t *testing.T) {
 	const value, encoded = "Correct-Horse-7", "Q29ycmVjdC1Ib3JzZS03"
-	s := decoded(t, `apiVersion: fauxkube.dev/v1alpha1
+	const reading = "  expect: [{eventually: \"size(get('Secret', 'default/db').data) == 1\", within: 1m}]\n"
+	for _, expect := range []string{"", reading} {
+		s := decoded(t, `apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: safe}
 spec:
   bugs: [replicaset/creates-twice]
   steps:
   - {name: up, kubectl: [create secret generic db --from-literal=password=`+value+`, create deployment web --image=web --replicas=3]}
-`)
-	folder := t.TempDir()
-	write(t, filepath.Join(folder, "safe-seed-1.yaml"), shrink.FoundBy+"an earlier hunt, which everybody can read\n")
-	out := mustRun(t, s, Options{Seeds: seedsUpTo(1), Folder: folder})
-	paths, err := filepath.Glob(filepath.Join(folder, "*"))
-	if err != nil || len(paths) < 4 {
-		t.Fatalf("the files are %v (%v)", paths, err)
-	}
-	for _, path := range paths {
-		info, err := os.Stat(path)
-		if err != nil {
-			t.Fatal(err)
+`+expect)
+		folder := t.TempDir()
+		write(t, filepath.Join(folder, "safe-seed-1.yaml"), shrink.FoundBy+"an earlier hunt, which everybody can read\n")
+		out := mustRun(t, s, Options{Seeds: seedsUpTo(1), Folder: folder})
+		paths, err := filepath.Glob(filepath.Join(folder, "*"))
+		if err != nil || len(paths) < 4 {
+			t.Fatalf("the files are %v (%v)", paths, err)
 		}
-		text := read(t, path)
-		noted := slices.ContainsFunc(out.Notes, func(n reports.Note) bool { return n.Subject == path })
-		isPrivate := filepath.Ext(path) == ".yaml" && info.Mode().Perm() == 0o600 && noted && strings.Contains(text, "# This scenario contains Secrets")
-		if (strings.Contains(text, value) || strings.Contains(text, encoded)) != isPrivate {
-			t.Errorf("%s has the mode %v, a note: %t, and the text\n%s", path, info.Mode(), noted, text)
+		for _, path := range paths {
+			info, err := os.Stat(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			text := read(t, path)
+			noted := slices.ContainsFunc(out.Notes, func(n reports.Note) bool { return n.Subject == path })
+			isPrivate := info.Mode().Perm() == 0o600 && noted && strings.Contains(text, "# This scenario contains Secrets")
+			hasValue := strings.Contains(text, value) || strings.Contains(text, encoded)
+			if hasValue != isPrivate || hasValue && expect == "" || path == out.PlanPath && hasValue != (expect != "") {
+				t.Errorf("%s has the mode %v, a note: %t, and the text\n%s", path, info.Mode(), noted, text)
+			}
 		}
 	}
+}
 
+func TestStoriesLackTheValuesOfSecrets(t *testing.T) {
+	const value, encoded = "Correct-Horse-7", "Q29ycmVjdC1Ib3JzZS03"
 	trial := &trials.Trial{Seed: 1, Scenario: small +
 		`  - {name: db, kubectl: create secret generic db --from-literal=password=` + value + `}
   - {name: rotate, at: 20s, kubectl: ["patch secret db -p '{\"stringData\":{\"password\":\"Second-Value-8\"}}'"]}

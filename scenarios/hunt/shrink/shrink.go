@@ -97,9 +97,18 @@ func (s *Shrunk) File() string {
 
 // FileOf returns a scenario with a comment that says what it shows, and whether it contains Secrets.
 func FileOf(title, scenario string) string {
+	return fileOf(title, scenario, "# This scenario contains Secrets. Check that their values are removed before you share it.\n")
+}
+
+// FileWithStandIns is FileOf for a scenario whose Secrets have made-up values.
+func FileWithStandIns(title, scenario string) string {
+	return fileOf(title, scenario, "# The values of its Secrets are replaced by made-up ones of the same length.\n")
+}
+
+func fileOf(title, scenario, aboutSecrets string) string {
 	head := FoundBy + layout.OneLine(title) + "\n"
 	if !trials.SecretsOf(scenario).Empty() {
-		head += "# This scenario contains Secrets. Check that their values are removed before you share it.\n"
+		head += aboutSecrets
 	}
 	return head + scenario
 }

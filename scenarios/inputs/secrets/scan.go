@@ -95,7 +95,7 @@ func (s *Set) walk(n *yaml.Node, textBytes int) {
 		s.scanSecrets(n.Value)
 	}
 	if field(n, "kind").Value == "Secret" {
-		s.addData(n)
+		s.addEntries(entriesOf(n))
 	}
 	for _, key := range []string{"name", "namespace"} {
 		if name := field(n, key).Value; name != "" {
@@ -124,24 +124,49 @@ func resolve(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-// addData adds the values of a Secret or of a merge patch for one.
-func (s *Set) addData(secret *yaml.Node) {
-	for _, name := range []string{"data", "stringData"} {
-		entries := field(secret, name).Content
-		for i := 0; i+1 < len(entries); i += 2 {
-			s.addEntry(name, entries[i].Value, resolve(entries[i+1]))
-		}
-	}
+// entry is a value of a Secret. field is data or stringData.
+type entry struct {
+	field, key string
+	value      *yaml.Node
 }
 
-// addEntry adds an entry of the field data or stringData.
-func (s *Set) addEntry(fieldName, key string, value *yaml.Node) {
-	if value.Tag == "!!null" {
-		return
+// entriesOf returns the values of a Secret or of a merge patch for one.
+func entriesOf(secret *yaml.Node) []entry {
+	return slices.Concat(entriesIn("data", field(secret, "data")), entriesIn("stringData", field(secret, "stringData")))
+}
+
+func entriesIn(name string, mapping *yaml.Node) (all []entry) {
+	for i := 0; i+1 < len(mapping.Content); i += 2 {
+		if value := resolve(mapping.Content[i+1]); value.Tag != "!!null" {
+			all = append(all, entry{name, mapping.Content[i].Value, value})
+		}
 	}
-	s.Add(key, value.Value)
-	if decoded, err := base64.StdEncoding.DecodeString(value.Value); err == nil && fieldName == "data" {
-		s.Add(key, string(decoded))
+	return all
+}
+
+// entriesOfPatch returns the values of a merge patch or a JSON patch.
+func entriesOfPatch(patch *yaml.Node) []entry {
+	all := entriesOf(patch)
+	for _, operation := range patch.Content {
+		name, key, _ := strings.Cut(strings.TrimPrefix(field(operation, "path").Value, "/"), "/")
+		if name != "data" && name != "stringData" {
+			continue
+		}
+		value := field(operation, "value")
+		if key != "" && value.Tag != "!!null" {
+			all = append(all, entry{name, "value", value})
+		}
+		all = append(all, entriesIn(name, value)...)
+	}
+	return all
+}
+
+func (s *Set) addEntries(entries []entry) {
+	for _, e := range entries {
+		s.Add(e.key, e.value.Value)
+		if decoded, err := base64.StdEncoding.DecodeString(e.value.Value); err == nil && e.field == "data" {
+			s.Add(e.key, string(decoded))
+		}
 	}
 }
 
@@ -188,24 +213,9 @@ func namesSecrets(word string) bool {
 	return resource == "secret" || resource == "secrets"
 }
 
-// scanPatch adds the values of a merge patch or a JSON patch.
 func (s *Set) scanPatch(text string) {
 	var document yaml.Node
-	if yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 {
-		return
-	}
-	s.addData(document.Content[0])
-	for _, operation := range document.Content[0].Content {
-		name, key, _ := strings.Cut(strings.TrimPrefix(field(operation, "path").Value, "/"), "/")
-		if name != "data" && name != "stringData" {
-			continue
-		}
-		value := field(operation, "value")
-		if key != "" {
-			s.addEntry(name, "value", value)
-		}
-		for i := 0; i+1 < len(value.Content); i += 2 {
-			s.addEntry(name, value.Content[i].Value, value.Content[i+1])
-		}
+	if yaml.Unmarshal([]byte(text), &document) == nil && len(document.Content) > 0 {
+		s.addEntries(entriesOfPatch(document.Content[0]))
 	}
 }
