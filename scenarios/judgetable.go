@@ -65,6 +65,7 @@ func (r *run) judgeTable(p *panel) []judgeRow {
 		{judge: p.permissions, skipped: r.neverSettled},
 		{judge: &judges.RejectionsJudge{}, skipped: r.neverSettled},
 		{judge: r.newObjectsJudge(p.review), skipped: r.neverSettled},
+		{judge: judges.AtEnd(r.findMistakes), skipped: r.neverSettled},
 		{judge: judges.AtEnd(p.writes.CheckEndState), skipped: r.neverSettled},
 		{judge: p.hooks, skipped: r.neverSettled},
 		{judge: judges.AtEnd(r.noteRequests), skipped: r.neverSettled},

@@ -43,6 +43,8 @@ type Options struct {
 	Checkpoint *cluster.Checkpoint
 	// SkipUnknownKinds leaves out objects of manifests whose kind is not served; the report lists them.
 	SkipUnknownKinds bool
+	// ExactRules lets a scenario of FromManifests fail for mistakes that no run shows, such as a shell script with a syntax error.
+	ExactRules bool
 	// Repeat is the command that the report shows for repeating the run. By default it runs the scenario's file.
 	Repeat string
 	// GetFlags are the flags with which "fauxkube get" looks into this run, such as --in FILE --seed 7. The report shows that command

@@ -56,6 +56,8 @@ type Options struct {
 	Baseline *Result
 	// Before, if not nil, is the scenario without a change. Run drills it too, and uses the result as Baseline.
 	Before *scenarios.Scenario
+	// ExactRules applies the exact rules that need no run to manifests without an old version. They always apply to a change.
+	ExactRules bool
 	// StopAtFailure ends the drill after the first trial that fails it. The trials that take most away are run first.
 	StopAtFailure bool
 	// MaxTrials, if not 0, limits the drill to the first trials in that order. Cluster.LeftOut counts the others.

@@ -22,6 +22,15 @@ func (d *drill) lintInstallation(store *cluster.Store) {
 	d.lint(between, versions)
 }
 
+// lintVersion applies the exact rules to manifests that are no change.
+func (d *drill) lintVersion(store *cluster.Store) {
+	if versions := change.VersionsOf(d.scenario); versions != nil {
+		for _, m := range lint.CheckVersion(versions, store) {
+			d.addMistake(m, appendNew([]reports.Ref{m.Object}, m.Others...), d.scenario.Places[m.Object])
+		}
+	}
+}
+
 // lint applies the rules to a change. versions may be nil.
 func (d *drill) lint(between *lint.Change, versions *change.Versions) {
 	between.Products, between.Shadowed = versions.ProductTable(), versions.Shadowed()
@@ -41,7 +50,10 @@ func (d *drill) lint(between *lint.Change, versions *change.Versions) {
 }
 
 func (d *drill) addMistake(m lint.Mistake, objects []reports.Ref, place reports.Place) {
-	name, text := nameOf(m.Object), "after the change it "+m.Text
+	name, text := nameOf(m.Object), "it "+m.Text
+	if d.deploysChange() {
+		text = "after the change " + text
+	}
 	subject := strings.TrimSpace(name + " " + m.Part)
 	entry := d.options.Accept.naming(m.Object, func(entry *acceptance) string {
 		if entry.Code != m.Rule.Code || entry.Part != m.Part {

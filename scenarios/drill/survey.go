@@ -103,6 +103,8 @@ func (d *drill) observe(ctx context.Context, run *scenarios.Execution) (nodes in
 		d.judgeDeletions(before, run.Cluster().Store())
 	} else if d.deploysChange() {
 		d.lintInstallation(run.Cluster().Store())
+	} else if d.options.ExactRules {
+		d.lintVersion(run.Cluster().Store())
 	}
 	if d.hasOldVersion() {
 		d.result.established = servicesAmong(before)

@@ -170,6 +170,7 @@ func runDrill(ctx context.Context, a *app, f *drillFlags) (string, *drill.Result
 	o := drill.Options{
 		Seed: first.options.Seed, GetFlags: first.options.GetFlags, Started: a.started, Batch: f.batch.options(), Accept: accepted, Surge: int(f.surge),
 		Operators: operators, NoRepair: f.noRepair, Strict: f.strict, TryFixes: !f.noFixes, DeployAgain: true, Full: f.full,
+		ExactRules: f.from.name == "",
 	}
 	words := append([]string{"fauxkube", "drill"}, first.options.GetFlags...)
 	if f.surge > 0 {

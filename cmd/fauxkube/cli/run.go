@@ -317,7 +317,7 @@ func (f *runFlags) jobs(sources []source) ([]job, error) {
 		for _, seed := range seedsOf(s, f.seeds) {
 			jobs = append(jobs, newJob(s, scenarios.Options{
 				Seed: seed, Mode: sim.Mode(f.mode), Duration: time.Duration(f.duration), SkipUnknownKinds: f.skipUnknownKinds,
-				Explain: f.explain, Restore: restore, Replay: f.replay, Splits: f.splits, Pods: f.pods,
+				Explain: f.explain, Restore: restore, Replay: f.replay, Splits: f.splits, Pods: f.pods, ExactRules: true,
 			}, flags...))
 		}
 	}

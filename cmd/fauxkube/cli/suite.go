@@ -65,7 +65,7 @@ func newSuite(a *app, f *testFlags, sources []source, notes []reports.Note) *sui
 }
 
 func (f *testFlags) job(s source, seed uint64) job {
-	return newJob(s, scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits, Pods: f.pods})
+	return newJob(s, scenarios.Options{Seed: seed, Mode: sim.Mode(f.mode), Splits: f.splits, Pods: f.pods, ExactRules: true})
 }
 
 // compare compares the runs with a baseline. It returns them with the extra runs which that took.

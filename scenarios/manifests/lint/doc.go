@@ -3,6 +3,7 @@
 //
 // A [Rule] is a function of a [Change], which has the old and the new objects. It reads no files, and reports only what the old version
 // does not have too. [Rules] lists all rules, and [Check] applies them. The drill turns each [Mistake] into a finding or a warning.
+// Without an old version, runs and drills of manifests use [CheckVersion].
 //
 // A rule has the level [Fail] only if it is exact: Kubernetes, or the tool that it is about, would certainly refuse the object, or
 // break. A rule that rests on an assumption, for example about what a program does with its settings, has the level [Warn].

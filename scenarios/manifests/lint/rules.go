@@ -3,7 +3,9 @@ package lint
 import (
 	"slices"
 
+	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
 )
 
 // Level says what a rule's mistakes do to a drill, unless the levels in fauxkube.yaml say otherwise.
@@ -65,7 +67,7 @@ type Mistake struct {
 	Part string
 	// Others are further objects that are involved. The change may have edited one of them instead of Object.
 	Others []reports.Ref
-	// Text continues "after the change it".
+	// Text continues "it".
 	Text string
 }
 
@@ -83,6 +85,17 @@ func Check(d *Change) (all []Mistake) {
 		}
 	}
 	return all
+}
+
+// CheckVersion applies the exact rules to manifests that have no old version. store has their objects, and may have others, such as those
+// of an imported cluster. Mistakes that involve only those others do not count.
+func CheckVersion(versions *change.Versions, store *cluster.Store) []Mistake {
+	d, written := Between(nil, Stored(store)), byRef(versions.Written())
+	d.Products, d.Shadowed = versions.ProductTable(), versions.Shadowed()
+	isWritten := func(ref reports.Ref) bool { return written[ref] != nil }
+	return slices.DeleteFunc(Check(d), func(m Mistake) bool {
+		return m.Rule.Level != Fail || !isWritten(m.Object) && !slices.ContainsFunc(m.Others, isWritten)
+	})
 }
 
 // onlyNew returns the mistakes of the present version that the old version does not have.
