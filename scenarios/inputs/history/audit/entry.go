@@ -106,7 +106,9 @@ type entry struct {
 	// Code is the HTTP status. It is 0 if the request was not complete yet, or was a dry run.
 	Code              int
 	Request, Response []byte
-	TooLarge          bool
+	// Query has the parameters in the address of a deletion.
+	Query    string
+	TooLarge bool
 	// File is an index of the log's files.
 	File, Line int
 }
@@ -167,7 +169,14 @@ func (m *members) ofAPIServer() (*entry, error) {
 	e.User, e.Request, e.Response = user.Name, structured(m.request), structured(m.response)
 	e.TooLarge = string(m.request) == tooLargeForAKS || string(m.response) == tooLargeForAKS
 	_, query, _ := strings.Cut(string(unquote(m.uri)), "?")
-	if values, _ := url.ParseQuery(query); values.Get("dryRun") == "" { // The API server also skips a malformed parameter.
+	values, _ := url.ParseQuery(query) // The API server also skips a malformed parameter.
+	if e.Verb == verbDelete || e.Verb == verbDeleteAll {
+		e.Query = query
+		if e.Request != nil { // The API server then ignores the options in the address.
+			values = nil
+		}
+	}
+	if values.Get("dryRun") == "" {
 		e.Code = result.Code
 	}
 	return e, nil
@@ -255,6 +264,10 @@ func (e *entry) reduce() bool {
 	if r != nil && !r.Namespaced {
 		e.Ref.Namespace = ""
 	}
+	isDeletion := e.Verb == verbDelete || e.Verb == verbDeleteAll || e.Ref.Subresource == eviction
+	if isDeletion && len(deleteOptions(e.Request).DryRun) > 0 {
+		return false
+	}
 	if !isReplayed(r) {
 		e.Request, e.Response = nil, nil
 		return true
@@ -266,8 +279,7 @@ func (e *entry) reduce() bool {
 	if e.Ref.Name == "" && e.Verb == verbCreate && decode(e.Response, &created) == nil {
 		e.GeneratedName, e.ID = created.Metadata.Name, cmp.Or(e.ID, created.Metadata.Name)
 	}
-	isDeletion := e.Verb == verbDelete || e.Verb == verbDeleteAll || e.Ref.Subresource == eviction
-	return !isDeletion || len(deleteOptions(e.Request).DryRun) == 0
+	return true
 }
 
 // deleteOptions returns those in the request of a deletion or an eviction, as far as they can be read.

@@ -50,6 +50,13 @@ func TestEntriesBecomeWhatAWatchWouldShow(t *testing.T) {
 		{name: "deletecollection", want: ready + "5000 -2 5000]", calls: then(call{second: 5, verb: "deletecollection", path: pods,
 			user: controller, request: `{"gracePeriodSeconds":0}`,
 			response: `{"kind":"PodList","items":[` + pod("web-1", 30, "n1", "") + `]}`})},
+		{name: "a dry run in the address", calls: []call{{second: 1, verb: "delete", path: deployments + "/web", isDryRun: true}}},
+		{name: "a dry run in the address of a deletion with options", want: "1000 delete web []", calls: []call{
+			{second: 1, verb: "delete", path: deployments + "/web", isDryRun: true, request: `{"kind":"DeleteOptions"}`}}},
+		{name: "a dry run of another kind", calls: []call{
+			{second: 1, verb: "delete", path: "core/v1/namespaces/shop/configmaps/a", request: `{"dryRun":["All"]}`}}},
+		{name: "a grace period in the address", want: ready + "5000 -2 5000]",
+			calls: then(call{second: 5, verb: "delete", path: pods + "/web-1", query: "?gracePeriodSeconds=0", user: controller})},
 		{name: "a body that is too large", want: "1 writes to Nodes whose bodies the log lacks",
 			calls: []call{{second: 1, verb: "patch", path: "core/v1/nodes/n1", response: tooLargeForAKS}}},
 		{name: "a pod that the dump lacks", want: "1 creations of Pods that neither the dump nor the log has",

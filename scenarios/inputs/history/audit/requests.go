@@ -99,7 +99,7 @@ func (s *State) deleteAll(w *Write) (versions []Version, _ error) {
 func markDeleted(o api.Object, w *Write) {
 	m, grace := api.Meta(o), int64(0)
 	if pod, isPod := o.(*corev1.Pod); isPod && pod.Spec.NodeName != "" && !api.IsPodTerminal(pod) {
-		given := cmp.Or(deleteOptions(w.Request).GracePeriodSeconds, m.DeletionGracePeriodSeconds, pod.Spec.TerminationGracePeriodSeconds)
+		given := cmp.Or(w.gracePeriod(), m.DeletionGracePeriodSeconds, pod.Spec.TerminationGracePeriodSeconds)
 		grace = api.Deref(given, corev1.DefaultTerminationGracePeriodSeconds)
 	}
 	m.DeletionTimestamp, m.DeletionGracePeriodSeconds = cmp.Or(m.DeletionTimestamp, new(api.Time(w.At))), &grace

@@ -24,9 +24,9 @@ type call struct {
 	second float64
 	verb   string
 	// path is as Cloud Logging has it, such as core/v1/namespaces/shop/pods/web-1/status.
-	path, user, request, response string
-	code                          int
-	isDryRun                      bool
+	path, query, user, request, response string
+	code                                 int
+	isDryRun                             bool
 }
 
 const (
@@ -49,7 +49,7 @@ func (c call) uri() string {
 	if c.isDryRun {
 		return "/apis/" + c.path + "?dryRun=All"
 	}
-	return "/apis/" + c.path
+	return "/apis/" + c.path + c.query
 }
 
 func (c call) ref() string {

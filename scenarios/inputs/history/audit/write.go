@@ -1,7 +1,9 @@
 package audit
 
 import (
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -27,6 +29,8 @@ type Write struct {
 	line int
 	// creates says that the status was 201, which an applied patch may have too. tooLarge says that a body was dropped for its size.
 	creates, tooLarge bool
+	// query has the parameters in the address of a deletion.
+	query url.Values
 }
 
 // Version is a whole version of an object of one of history.Kinds. Nobody may change it.
@@ -71,6 +75,14 @@ func (w *Write) lacksBody() bool {
 		return w.Response == nil && (len(w.Request) == 0 || w.Request[0] != '{')
 	}
 	return w.Response == nil
+}
+
+// gracePeriod returns the seconds that a deletion or an eviction asks for, or nil.
+func (w *Write) gracePeriod() *int64 {
+	if seconds, err := strconv.ParseInt(w.query.Get("gracePeriodSeconds"), 10, 64); err == nil && w.Request == nil {
+		return &seconds
+	}
+	return deleteOptions(w.Request).GracePeriodSeconds
 }
 
 func (w *Write) isOfKubelet() bool { return strings.HasPrefix(w.User, "system:node:") }
