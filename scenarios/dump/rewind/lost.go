@@ -1,6 +1,8 @@
 package rewind
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -55,6 +57,30 @@ func (r *rewinder) rebuild(lost []key) error {
 		}
 	}
 	return nil
+}
+
+// noteUnlisted names the namespaces, and the kinds without one, that may have lost objects of which the log shows nothing.
+func (r *rewinder) noteUnlisted() {
+	for _, k := range slices.SortedFunc(maps.Keys(r.unlisted), compareKeys) { //sim:unordered they are sorted
+		switch namespace := (key{kind: api.Namespaces, name: k.namespace}); {
+		case r.unlisted[k][0].At.After(r.until):
+		case k.namespace == "":
+			r.guesses[guessUnlisted] = append(r.guesses[guessUnlisted], k.kind.Name)
+		case !r.trackOf(namespace).replaced || r.trackOf(namespace).deleted:
+			r.guess(guessUnlisted, namespace)
+		}
+	}
+}
+
+// inferDeletion marks an object as deleted if a deletecollection without a response covers its nearest version.
+func (r *rewinder) inferDeletion(k key) {
+	t := r.trackOf(k)
+	o := cmp.Or(t.first, r.before[k])
+	for _, w := range r.unlisted[key{kind: k.kind, namespace: k.namespace}] {
+		if selects := w.Selector(); o != nil && selects != nil && selects(o) && (t.first == nil || t.first.GetDeletionTimestamp() != nil) {
+			t.deleted, r.tracks[k] = true, t
+		}
+	}
 }
 
 // dropEndedPods removes those whose Job is lost. They would stay for ever.

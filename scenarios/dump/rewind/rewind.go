@@ -36,6 +36,7 @@ const (
 	guessEdit      = "the log does not show what the first edit has changed, so it may be in effect from the start"
 	guessOtherKind = "objects of kinds that are not replayed have changed or gone, and are as in the later dump"
 	guessLost      = "objects were deleted, the log has no body of them, and they are missing"
+	guessUnlisted  = "many objects were deleted at once, the log does not list them, and some may be missing"
 	guessRebuilt   = "objects were deleted, the log has no body of them, and they are rebuilt from their pods"
 	guessReplicas  = "replicas were set while pods were missing or rolling out, so the earlier number is estimated"
 	guessTemplate  = "the earlier template is gone, so only the images and resources of its pods are restored"
@@ -67,7 +68,10 @@ func To(ctx context.Context, today *dump.Dump, writes iter.Seq2[audit.Write, err
 		return nil, fmt.Errorf("the dump of %s cannot be rewound to %s, which is later", stamp(today.Time), stamp(since))
 	}
 	r := &rewinder{
-		scan:  scan{since: since, until: today.Time, state: audit.NewState(nil), before: map[key]api.Object{}, tracks: map[key]*track{}},
+		scan: scan{
+			since: since, until: today.Time, state: audit.NewState(nil), before: map[key]api.Object{}, tracks: map[key]*track{},
+			unlisted: map[key][]audit.Write{},
+		},
 		today: today, objects: map[key]api.Object{}, dumped: map[key]api.Object{}, owned: map[types.UID][]api.Object{},
 		pods: map[string][]*corev1.Pod{}, guesses: map[string][]string{},
 	}
@@ -82,6 +86,7 @@ func To(ctx context.Context, today *dump.Dump, writes iter.Seq2[audit.Write, err
 	if err := r.checkTimes(); err != nil {
 		return nil, err
 	}
+	r.noteUnlisted()
 	inexact, lost := r.chooseVersions()
 	r.undo(inexact)
 	if err := r.rebuild(lost); err != nil {
@@ -132,6 +137,7 @@ func (r *rewinder) chooseVersions() (inexact []api.Object, lost []key) {
 	slices.SortFunc(keys, compareKeys)
 	kinds := history.Kinds()
 	for _, k := range slices.Compact(keys) {
+		r.inferDeletion(k)
 		t := r.trackOf(k)
 		o, isExact := r.choose(k, t)
 		switch {

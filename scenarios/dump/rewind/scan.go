@@ -54,6 +54,8 @@ type scan struct {
 	state  *audit.State
 	before map[key]api.Object
 	tracks map[key]*track
+	// unlisted has the deletecollections of replayed kinds whose responses the log lacks. Their keys have no name.
+	unlisted map[key][]audit.Write
 }
 
 // isLate reports whether a timestamp of an object is not before the time.
@@ -116,6 +118,9 @@ func (s *scan) seeEarlier(w audit.Write) error {
 
 // seeCollection takes the deletion of many objects, as of those in a namespace. Its response lists them.
 func (s *scan) seeCollection(w audit.Write) {
+	if k := (key{kind: w.Resource, namespace: w.Namespace}); w.Response == nil && slices.Contains(history.Kinds(), w.Resource) {
+		s.unlisted[k] = append(s.unlisted[k], w)
+	}
 	var list struct{ Items []json.RawMessage }
 	_ = json.Unmarshal(w.Response, &list) // audit.State reports a malformed list when the history is recorded.
 	for _, item := range list.Items {

@@ -424,3 +424,14 @@ func TestRewindingNamesTheTimesThatTheLogLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestRewindingRestoresWhatADeletionWithoutAListHasRemoved(t *testing.T) {
+	checkRewinding(t, []rewindCase{{
+		name: "a Service with an earlier body",
+		log: []audit.Write{
+			rewindEntry(-10, "update", "Service/a", "", rewindObject("Service", "a", "", "", "spec: {}")),
+			rewindEntry(40, "deletecollection", "Service/", "", ""),
+		},
+		want: []string{"Service a", "guess namespace/shop: and some may be missing"},
+	}})
+}

@@ -7,6 +7,9 @@
 // A log may be larger than memory, and CloudWatch exports it in no order. So the writes are sorted in a temporary file. That file is
 // encrypted with a key that exists only in memory, and it has no bodies of Secrets or ConfigMaps. Errors and notes quote no values.
 //
+// A deletecollection without its response deletes the known objects that match the selectors in its address. The end of a namespace
+// removes all that is left in it.
+//
 // The formats of the clouds follow published samples, and were not tried with a cloud. Those of GKE are from GoogleCloudPlatform/khi,
 // commit 6d543af9. The columns of AKSAudit are from Azure Monitor's reference.
 package audit

@@ -56,7 +56,7 @@ func structured(value []byte) []byte {
 
 // members are those of a JSON object that an entry of some format has, still encoded.
 type members struct {
-	id, at, stage, verb, uri, user, ref, status, request, response, annotations []byte
+	id, at, received, stage, verb, uri, user, ref, status, request, response, annotations []byte
 	// payload and resource are Cloud Logging's, and cluster is Azure's.
 	payload, resource, cluster []byte
 }
@@ -68,6 +68,8 @@ func (m *members) named(name string) *[]byte {
 		return &m.id
 	case "stageTimestamp", "StageReceivedTime", "timestamp":
 		return &m.at
+	case "requestReceivedTimestamp", "RequestReceivedTime":
+		return &m.received
 	case "stage", "Stage":
 		return &m.stage
 	case "verb", "Verb":
@@ -106,9 +108,11 @@ type entry struct {
 	// Code is the HTTP status. It is 0 if the request was not complete yet, or was a dry run.
 	Code              int
 	Request, Response []byte
-	// Query has the parameters in the address of a deletion.
-	Query    string
-	TooLarge bool
+	// Query has the parameters in the address of a deletion, and Received is when it arrived.
+	Query      string
+	Received   time.Time
+	HasAddress bool
+	TooLarge   bool
 	// File is an index of the log's files.
 	File, Line int
 }
@@ -171,8 +175,9 @@ func (m *members) ofAPIServer() (*entry, error) {
 	_, query, _ := strings.Cut(string(unquote(m.uri)), "?")
 	values, _ := url.ParseQuery(query) // The API server also skips a malformed parameter.
 	if e.Verb == verbDelete || e.Verb == verbDeleteAll {
-		e.Query = query
-		if e.Request != nil { // The API server then ignores the options in the address.
+		e.Query, e.HasAddress = query, m.uri != nil
+		e.Received, _ = time.Parse(time.RFC3339, string(unquote(m.received))) // Without it, the time of the response is used.
+		if e.Request != nil {                                                 // The API server then ignores the options in the address.
 			values = nil
 		}
 	}

@@ -90,6 +90,7 @@ func (l *Log) Writes(ctx context.Context) iter.Seq2[Write, error] {
 				At: e.At.UTC(), Verb: e.Verb, User: e.User, Resource: e.Ref.resource(), Subresource: e.Ref.Subresource,
 				Namespace: e.Ref.Namespace, Name: cmp.Or(e.Ref.Name, e.GeneratedName), Request: e.Request, Response: e.Response,
 				file: l.files[e.File], line: e.Line, creates: e.Code == http.StatusCreated, tooLarge: e.TooLarge,
+				lacksAddress: !e.HasAddress, received: e.Received,
 			}
 			if e.Query != "" {
 				w.query, _ = url.ParseQuery(e.Query)

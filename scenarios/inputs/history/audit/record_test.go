@@ -17,6 +17,9 @@ func TestEntriesBecomeWhatAWatchWouldShow(t *testing.T) {
 		return call{second: second, verb: "patch", path: deployments + "/web", response: response}
 	}
 	counted := call{second: 24, verb: "update", path: "apps/v1/namespaces/shop/replicasets/web-5f/status", user: controller, request: "{}"}
+	all := func(query string) []call {
+		return then(call{second: 5, verb: "deletecollection", path: pods, query: query, user: controller})
+	}
 	overtaken := life("web-1", 1)
 	overtaken[0].second = 2.5
 	sameInstant := life("web-1", 1)[:3]
@@ -57,6 +60,18 @@ func TestEntriesBecomeWhatAWatchWouldShow(t *testing.T) {
 			{second: 1, verb: "delete", path: "core/v1/namespaces/shop/configmaps/a", request: `{"dryRun":["All"]}`}}},
 		{name: "a grace period in the address", want: ready + "5000 -2 5000]",
 			calls: then(call{second: 5, verb: "delete", path: pods + "/web-1", query: "?gracePeriodSeconds=0", user: controller})},
+		{name: "deletecollection without a response", calls: all(""), want: ready + "5000 -2 -2]"},
+		{name: "selectors that match", want: ready + "5000 -2 -2]",
+			calls: all("?labelSelector=pod-template-hash%3D5f&fieldSelector=spec.nodeName%3Dn1")},
+		{name: "another label", calls: all("?labelSelector=app%3Ddb"), want: ready + "-2 -2 -2]"},
+		{name: "another phase", calls: all("?fieldSelector=status.phase%3DFailed"), want: ready + "-2 -2 -2]"},
+		{name: "an unknown field", calls: all("?fieldSelector=status.podIP%3D"),
+			want: ready + "-2 -2 -2]\n1 writes to Pods whose bodies the log lacks"},
+		{name: "the end of a namespace", want: "500 create shop []\n5000 delete web []\n5000 delete shop []\n" + ready + "5000 -2 5000]",
+			calls: then(
+				call{second: 0.5, verb: "create", path: "core/v1/namespaces", response: `{"kind":"Namespace","metadata":{"name":"shop"}}`},
+				call{second: 5, verb: "update", path: "core/v1/namespaces/shop/finalize", user: controller,
+					response: `{"kind":"Namespace","metadata":{` + deleting + `"name":"shop"}}`})},
 		{name: "a body that is too large", want: "1 writes to Nodes whose bodies the log lacks",
 			calls: []call{{second: 1, verb: "patch", path: "core/v1/nodes/n1", response: tooLargeForAKS}}},
 		{name: "a pod that the dump lacks", want: "1 creations of Pods that neither the dump nor the log has",
@@ -111,5 +126,23 @@ func TestARewoundObjectMayHaveALaterResourceVersion(t *testing.T) {
 	start.Rewound = true
 	if got, said := record(t, start, events(story())); got != ofStory {
 		t.Errorf("got\n%s\n%s", got, said)
+	}
+}
+
+func TestADeletionOfManyObjectsCoversOnlyWhatItsEntryShows(t *testing.T) {
+	deletion := call{second: 5, verb: "deletecollection", path: deployments}
+	ofNamespace := deletion
+	ofNamespace.user = "system:serviceaccount:kube-system:namespace-controller"
+	creation := call{second: 4.5, verb: "create", path: deployments, response: deployment(10, 1, 1, "web:1", "a")}
+	slow := strings.Replace(deletion.event(), "{", `{"requestReceivedTimestamp":"2026-03-01T08:00:04.2Z",`, 1)
+	for entry, want := range map[string]string{
+		slow:                         "",
+		deletion.event():             "5000 delete web []\n",
+		deletion.ofCloudLogging():    "1 writes to Deployments whose bodies the log lacks\n",
+		ofNamespace.ofCloudLogging(): "5000 delete web []\n",
+	} {
+		if got, said := record(t, startOf(t), creation.event(), entry); got != "4500 create web []\n"+want+"end 5000" {
+			t.Errorf("%s: got\n%s\n%s", entry, got, said)
+		}
 	}
 }

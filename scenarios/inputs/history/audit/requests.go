@@ -79,22 +79,6 @@ func (s *State) applyRequest(w *Write, responseKind string) ([]Version, error) {
 	return []Version{s.set(Version{At: w.At, Object: o, Removed: isGone(o, false)})}, nil
 }
 
-// deleteAll applies a deletecollection. Its response lists the objects as they were before.
-func (s *State) deleteAll(w *Write) (versions []Version, _ error) {
-	var list metav1.PartialObjectMetadataList
-	if err := decode(w.Response, &list); err != nil {
-		return nil, err
-	}
-	for _, item := range list.Items {
-		if old := s.objects[key{resource: w.Resource, namespace: item.Namespace, name: item.Name}]; old != nil && isSame(old, &item) {
-			o := api.ShallowCopy(old)
-			markDeleted(o, w)
-			versions = append(versions, s.set(Version{At: w.At, Object: o, Removed: isGone(o, true)}))
-		}
-	}
-	return versions, nil
-}
-
 // markDeleted begins the deletion of an object. Only a pod that is on a node and has not ended gets time to stop.
 func markDeleted(o api.Object, w *Write) {
 	m, grace := api.Meta(o), int64(0)

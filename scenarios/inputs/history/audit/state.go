@@ -22,6 +22,8 @@ const requestTimeout = time.Minute
 // State has the latest version of each object of history.Kinds.
 type State struct {
 	objects map[key]api.Object
+	// since has the time from which each object exists, by its name. It is more exact than a creationTimestamp.
+	since map[collection]map[string]time.Time
 	// recent has what happened since the time turned, and in the requestTimeout before that.
 	recent [2]traces
 	turned time.Time
@@ -45,10 +47,10 @@ type traces struct {
 
 // NewState returns the state of a cluster with some objects, which it does not change.
 func NewState(start []api.Object) *State {
-	s := &State{objects: map[key]api.Object{}}
+	s := &State{objects: map[key]api.Object{}, since: map[collection]map[string]time.Time{}}
 	for _, o := range start {
-		if k := keyOf(o); isReplayed(k.resource) {
-			s.objects[k] = o
+		if isReplayed(api.ResourceOf(o)) {
+			s.set(Version{Object: o})
 		}
 	}
 	return s
@@ -102,6 +104,9 @@ func (s *State) applyWhole(w *Write, o api.Object) (versions []Version, err erro
 	}
 	created := old == nil && w.Subresource == "" && (w.Verb == verbCreate || w.creates)
 	removed := isGone(o, w.Verb == verbDelete)
+	if removed && k.resource == api.Namespaces {
+		versions = append(versions, s.removeContent(k.name, w.At)...)
+	}
 	versions = append(versions, s.set(Version{At: w.At, Object: o, Created: created, Removed: removed, isLogged: true}))
 	if old != nil || !created && w.At.Sub(o.GetCreationTimestamp().Time) > requestTimeout {
 		return versions, nil
@@ -126,8 +131,18 @@ func (s *State) applyWhole(w *Write, o api.Object) (versions []Version, err erro
 func (s *State) set(v Version) Version {
 	k := keyOf(v.Object)
 	v.old, s.objects[k] = s.objects[k], v.Object
+	c := collection{resource: k.resource, namespace: k.namespace}
+	if s.since[c] == nil {
+		s.since[c] = map[string]time.Time{}
+	}
+	if v.Created {
+		s.since[c][k.name] = v.At
+	} else if v.old == nil {
+		s.since[c][k.name] = v.Object.GetCreationTimestamp().Time
+	}
 	if v.Removed {
 		delete(s.objects, k)
+		delete(s.since[c], k.name)
 		s.recent[0].removed[v.Object.GetUID()] = v.Object.GetUID() != ""
 	}
 	return v

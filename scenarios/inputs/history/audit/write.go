@@ -29,8 +29,11 @@ type Write struct {
 	line int
 	// creates says that the status was 201, which an applied patch may have too. tooLarge says that a body was dropped for its size.
 	creates, tooLarge bool
-	// query has the parameters in the address of a deletion.
-	query url.Values
+	// query has the parameters in the address of a deletion, unless the log lacks the address.
+	query        url.Values
+	lacksAddress bool
+	// received is when a deletion arrived. It is zero if the log does not say.
+	received time.Time
 }
 
 // Version is a whole version of an object of one of history.Kinds. Nobody may change it.
@@ -69,6 +72,8 @@ func (w *Write) lacksBody() bool {
 	switch {
 	case w.Verb == verbDelete, w.Subresource == eviction:
 		return false
+	case w.Verb == verbDeleteAll:
+		return w.Response == nil && w.Selector() == nil
 	case w.Subresource == binding:
 		return w.Request == nil
 	case w.Subresource == status, w.Subresource == scale:
