@@ -75,7 +75,6 @@ func (l *Log) Check(ctx context.Context, from time.Time) error {
 
 // checkBodies refuses a log whose policy leaves out something without which a replay means nothing.
 func (l *Log) checkBodies(ctx context.Context, from, end time.Time) error {
-	essential := []*api.Resource{api.Pods, api.Nodes, api.Deployments, api.StatefulSets, api.DaemonSets, api.CronJobs, api.Jobs}
 	all, lacking := map[string]int{}, map[string]int{}
 	var hasBindings, hasStatus bool
 	for w, err := range l.Writes(ctx) {

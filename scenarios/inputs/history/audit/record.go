@@ -151,6 +151,7 @@ func (r *recording) count(w *Write) {
 		r.toPods++
 	}
 	switch {
+	case w.Subresource == status && !slices.Contains(essential, w.Resource):
 	case isReplayed(w.Resource) && w.lacksBody():
 		r.bodiless++
 		r.recorder.Omit("writes to " + plural(w.Resource) + " whose bodies the log lacks")
@@ -158,7 +159,7 @@ func (r *recording) count(w *Write) {
 		r.bindings++
 	case w.Subresource == "resize":
 		r.recorder.Omit("resizes of pods")
-	case !isReplayed(w.Resource) && w.Subresource != status && !w.isOfComponent():
+	case !isReplayed(w.Resource) && !w.isOfComponent():
 		r.recorder.Omit("changes of " + plural(w.Resource))
 	}
 }

@@ -72,6 +72,10 @@ func TestEntriesBecomeWhatAWatchWouldShow(t *testing.T) {
 				call{second: 0.5, verb: "create", path: "core/v1/namespaces", response: `{"kind":"Namespace","metadata":{"name":"shop"}}`},
 				call{second: 5, verb: "update", path: "core/v1/namespaces/shop/finalize", user: controller,
 					response: `{"kind":"Namespace","metadata":{` + deleting + `"name":"shop"}}`})},
+		{name: "statuses that the policy leaves out", calls: []call{
+			{second: 1, verb: "update", path: "core/v1/namespaces/shop/resourcequotas/a/status"},
+			{second: 2, verb: "update", path: "core/v1/namespaces/shop/persistentvolumeclaims/a/status"},
+			{second: 3, verb: "patch", path: "core/v1/namespaces/shop/services/a/status"}}},
 		{name: "a body that is too large", want: "1 writes to Nodes whose bodies the log lacks",
 			calls: []call{{second: 1, verb: "patch", path: "core/v1/nodes/n1", response: tooLargeForAKS}}},
 		{name: "a pod that the dump lacks", want: "1 creations of Pods that neither the dump nor the log has",

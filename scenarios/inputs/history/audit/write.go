@@ -66,6 +66,9 @@ var replayed = history.Kinds()
 
 func isReplayed(r *api.Resource) bool { return slices.Contains(replayed, r) }
 
+// essential are the kinds without whose bodies a replay means nothing. A history uses the status of no other kind.
+var essential = []*api.Resource{api.Pods, api.Nodes, api.Deployments, api.StatefulSets, api.DaemonSets, api.CronJobs, api.Jobs}
+
 // lacksBody reports whether the log does not say what a write to a replayed kind has changed. The request alone is not enough for most:
 // it lacks the defaults, and the log does not have the type of a patch.
 func (w *Write) lacksBody() bool {
