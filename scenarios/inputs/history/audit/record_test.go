@@ -76,6 +76,10 @@ func TestEntriesBecomeWhatAWatchWouldShow(t *testing.T) {
 			{second: 1, verb: "update", path: "core/v1/namespaces/shop/resourcequotas/a/status"},
 			{second: 2, verb: "update", path: "core/v1/namespaces/shop/persistentvolumeclaims/a/status"},
 			{second: 3, verb: "patch", path: "core/v1/namespaces/shop/services/a/status"}}},
+		{name: "lists of a newer server", want: ready + "-2 5000 -2]", calls: then(call{second: 5, verb: "patch",
+			path: pods + "/web-1/status", user: kubelet, request: `{"status":{"phase":"Succeeded",` +
+				`"$setElementOrder/future":[{"name":"a"},{"name":"b"}],"future":[{"name":"b"}],` +
+				`"conditions":[{"type":"Ready","$setElementOrder/causes":[{"name":"a"}]}]}}`})},
 		{name: "a body that is too large", want: "1 writes to Nodes whose bodies the log lacks",
 			calls: []call{{second: 1, verb: "patch", path: "core/v1/nodes/n1", response: tooLargeForAKS}}},
 		{name: "a pod that the dump lacks", want: "1 creations of Pods that neither the dump nor the log has",

@@ -6,10 +6,12 @@ import (
 	"encoding/json/jsontext"
 	"reflect"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -119,7 +121,7 @@ func setStatus(o api.Object, text []byte, isPatch bool) error {
 		if err != nil {
 			return err
 		}
-		if text, err = strategicpatch.StrategicMergePatch(old, text, present.Interface()); err != nil {
+		if text, err = patched(old, text, field.Type()); err != nil {
 			return err
 		}
 	}
@@ -133,4 +135,39 @@ func setStatus(o api.Object, text []byte, isPatch bool) error {
 	api.NormaliseTimes(bare)
 	field.Set(own)
 	return nil
+}
+
+// patched applies a strategic merge patch, which may have fields of a newer server, to the JSON of a type.
+func patched(old, text []byte, t reflect.Type) ([]byte, error) {
+	var original, patch map[string]any
+	if err := cmp.Or(utiljson.Unmarshal(old, &original), utiljson.Unmarshal(text, &patch)); err != nil {
+		return nil, err
+	}
+	schema := strategicpatch.PatchMetaFromStruct{T: t}
+	dropUnknownOrders(patch, schema)
+	result, err := strategicpatch.StrategicMergeMapPatchUsingLookupPatchMeta(original, patch, schema)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(result)
+}
+
+// dropUnknownOrders removes the directives that order unknown lists, which strategicpatch refuses. Decoding skips the lists themselves.
+func dropUnknownOrders(patch map[string]any, schema strategicpatch.LookupPatchMeta) {
+	for _, key := range api.SortedKeys(patch) {
+		name, isOrder := strings.CutPrefix(key, "$setElementOrder/")
+		lookup, values := schema.LookupPatchMetadataForStruct, []any{patch[key]}
+		if list, isList := patch[key].([]any); isList {
+			lookup, values = schema.LookupPatchMetadataForSlice, list
+		}
+		inner, _, err := lookup(name)
+		if err != nil && isOrder {
+			delete(patch, key)
+		}
+		for _, value := range values {
+			if object, isObject := value.(map[string]any); isObject && err == nil {
+				dropUnknownOrders(object, inner)
+			}
+		}
+	}
 }
