@@ -59,6 +59,8 @@ type members struct {
 	id, at, received, stage, verb, uri, user, ref, status, request, response, annotations []byte
 	// payload and resource are Cloud Logging's, and cluster is Azure's.
 	payload, resource, cluster []byte
+	// field and value are a column of a result of Logs Insights.
+	field, value []byte
 }
 
 // named returns the place for a member of an audit Event, a row of AKSAudit or an entry of Cloud Logging, or nil.
@@ -94,6 +96,10 @@ func (m *members) named(name string) *[]byte {
 		return &m.resource
 	case "resourceId", "_ResourceId":
 		return &m.cluster
+	case "field":
+		return &m.field
+	case "value":
+		return &m.value
 	}
 	return nil
 }

@@ -23,6 +23,8 @@ const (
 	headBytes = 256 << 10
 	// maxLineBytes is well above an entry with two bodies of the 3 MiB that an API server accepts.
 	maxLineBytes = 64 << 20
+	// maxLayers of gzip are unpacked. CloudWatch compresses the records of a subscription, and Firehose may compress them again.
+	maxLayers = 2
 )
 
 // fileReader finds the entries in one file of a log, whatever is wrapped around them.
@@ -45,7 +47,10 @@ func (f *fileReader) read() error {
 	}
 	defer file.Close()
 	in := bufio.NewReader(file)
-	if head, _ := in.Peek(2); string(head) == "\x1f\x8b" { // The next read repeats an error.
+	for range maxLayers {
+		if head, _ := in.Peek(2); string(head) != "\x1f\x8b" { // The next read repeats an error.
+			break
+		}
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
 			return err
@@ -177,15 +182,20 @@ func (f *fileReader) value(d *jsontext.Decoder) error {
 
 // wrappers hold entries, which may be in strings: in an EventList, in CloudWatch's answers, subscriptions and Logs Insights, in Azure's
 // diagnostic settings, and in the table AzureDiagnostics.
-var wrappers = []string{"items", "events", "logEvents", "message", "@message", "records", "properties", "log", "log_s"}
+var wrappers = []string{"items", "events", "logEvents", "message", "@message", "results", "records", "properties", "log", "log_s"}
 
 // message reads a value that is no object or array. A string may have an entry in it.
 func (f *fileReader) message(d *jsontext.Decoder) error {
 	value, err := d.ReadValue()
+	f.quoted(value)
+	return err
+}
+
+// quoted reads the entry in a JSON string, if it has one.
+func (f *fileReader) quoted(value []byte) {
 	if text := bytes.TrimSpace(unquote(value)); bytes.HasPrefix(text, []byte("{")) && f.text(text) != nil {
 		f.damage() // Other components' messages are plain text.
 	}
-	return err
 }
 
 func (f *fileReader) member(d *jsontext.Decoder, m *members) error {
@@ -207,6 +217,10 @@ func (f *fileReader) member(d *jsontext.Decoder, m *members) error {
 }
 
 func (f *fileReader) add(m *members) {
+	if string(m.field) == `"@message"` {
+		f.quoted(m.value)
+		return
+	}
 	e, cluster, err := m.entry()
 	if known := f.log.cluster; known == "" {
 		f.log.cluster = cluster

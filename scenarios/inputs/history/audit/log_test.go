@@ -44,6 +44,9 @@ func TestEachFormatGivesTheSameHistory(t *testing.T) {
 	calls := story()
 	message := func(c call) string { return `{"timestamp":1772352000000,"message":` + quoted(c.event()) + `}` }
 	subscribed := func(c call) string { return `{"messageType":"DATA_MESSAGE","logEvents":[` + message(c) + `]}` }
+	result := func(c call) string {
+		return `[{"field":"@message","value":` + quoted(c.event()) + `},{"field":"@ptr","value":"a"}]`
+	}
 	azure := func(c call) string {
 		return `{"category":"kube-audit","properties":{"stream":"stdout","log":` + quoted(c.event()+"\n") + `}}`
 	}
@@ -61,6 +64,8 @@ func TestEachFormatGivesTheSameHistory(t *testing.T) {
 		"EKS, Logs Insights":     indented("[" + joined(calls, ",", func(c call) string { return `{"@message":` + c.event() + "}" }) + "]"),
 		"from PowerShell":        "\xff\xfe" + strings.Join(strings.Split(events(calls), ""), "\x00") + "\x00",
 		"EKS, subscription":      joined(calls, "", subscribed),
+		"EKS, Firehose":          packed(joined(calls, "", func(c call) string { return packed(subscribed(c)) })),
+		"EKS, get-query-results": indented(`{"results":[` + joined(calls, ",", result) + `],"status":"Complete"}`),
 		"GKE, lines":             joined(calls, "\n", call.ofCloudLogging),
 		"GKE, array":             indented("[" + joined(calls, ",", call.ofCloudLogging) + "]"),
 		"AKS, storage account":   joined(calls, "\n", azure),
