@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -61,6 +62,8 @@ type members struct {
 	payload, resource, cluster []byte
 	// field and value are a column of a result of Logs Insights.
 	field, value []byte
+	// account and group are those of a record of CloudWatch. Logs Insights has both in group.
+	account, group []byte
 }
 
 // named returns the place for a member of an audit Event, a row of AKSAudit or an entry of Cloud Logging, or nil.
@@ -96,6 +99,10 @@ func (m *members) named(name string) *[]byte {
 		return &m.resource
 	case "resourceId", "_ResourceId":
 		return &m.cluster
+	case "owner":
+		return &m.account
+	case "logGroup", "@log":
+		return &m.group
 	case "field":
 		return &m.field
 	case "value":
@@ -150,12 +157,27 @@ func (m *members) entry() (e *entry, cluster string, err error) {
 		e, err = m.ofAPIServer()
 	}
 	if e == nil || err != nil {
-		return nil, cmp.Or(cluster, string(unquote(m.cluster))), err
+		return nil, cmp.Or(cluster, m.clusterName()), err
 	}
 	e.ID = string(unquote(m.id))
 	e.TooLarge = e.TooLarge || bytes.Contains(m.annotations, []byte("audit.k8s.io/truncated"))
 	e.At, err = time.Parse(time.RFC3339, string(unquote(m.at)))
-	return e, cmp.Or(cluster, string(unquote(m.cluster))), err
+	return e, cmp.Or(cluster, m.clusterName()), err
+}
+
+// clusterName returns the resource of Azure, or the account and the log group of EKS, or else nothing.
+func (m *members) clusterName() string {
+	group := string(unquote(m.group))
+	if string(m.field) == `"@log"` {
+		group = string(unquote(m.value))
+	}
+	switch {
+	case !strings.Contains(group, "/aws/eks/"): // A subscription may also have the logs of applications.
+		return string(unquote(m.cluster))
+	case m.account != nil:
+		return string(unquote(m.account)) + ":" + group
+	}
+	return group
 }
 
 // tooLargeForAKS stands in the place of a body.
@@ -220,7 +242,7 @@ func (m *members) ofCloudLogging() (*entry, string, error) {
 	if e.isKept() && isReplayed(e.Ref.resource()) {
 		e.Request, e.Response = withIntegers(p.Request), withIntegers(p.Response)
 	}
-	return e, resource.Labels["cluster_name"], nil
+	return e, path.Join(resource.Labels["project_id"], resource.Labels["location"], resource.Labels["cluster_name"]), nil
 }
 
 // withIntegers turns 30.0 into 30. Cloud Logging stores each number of a body as a double.
@@ -232,8 +254,8 @@ func withIntegers(body jsontext.Value) []byte {
 }
 
 // refOfPath reads a path such as core/v1/namespaces/shop/pods/web-1/status.
-func refOfPath(path string) objectRef {
-	parts := append(strings.Split(path, "/"), make([]string, 6)...)
+func refOfPath(name string) objectRef {
+	parts := append(strings.Split(name, "/"), make([]string, 6)...)
 	ref, rest := objectRef{Group: parts[0]}, parts[2:]
 	if ref.Group == "core" {
 		ref.Group = ""

@@ -125,6 +125,12 @@ func TestAFlawOfTheLogIsNamed(t *testing.T) {
 	each := func(change func(c *call)) string {
 		return joined(calls, "\n", func(c call) string { change(&c); return c.event() })
 	}
+	ofGKE := func(labels string) string {
+		return strings.Replace(calls[0].ofCloudLogging(), `"cluster_name"`, labels+`,"cluster_name"`, 1)
+	}
+	ofEKS := func(account, group string) string {
+		return fmt.Sprintf(`{"owner":%q,"logGroup":%q,"logEvents":[{"message":%s}]}`, account, group, quoted(calls[0].event()))
+	}
 	without := func(subresource string) string {
 		kept := slices.DeleteFunc(story(), func(c call) bool { return strings.HasSuffix(c.path, subresource) })
 		return events(append(kept[:len(kept)-2], renewal(40), renewal(70)))
@@ -159,6 +165,13 @@ func TestAFlawOfTheLogIsNamed(t *testing.T) {
 		{name: "no bindings", files: []string{without("/binding")}, says: "the scheduler's writes", isFatal: true},
 		{name: "malformed body", files: []string{strings.Replace(whole, `"unschedulable":true`, `"unschedulable":"hunter2"`, 1)},
 			says: "0:11: the entry of 2026-03-01T08:00:11Z for node/n1 has a malformed body", isFatal: true},
+		{name: "two locations", files: []string{ofGKE(`"location":"a"`), ofGKE(`"location":"b"`)}, says: `"b/prod"`, isFatal: true},
+		{name: "two projects", files: []string{ofGKE(`"project_id":"a"`), ofGKE(`"project_id":"b"`)}, says: `"b/prod"`, isFatal: true},
+		{name: "two accounts", files: []string{ofEKS("1", "/aws/eks/a/cluster"), ofEKS("2", "/aws/eks/a/cluster")},
+			says: `"1:/aws/eks/a/cluster" and "2:/aws/eks/a/cluster"`, isFatal: true},
+		{name: "two log groups", says: `"1:/aws/eks/a/cluster" and "1:/aws/eks/b/cluster"`, isFatal: true,
+			files: []string{ofEKS("1", "/aws/eks/a/cluster"), `{"results":[[{"field":"@log","value":"1:/aws/eks/b/cluster"}]]}`}},
+		{name: "an application's log group", files: []string{whole, ofEKS("1", "/aws/eks/a/cluster"), ofEKS("1", "/shop")}},
 		{name: "two clusters", says: `the clusters "prod" and "test"`, isFatal: true,
 			files: []string{calls[0].ofCloudLogging(), strings.Replace(calls[1].ofCloudLogging(), `"prod"`, `"test"`, 1)}},
 	} {
