@@ -60,7 +60,9 @@ func (f *fileReader) read() error {
 	in = bufio.NewReaderSize(inputs.DecodeText(in), headBytes)
 	head, _ := in.Peek(headBytes)
 	if isDocument(head) {
-		return f.values(in)
+		limiter := &valueLimiter{in: in}
+		limiter.decoder = newDecoder(limiter)
+		return f.values(limiter.decoder)
 	}
 	return f.lines(in)
 }
@@ -79,6 +81,7 @@ func isDocument(head []byte) bool {
 func (f *fileReader) lines(in io.Reader) error {
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, maxLineBytes)
+	lines.Split(linearLines())
 	var last error // An unfinished line is damage only if another follows.
 	for f.failure == nil && lines.Scan() {
 		if last != nil {
@@ -95,6 +98,39 @@ func (f *fileReader) lines(in io.Reader) error {
 		return nil
 	}
 	return last
+}
+
+// linearLines returns bufio.ScanLines without its search of the whole unfinished line after each read, which takes quadratic time.
+func linearLines() bufio.SplitFunc {
+	searched := 0
+	return func(data []byte, atEOF bool) (int, []byte, error) {
+		if !atEOF && bytes.IndexByte(data[searched:], '\n') < 0 {
+			searched = len(data)
+			return 0, nil, nil
+		}
+		searched = 0
+		return bufio.ScanLines(data, atEOF)
+	}
+}
+
+// valueLimiter is the input of a decoder. It fails if the decoder holds more than maxLineBytes of one value.
+type valueLimiter struct {
+	in      io.Reader
+	decoder *jsontext.Decoder
+	read    int64
+}
+
+func (l *valueLimiter) Read(p []byte) (int, error) {
+	if l.read-l.decoder.InputOffset() > maxLineBytes {
+		return 0, bufio.ErrTooLong
+	}
+	n, err := l.in.Read(p)
+	l.read += int64(n)
+	return n, err
+}
+
+func newDecoder(in io.Reader) *jsontext.Decoder {
+	return jsontext.NewDecoder(in, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
 
 func (f *fileReader) damage() {
@@ -128,7 +164,7 @@ func (f *fileReader) text(text []byte) error {
 			}
 		}
 	}
-	return f.values(bytes.NewBuffer(text))
+	return f.values(newDecoder(bytes.NewBuffer(text)))
 }
 
 func untilQuote(text []byte) []byte {
@@ -143,8 +179,7 @@ func (f *fileReader) count(at time.Time, isRenewal bool) {
 }
 
 // values reads JSON values until the end of the input. It holds one entry at a time.
-func (f *fileReader) values(in io.Reader) error {
-	d := jsontext.NewDecoder(in, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+func (f *fileReader) values(d *jsontext.Decoder) error {
 	for {
 		if kind := d.PeekKind(); kind != '{' && kind != '[' {
 			if _, err := d.ReadToken(); !errors.Is(err, io.EOF) {
@@ -256,7 +291,7 @@ func (f *fileReader) explain(err error) error {
 	}
 	switch {
 	case errors.Is(err, bufio.ErrTooLong):
-		return f.errorf("the next line is longer than %d MiB", maxLineBytes>>20)
+		return f.errorf("the next line or value is longer than %d MiB", maxLineBytes>>20)
 	case errors.Is(err, errMalformed):
 		return f.errorf("the file is damaged, so the rest cannot be read")
 	}

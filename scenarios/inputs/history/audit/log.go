@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -131,7 +132,7 @@ func (l *Log) readFile(ctx context.Context, index int) error {
 	switch {
 	case f.failure != nil:
 		return f.failure
-	case f.entries == 0 && !isUnreadable: // An export may have the logs of other components too.
+	case f.entries == 0 && !isUnreadable && !errors.Is(err, bufio.ErrTooLong): // An export may have other components' logs too.
 		l.skipped = append(l.skipped, path)
 		return nil
 	case errors.Is(err, io.ErrUnexpectedEOF):

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 )
@@ -180,6 +181,22 @@ func TestAFlawOfTheLogIsNamed(t *testing.T) {
 		if !strings.Contains(said, c.says) || strings.Contains(said, "hunter2") || isSame == c.isFatal {
 			t.Errorf("%s: got\n%s\n%s", c.name, got, said)
 		}
+	}
+}
+
+func TestALongLineIsReadInLinearTimeUpToALimit(t *testing.T) {
+	whole, long := events(story()), `{"a":"`+strings.Repeat("x", maxLineBytes+1<<20)
+	began := time.Now()
+	for name, text := range map[string]string{"first": long, "last": whole + long} {
+		if _, said := record(t, usualStart(t), text); !strings.Contains(said, "longer than 64 MiB") {
+			t.Errorf("%s line: got %s", name, said)
+		}
+	}
+	if got, said := record(t, usualStart(t), whole+long[:20<<20]+`"}`); got != ofStory {
+		t.Errorf("got\n%s\n%s", got, said)
+	}
+	if took := time.Since(began); took > 30*time.Second {
+		t.Errorf("it took %v", took)
 	}
 }
 
