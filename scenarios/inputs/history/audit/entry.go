@@ -146,7 +146,10 @@ func (ref *objectRef) resource() *api.Resource {
 	return nil
 }
 
-var errMalformed = errors.New("malformed entry")
+var (
+	errMalformed = errors.New("malformed entry")
+	errTime      = errors.New("the time of an entry is missing or is not in RFC 3339")
+)
 
 // entry returns nil if the object is no entry of an audit log. cluster is empty unless the format names it.
 func (m *members) entry() (e *entry, cluster string, err error) {
@@ -161,7 +164,9 @@ func (m *members) entry() (e *entry, cluster string, err error) {
 	}
 	e.ID = string(unquote(m.id))
 	e.TooLarge = e.TooLarge || bytes.Contains(m.annotations, []byte("audit.k8s.io/truncated"))
-	e.At, err = time.Parse(time.RFC3339, string(unquote(m.at)))
+	if e.At, err = time.Parse(time.RFC3339, string(unquote(m.at))); err != nil {
+		err = errTime
+	}
 	return e, cmp.Or(cluster, m.clusterName()), err
 }
 

@@ -3,6 +3,7 @@ package audit
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/json/jsontext"
@@ -35,6 +36,8 @@ type fileReader struct {
 	file, line int
 	// entries counts those that could be read. damaged counts the others, of which the first is on the line firstDamaged.
 	entries, damaged, firstDamaged int
+	// untimed counts the damaged entries whose time cannot be read, of which the first is on the line firstUntimed.
+	untimed, firstUntimed int
 	// failure ends the reading of the whole log.
 	failure error
 }
@@ -265,6 +268,9 @@ func (f *fileReader) add(m *members) {
 	}
 	if err != nil {
 		f.damage()
+	}
+	if errors.Is(err, errTime) {
+		f.untimed, f.firstUntimed = f.untimed+1, cmp.Or(f.firstUntimed, f.line)
 	}
 	if err != nil || e == nil {
 		return

@@ -127,11 +127,15 @@ func (l *Log) read(ctx context.Context) error {
 
 func (l *Log) readFile(ctx context.Context, index int) error {
 	f, path := &fileReader{ctx: ctx, log: l, file: index}, l.files[index]
+	writesBefore := l.writes
 	err := f.read()
 	_, isUnreadable := errors.AsType[*fs.PathError](err)
 	switch {
 	case f.failure != nil:
 		return f.failure
+	case f.untimed > l.writes-writesBefore:
+		f.line = f.firstUntimed
+		return f.errorf("%v: want a time such as 2026-01-31T08:00:00.123456Z in stageTimestamp, StageReceivedTime or timestamp", errTime)
 	case f.entries == 0 && !isUnreadable && !errors.Is(err, bufio.ErrTooLong): // An export may have other components' logs too.
 		l.skipped = append(l.skipped, path)
 		return nil

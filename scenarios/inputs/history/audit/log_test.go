@@ -173,6 +173,8 @@ func TestAFlawOfTheLogIsNamed(t *testing.T) {
 		{name: "two log groups", says: `"1:/aws/eks/a/cluster" and "1:/aws/eks/b/cluster"`, isFatal: true,
 			files: []string{ofEKS("1", "/aws/eks/a/cluster"), `{"results":[[{"field":"@log","value":"1:/aws/eks/b/cluster"}]]}`}},
 		{name: "an application's log group", files: []string{whole, ofEKS("1", "/aws/eks/a/cluster"), ofEKS("1", "/shop")}},
+		{name: "other times", files: []string{strings.ReplaceAll(whole, "01T08", "01 08")}, says: "0:1: the time of an", isFatal: true},
+		{name: "one other time", files: []string{whole + strings.Replace(events(calls[:1]), "01T08", "01 08", 1)}, says: "first in 0:15"},
 		{name: "two clusters", says: `the clusters "prod" and "test"`, isFatal: true,
 			files: []string{calls[0].ofCloudLogging(), strings.Replace(calls[1].ofCloudLogging(), `"prod"`, `"test"`, 1)}},
 	} {
