@@ -106,7 +106,7 @@ func (h History) record(ctx context.Context, log *audit.Log, d *dump.Dump) (*dum
 	if err != nil {
 		return nil, nil, err
 	}
-	start, notes, err := h.place(d.Time, first, last)
+	start, notes, err := h.place(d.Time, first, last, log.Silence())
 	if err == nil {
 		err = log.Check(ctx, start)
 	}
@@ -131,25 +131,34 @@ func (h History) record(ctx context.Context, log *audit.Log, d *dump.Dump) (*dum
 	return d, append(notes, flaws...), nil
 }
 
-// place returns time 0, given the times of the dump and of the log's first and last entry. Its note says that most of the log
-// is from before that.
-func (h History) place(ofDump, first, last time.Time) (start time.Time, notes []reports.Note, err error) {
+// place returns time 0, given the times of the dump and of the log's first and last entry, and how long the log may be silent.
+// Its note says that most of the log is from before that.
+func (h History) place(ofDump, first, last time.Time, silence time.Duration) (start time.Time, notes []reports.Note, err error) {
 	if start, err = h.start(ofDump); err != nil {
 		return start, nil, err
 	}
 	stamp := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 	between := func(from, to time.Time) time.Duration { return to.Sub(from).Round(time.Second) }
-	whole := "--since " + stamp(first.Add(time.Second))
+	earliest := later(earlier(first.Add(time.Second), last.Add(-time.Second)), last.Add(time.Second-history.Longest.Duration()))
+	whole := "give --since " + stamp(earliest)
+	if earliest.After(ofDump) { // A dump cannot be rewound to a later time.
+		whole = "leave --since out"
+	}
 	switch {
+	case first.Sub(ofDump) > silence:
+		err = fmt.Errorf("the dump is from %s, and the log begins only at %s: add the log's earlier files, or give a newer dump",
+			stamp(ofDump), stamp(first))
+	case first.Sub(start) > silence:
+		err = fmt.Errorf("--since is %s, and the log begins only at %s: add its earlier files, or %s", stamp(start), stamp(first), whole)
 	case h.Since == "" && !ofDump.Before(last):
-		err = fmt.Errorf("the dump is from %s, and the log ends at %s: give %s to rewind the dump to the start of the log",
+		err = fmt.Errorf("the dump is from %s, and the log ends at %s: %s to rewind the dump to the start of the log",
 			stamp(ofDump), stamp(last), whole)
 	case !start.Before(last):
-		err = fmt.Errorf("--since is %s, and the log ends at %s: give an earlier time, such as %s", stamp(start), stamp(last), whole)
+		err = fmt.Errorf("--since is %s, and the log ends at %s: %s", stamp(start), stamp(last), whole)
 	case start.After(ofDump):
 		err = fmt.Errorf("--since is %s, and the dump is from %s: leave it out to begin at the dump's time", stamp(start), stamp(ofDump))
 	case h.Since == "" && ofDump.Sub(first) > last.Sub(ofDump):
-		message := fmt.Sprintf("the log has only %v after the dump: give %s for the %v before it too",
+		message := fmt.Sprintf("the log has only %v after the dump: %s for the %v before it too",
 			between(ofDump, last), whole, between(first, ofDump))
 		notes = append(notes, reports.Note{Kind: reports.Remark, Code: codeLogUnused, Message: message})
 	}

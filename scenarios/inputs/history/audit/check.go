@@ -58,15 +58,17 @@ func (l *Log) Span(ctx context.Context) (first, last time.Time, err error) {
 	return spans[0].from, spans[len(spans)-1].to, nil
 }
 
+// Silence returns the longest time without an entry that is no hole in the log. Call Span first.
+func (l *Log) Silence() time.Duration { return l.times.silence() }
+
 // Check returns an error if no history from a time on can be made of the log. The time must be before the log's end.
 func (l *Log) Check(ctx context.Context, from time.Time) error {
 	first, last, err := l.Span(ctx)
 	switch {
 	case err != nil:
 		return err
-	case first.Sub(from) > l.times.silence():
-		return l.errorf("the log begins at %s, which is %v after the start of the history: add the earlier files, or give --since %s",
-			stamp(first), rounded(first.Sub(from)), stamp(first.Add(time.Second)))
+	case first.Sub(from) > l.Silence():
+		return l.errorf("the log begins at %s, which is %v after the start of the history", stamp(first), rounded(first.Sub(from)))
 	case last.Sub(from) > history.Longest.Duration():
 		return l.errorf("the log ends at %s, more than 31 days after the start of the history at %s", stamp(last), stamp(from))
 	}
