@@ -349,3 +349,31 @@ func TestANewListGetsTheTimesOfItsObjects(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestRevisionsOfDifferentEtcdsAreNotCompared(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		ofPods, other uint64
+		want          string
+	}{
+		{name: "pods have lower revisions", ofPods: 10, other: 900, want: "901@1 11@2 12@3 903@4 "},
+		{name: "pods have higher revisions", ofPods: 900, other: 10, want: "11@1 901@2 902@3 13@4 "},
+		{name: "one etcd", ofPods: 12, other: 9, want: "10@1 12@2 13@2 14@3 "},
+	} {
+		seen := func(o api.Object, previous, revision uint64, second int64) sighting {
+			return sighting{object: o, previous: previous, revision: revision, at: time.Unix(second, 0), arrived: time.Unix(second, 0)}
+		}
+		due, rest := inOrder([]sighting{
+			seen(&corev1.Service{}, c.other, c.other+1, 1), seen(&corev1.Pod{}, c.ofPods, c.ofPods+1, 2),
+			seen(&corev1.Pod{}, c.ofPods+1, c.ofPods+2, 3), seen(&corev1.Service{}, c.other+1, c.other+3, 4),
+			seen(&corev1.Pod{}, c.ofPods+2, c.ofPods+5, 9),
+		}, time.Unix(5, 0))
+		got := ""
+		for _, v := range due {
+			got += fmt.Sprintf("%d@%d ", v.revision, v.at.Unix())
+		}
+		if got != c.want || len(rest) != 1 {
+			t.Errorf("%s: got %s, and %d versions wait", c.name, got, len(rest))
+		}
+	}
+}

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -18,6 +19,8 @@ type sighting struct {
 	object   api.Object
 	removed  bool
 	revision uint64
+	// previous is the revision that its stream had reached before it.
+	previous uint64
 	// at is the best guess of when it was written. It was not written after arrived.
 	at, arrived time.Time
 	// stages stand for earlier versions that no watch has shown. They have no revision.
@@ -31,7 +34,7 @@ func newSighting(o api.Object, removed bool) sighting {
 	return v
 }
 
-// revisionOf returns the revision of etcd, which counts the writes of all kinds.
+// revisionOf returns the revision of etcd, which counts the writes of all kinds that it stores.
 func revisionOf(resourceVersion string) uint64 {
 	n, _ := strconv.ParseUint(resourceVersion, 10, 64) // Versions without a number stay in the order of their arrival.
 	return n
@@ -47,10 +50,33 @@ func (v *sighting) notBefore(t time.Time) {
 func earlier(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }
 func later(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
-// inOrder returns the versions that were written up to a time, with their stages, and the rest. Their times are made to fit the order of
-// the revisions: a version is not younger than one with a higher revision that has arrived before it.
+// inOrder returns the versions that were written up to a time, with their stages, and the rest.
+//
+// Kinds may be stored in different etcds, whose revisions have no common order. So the revisions of two kinds are compared only if the
+// ranges overlap through which their streams have advanced in the buffer. Other versions keep the order of their times.
 func inOrder(buffer []sighting, until time.Time) (due, rest []sighting) {
 	slices.SortStableFunc(buffer, func(a, b sighting) int { return cmp.Compare(a.revision, b.revision) })
+	floors := map[*api.Resource]uint64{}
+	for _, v := range slices.Backward(buffer) {
+		kind := api.ResourceOf(v.object)
+		if floor, known := floors[kind]; !known || min(v.previous, v.revision) < floor {
+			floors[kind] = min(v.previous, v.revision)
+		}
+	}
+	floor, end := uint64(math.MaxUint64), len(buffer)
+	for i, v := range slices.Backward(buffer) {
+		if floor = min(floor, floors[api.ResourceOf(v.object)]); i == 0 || buffer[i-1].revision < floor {
+			released, kept := inOrderOfRevisions(buffer[i:end], until)
+			due, rest, end = append(released, due...), slices.Concat(kept, rest), i
+		}
+	}
+	slices.SortStableFunc(due, func(a, b sighting) int { return a.at.Compare(b.at) })
+	return due, rest
+}
+
+// inOrderOfRevisions is inOrder for the sorted versions of one etcd. Their times are made to fit the order of the revisions: a version is
+// not younger than one with a higher revision that has arrived before it.
+func inOrderOfRevisions(buffer []sighting, until time.Time) (due, rest []sighting) {
 	for i := len(buffer) - 2; i >= 0; i-- {
 		buffer[i].arrived = earlier(buffer[i].arrived, buffer[i+1].arrived)
 	}
@@ -68,15 +94,13 @@ func inOrder(buffer []sighting, until time.Time) (due, rest []sighting) {
 		v.at = last
 		due = append(due, v)
 	}
-	rest = slices.Delete(buffer, 0, len(due))
+	rest = buffer[len(due):]
 	// Timestamps have whole seconds. Within one, a Job must still come before its pods.
 	kinds := history.Kinds()
 	slices.SortStableFunc(stages, func(a, b sighting) int {
 		return cmp.Compare(slices.Index(kinds, api.ResourceOf(a.object)), slices.Index(kinds, api.ResourceOf(b.object)))
 	})
-	due = append(stages, due...)
-	slices.SortStableFunc(due, func(a, b sighting) int { return a.at.Compare(b.at) })
-	return due, rest
+	return append(stages, due...), rest
 }
 
 // lastTimestamp returns the last time that an object shows of a write to it.

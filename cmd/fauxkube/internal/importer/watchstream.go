@@ -41,6 +41,8 @@ type stream struct {
 	objects   *api.Resource
 	// known has the last version of each object, to compare a new list with.
 	known map[history.Ref]api.Object
+	// revision is the one that the stream had reached before the versions that it delivers next.
+	revision uint64
 	// body and err are the answer to the last request.
 	body io.ReadCloser
 	err  error
@@ -63,7 +65,7 @@ type gap struct {
 }
 
 func newStream(r *recording, l listing, kind *api.Resource, start []api.Object) *stream {
-	s := &stream{listing: l, recording: r, objects: kind, known: map[history.Ref]api.Object{}}
+	s := &stream{listing: l, recording: r, objects: kind, known: map[history.Ref]api.Object{}, revision: revisionOf(l.version)}
 	for _, o := range start {
 		if api.ResourceOf(o) == kind && (l.namespace == "" || l.namespace == o.GetNamespace()) {
 			s.known[history.RefOf(o)] = o
@@ -168,7 +170,7 @@ func (s *stream) take(kind watch.EventType, text []byte) error {
 		s.known[history.RefOf(o)] = o
 		s.deliver(newSighting(o, false))
 	}
-	s.version = o.GetResourceVersion()
+	s.version, s.revision = o.GetResourceVersion(), revisionOf(o.GetResourceVersion())
 	return nil
 }
 
@@ -213,6 +215,7 @@ func (s *stream) relist(ctx context.Context) error {
 		versions = append(versions, sighting{object: o, removed: true, revision: revisionOf(s.version)})
 	}
 	s.deliver(versions...)
+	s.revision = revisionOf(s.version)
 	s.recording.mutex.Lock()
 	defer s.recording.mutex.Unlock()
 	s.recording.omitOnce(omittedVersions)
@@ -232,7 +235,7 @@ func (s *stream) deliver(versions ...sighting) {
 		g.err, g.resumed = nil, time.Now()
 	}
 	for _, v := range versions {
-		if v.arrived = now; g == nil {
+		if v.arrived, v.previous = now, s.revision; g == nil {
 			v.at = now
 		} else {
 			v.notBefore(g.since)
