@@ -29,6 +29,10 @@ type webhookAdmission struct {
 	deadline, waited int64
 }
 
+// isOver reports whether the request's time is up. A call that was given all the remaining time can end just before the deadline: the
+// network reports its timeout first, and clocks that drift round their timers.
+func (a *webhookAdmission) isOver(now int64) bool { return a.deadline-now < int64(time.Microsecond) }
+
 // hooksOf returns the webhooks of one kind of configuration that are called.
 func (s *Server) hooksOf(r *api.Resource, known *dispatch.Hooks) []*dispatch.Hook {
 	if c := *s.cachers.At(r); c == nil || c.cache.Len() == 0 || s.config.Webhooks != nil && !s.config.Webhooks.Calls(r) {
@@ -100,7 +104,7 @@ func (o *operation) callWebhooks() {
 		if open--; open > 0 {
 			return
 		}
-		if a.waited += s.now() - began; s.now() >= a.deadline {
+		if a.waited += s.now() - began; a.isOver(s.now()) {
 			o.end(nil, errDeadline())
 			return
 		}
@@ -109,7 +113,7 @@ func (o *operation) callWebhooks() {
 		}
 		o.Decide(o.old)
 	}
-	if began >= a.deadline {
+	if a.isOver(began) {
 		o.end(nil, errDeadline())
 		return
 	}

@@ -205,9 +205,18 @@ func TestValidatingWebhooksAreCalledTogether(t *testing.T) {
 }
 
 func TestWebhooksUseUpTheTimeOfARequest(t *testing.T) {
+	t.Run("slow", func(t *testing.T) { checkTimeOfARequest(t, allowing(time.Minute)) })
+	t.Run("unreachable", func(t *testing.T) {
+		checkTimeOfARequest(t, func(c *webhook.Call) webhook.Response {
+			return webhook.Response{Err: errors.New("i/o timeout"), Delay: c.Timeout - 1}
+		})
+	})
+}
+
+func checkTimeOfARequest(t *testing.T, answer func(*webhook.Call) webhook.Response) {
 	h := newHookWorld(t)
 	for _, name := range []string{"a", "b"} {
-		h.add(webhook.Mutating, name, "failurePolicy: Ignore, timeoutSeconds: 30", allowing(time.Minute))
+		h.add(webhook.Mutating, name, "failurePolicy: Ignore, timeoutSeconds: 30", answer)
 	}
 	var failure error
 	h.send(0, create(configMap("c", "1")), func(_ *api.Response, err error) { failure = err })
