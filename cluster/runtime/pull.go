@@ -2,12 +2,59 @@ package runtime
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/fauxkube/fauxkube/sim/content"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
+
+// pull is a download in progress. containerd locks each layer (core/unpack), so a later pull waits for it and does not repeat its work.
+type pull struct {
+	layers  []string // the digests of those that it fetches
+	isOver  bool
+	failed  bool
+	waiting []func()
+}
+
+// claim begins a pull of the layers that the node lacks and nobody fetches. It returns their size, and the pulls that have the others.
+func (r *Runtime) claim(name string, image *Image) (own *pull, bytes int64, earlier []*pull) {
+	own = &pull{}
+	for _, l := range layersOf(name, image) {
+		if r.store.layers[l.Digest] != nil {
+			continue
+		}
+		if i := slices.IndexFunc(r.pulls, func(p *pull) bool { return slices.Contains(p.layers, l.Digest) }); i >= 0 {
+			earlier = append(earlier, r.pulls[i])
+		} else {
+			own.layers, bytes = append(own.layers, l.Digest), bytes+l.Bytes
+		}
+	}
+	r.pulls = append(r.pulls, own)
+	return own, bytes, earlier
+}
+
+// afterPulls calls then when all the pulls are over.
+func (r *Runtime) afterPulls(pulls []*pull, then func()) {
+	i := slices.IndexFunc(pulls, func(p *pull) bool { return !p.isOver })
+	if i < 0 {
+		then()
+		return
+	}
+	began := r.daemon.Path()
+	pulls[i].waiting = append(pulls[i].waiting, func() {
+		r.daemon.Waited(began, sharedPullWait)
+		r.afterPulls(pulls, then)
+	})
+}
+
+func (r *Runtime) endPull(p *pull) {
+	p.isOver, r.pulls = true, slices.DeleteFunc(r.pulls, func(other *pull) bool { return other == p })
+	for _, resume := range p.waiting {
+		resume()
+	}
+}
 
 // Pull downloads an image: the manifest, then the missing layers, which are unpacked afterwards. done gets the image's
 // reference and size.
@@ -26,24 +73,27 @@ func (r *Runtime) Pull(caller *host.Process, name string, done func(ref string, 
 		})
 		return
 	}
-	missing := r.store.missing(name, image)
+	own, missing, earlier := r.claim(name, image)
 	written := r.fitting(missing)
 	wait += time.Duration(written/r.config.PullBytesPerSecond)*time.Second +
 		time.Duration(written%r.config.PullBytesPerSecond)*time.Second/time.Duration(r.config.PullBytesPerSecond)
 	r.pulledAt = max(r.pulledAt, r.daemon.Monotonic().Add(wait))
+	finish := func() {
+		still := r.store.missing(name, image) // The disk may have filled up meanwhile.
+		own.failed = written < missing || r.fitting(still) < still || slices.ContainsFunc(earlier, func(p *pull) bool { return p.failed })
+		if own.failed {
+			c.end(noSpaceFor(name))
+		} else {
+			r.store.add(name, image, r.daemon.Monotonic())
+			c.answer(func() { done(Reference(name), image.size(), nil) })
+		}
+		r.endPull(own)
+	}
 	asked := r.daemon.Path()
 	r.daemon.After(wait, func() {
 		answered := r.daemon.Extend(asked, registryWait, wait-manifest)
 		r.daemon.Waited(r.daemon.Extend(answered, pullDelayWait, wait-manifest-image.PullDelay), downloadWait)
-		r.daemon.ChargeFunc(r.ops.unpack, written>>20, func() {
-			still := r.store.missing(name, image) // The disk may have filled up meanwhile.
-			if written < missing || r.fitting(still) < still {
-				c.end(noSpaceFor(name))
-				return
-			}
-			r.store.add(name, image, r.daemon.Monotonic())
-			c.answer(func() { done(Reference(name), image.size(), nil) })
-		})
+		r.daemon.ChargeFunc(r.ops.unpack, written>>20, func() { r.afterPulls(earlier, finish) })
 	})
 }
 

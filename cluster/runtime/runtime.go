@@ -85,6 +85,7 @@ type Runtime struct {
 	lost      bool // whether the machine has crashed, so that the exits of its containers were not observed
 	lostAt    sim.Monotonic
 	pulledAt  sim.Monotonic // when the last download of an image ends
+	pulls     []*pull       // in progress
 	memory    memory
 	cores     cores
 	workers   workers
@@ -142,6 +143,7 @@ func New(m *host.Machine, c Config) *Runtime {
 
 // startDaemon is called at every start of containerd.
 func (r *Runtime) startDaemon(p *host.Process) {
+	r.pulls = nil
 	if r.lost {
 		r.lost = false
 		r.bury(p.Wall())

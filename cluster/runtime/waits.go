@@ -16,6 +16,7 @@ var (
 	registryWait   = sim.AssumedWait("the registry's answer to each pull", "").In(metrics.BeforeStarting)
 	pullDelayWait  = sim.GivenWait("a slow registry", "").In(metrics.BeforeStarting)
 	downloadWait   = sim.AssumedWait("downloading images", "images.*.size").In(metrics.BeforeStarting)
+	sharedPullWait = sim.AssumedWait("another pull of the same image", "images.*.size").In(metrics.BeforeStarting)
 	graceWait      = sim.TimerWait("the grace period of a pod", "terminationGracePeriodSeconds")
 	listenWait     = sim.GivenWait("the start of the application", "images.*.readyAfter")
 	workWait       = sim.GivenWait("the work of containers", "images.*.cpuTime").In(metrics.BeforeStarting)
