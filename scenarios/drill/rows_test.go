@@ -68,6 +68,24 @@ func TestAChangeOfWhichNothingIsJudgedDoesNotHold(t *testing.T) {
 	}
 }
 
+func TestAChangeOfACanarysShareIsNotJudged(t *testing.T) {
+	t.Parallel()
+	const primary = `
+---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: site, namespace: default, annotations: {}},
+  spec: {ingressClassName: nginx, rules: [{host: shop.example,
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}`
+	base := shop + "\n---" + with(shop, "web", "next") + primary
+	canary := with(primary, "site", "trial", "web", "next",
+		"{}", "{nginx.ingress.kubernetes.io/canary: 'true', nginx.ingress.kubernetes.io/canary-weight: '100'}")
+	for _, old := range []string{base + with(canary, "100", "0"), base} {
+		r := drillChange(t, changeOfTrees(t, plain(old), plain(base+canary)), Options{Skip: withoutTrials})
+		if text := textOf(t, r); r.Failed() || !strings.HasPrefix(text, "done  ") || !strings.Contains(text, "canaries") {
+			t.Errorf("got:\n%s", text)
+		}
+	}
+}
+
 func TestASkippedSourceExcusesNoNewNeed(t *testing.T) {
 	const release = `
 ---

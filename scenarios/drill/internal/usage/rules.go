@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -61,6 +62,8 @@ func (r *Record) Judge(rows *change.Rows) {
 		case row.Action == diff.Deleted && row.Ref.Kind == api.PersistentVolumeClaims.Kind: // Its volume decides, also without a pod.
 		case len(needs.Backends(o)) > 0 && slices.ContainsFunc(row.Fields, replacesAddress):
 			row.NotJudged = "clients may still use its old hosts or paths"
+		case shiftsRequests(o, row):
+			row.NotJudged = "a drill does not follow the weights of canaries, which a scenario with requests can test"
 		case row.Ref.Kind == api.Services.Kind && losesPort(row):
 			row.NotJudged = "clients may still use its old ports"
 		case isNodeLocal(o) && row.Action == diff.Changed:
@@ -94,6 +97,18 @@ var address = regexp.MustCompile(`\.(host|hostnames|path|pathType|path\.value|pa
 
 // replacesAddress reports whether an Ingress or a route may stop to match some requests.
 func replacesAddress(f diff.Field) bool { return f.Old != "" && address.MatchString(f.Path) }
+
+const canaryAnnotation = "nginx.ingress.kubernetes.io/canary"
+
+var ofCanary = regexp.MustCompile(`^metadata\.annotations\[` + canaryAnnotation + `|^spec\.(alternateBackends|to\.weight)`)
+
+// shiftsRequests reports whether a change decides which requests a canary of ingress-nginx gets, or an alternate backend of OpenShift.
+func shiftsRequests(o api.Object, row *diff.Object) bool {
+	isCanary, _ := strconv.ParseBool(o.GetAnnotations()[canaryAnnotation]) // An invalid value counts as false.
+	return isCanary && row.Action != diff.Changed || slices.ContainsFunc(row.Fields, func(f diff.Field) bool {
+		return ofCanary.MatchString(f.Path) || isCanary && strings.HasPrefix(f.Path, "spec.")
+	})
+}
 
 var portOfService = regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`)
 
