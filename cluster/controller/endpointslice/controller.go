@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -58,6 +59,10 @@ type Controller struct {
 	cost     host.Op
 	// states are kept by Service.
 	states map[string]*serviceState
+	// allotted has the hints that Services with the annotation topology-mode got at their last sync.
+	allotted map[string][]allotment
+	// zones returns the cluster's zones, which are computed at most once for each change of nodes.
+	zones func() []zone
 
 	services, pods, nodes, slices *client.Informer
 
@@ -76,7 +81,8 @@ func (c *Controller) Start(env *controller.Env) {
 	c.recorder = env.Recorder(c.client, "endpoint-slice-controller")
 	c.queue = client.NewWorkQueue[string](env.Process, "endpoint_slice", client.QueueConfig{BaseDelay: retryBase, MaxDelay: retryMax})
 	c.tracker, c.triggers = newTracker(), endpointutil.NewTriggerTimes()
-	c.states = make(map[string]*serviceState)
+	c.states, c.allotted = make(map[string]*serviceState), make(map[string][]allotment)
+	c.zonesChanged()
 	c.cost = env.Process.Op("kcm.endpointslice.sync")
 	c.services = env.Informers.For(api.Services, client.Options{})
 	c.pods = env.Informers.For(api.Pods, client.Options{})
@@ -113,14 +119,20 @@ func (c *Controller) watch() {
 		Update: func(old, cur api.Object) { c.podChanged(old.(*corev1.Pod), cur.(*corev1.Pod)) },
 		Delete: func(o api.Object) { c.podChanged(o.(*corev1.Pod), nil) },
 	})
+	nodesChanged := func(api.Object) {
+		clear(c.states)
+		c.zonesChanged()
+	}
 	c.nodes.OnEvent(client.Handler{
-		Add: func(api.Object) { clear(c.states) },
+		Add: nodesChanged,
 		Update: func(old, cur api.Object) {
 			if old.GetLabels()[corev1.LabelTopologyZone] != cur.GetLabels()[corev1.LabelTopologyZone] {
-				clear(c.states)
+				nodesChanged(cur)
+			} else if api.IsNodeReady(old.(*corev1.Node)) != api.IsNodeReady(cur.(*corev1.Node)) {
+				c.zonesChanged()
 			}
 		},
-		Delete: func(api.Object) { clear(c.states) },
+		Delete: nodesChanged,
 	})
 	c.slices.OnEvent(client.Handler{
 		Add: func(o api.Object) { c.sliceAdded(o.(*discoveryv1.EndpointSlice)) },
@@ -129,6 +141,23 @@ func (c *Controller) watch() {
 		},
 		Delete: func(o api.Object) { c.sliceDeleted(o.(*discoveryv1.EndpointSlice)) },
 	})
+}
+
+// zonesChanged queues the Services whose hints now overload a zone. As upstream, one without hints waits for a change of its own.
+func (c *Controller) zonesChanged() {
+	var zones []zone
+	isKnown := false
+	c.zones = func() []zone {
+		if !isKnown {
+			zones, isKnown = zonesOf(api.Items[*corev1.Node](c.nodes.List("", nil))), true
+		}
+		return zones
+	}
+	for _, key := range api.SortedKeys(c.allotted) {
+		if slices.ContainsFunc(c.allotted[key], func(a allotment) bool { return a.overloads(c.zones()) }) {
+			c.queue.Add(key)
+		}
+	}
 }
 
 func (c *Controller) podChanged(old, cur *corev1.Pod) {
@@ -176,6 +205,7 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 		c.triggers.Forget(key)
 		c.tracker.forget(key)
 		delete(c.states, key)
+		delete(c.allotted, key)
 		return nil // Its slices go with their owner.
 	}
 	service := found.(*corev1.Service)
@@ -199,6 +229,11 @@ func (c *Controller) sync(t *sim.Task, key string) error {
 	selected := c.selected.Next(service)
 	trigger := c.triggers.Compute(service, selected.Changes)
 	plans := c.stateOf(key, service).reconcile(selected, existing, c.node, c.tracker.isNews, c.settings.MaxEndpointsPerSlice)
+	if delete(c.allotted, key); wantsAutoHints(service) {
+		for i := range plans {
+			c.allotted[key] = append(c.allotted[key], plans[i].allotted)
+		}
+	}
 	c.env.Process.Compute(t, c.cost, int64(len(selected.Pods)))
 	if err := c.apply(t, service, plans, trigger); err != nil {
 		delete(c.states, key) // The slices may not be as planned.
@@ -214,6 +249,11 @@ func (c *Controller) stateOf(key string, service *corev1.Service) *serviceState 
 	if s == nil || s.service != service {
 		s = newServiceState(service)
 		c.states[key] = s
+	}
+	if wantsAutoHints(service) {
+		for _, m := range s.families {
+			m.zones = c.zones()
+		}
 	}
 	return s
 }

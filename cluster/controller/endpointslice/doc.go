@@ -7,6 +7,7 @@
 //
 // The controller remembers the generations it wrote (tracker.go) and does not plan from a cache that is older.
 //
-// Hints for the field trafficDistribution are set (hints.go); those of the deprecated annotation
-// service.kubernetes.io/topology-mode are not modelled.
+// Hints follow the field trafficDistribution (hints.go), unless the annotation service.kubernetes.io/topology-mode is Auto (topology.go).
+// Each zone then gets endpoints in proportion to its CPU. There are no hints if that would overload a zone by more than a fifth.
+// The Events about hints are not modelled.
 package endpointslice

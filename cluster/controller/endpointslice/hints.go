@@ -10,12 +10,21 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// hint sets the hints that the Service's trafficDistribution asks for, or removes hints that nothing asks for. Slices that
+// hint sets the hints that the Service asks for, or removes hints that nothing asks for. Slices that
 // would stay as they are and have the wrong ones join the updates.
 func hint(p *plan, m *members, existing []*discoveryv1.EndpointSlice) {
+	isPlanned := func(s *discoveryv1.EndpointSlice) bool {
+		return slices.ContainsFunc(p.update, hasName(s.Name)) || slices.ContainsFunc(p.delete, hasName(s.Name))
+	}
 	zones, nodes := distribution(m.service)
+	isAuto := wantsAutoHints(m.service)
+	if isAuto && allot(p, m.zones, slices.DeleteFunc(slices.Clone(existing), isPlanned)) {
+		return
+	} else if isAuto {
+		zones, nodes = false, false
+	}
 	for _, s := range existing {
-		if m.isRight(s) || slices.ContainsFunc(p.update, hasName(s.Name)) || slices.ContainsFunc(p.delete, hasName(s.Name)) {
+		if m.isRight(s) && !isAuto || isPlanned(s) {
 			continue
 		}
 		if next, changed := withHints(s, zones, nodes); changed {

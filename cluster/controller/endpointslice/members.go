@@ -35,6 +35,7 @@ type members struct {
 	list    []*member // in order of the pods' names
 	places  map[string]*place
 	checked []*place // in the present sync
+	zones   []zone   // of the cluster, if the Service wantsAutoHints
 }
 
 // member is a pod that belongs to endpoints.

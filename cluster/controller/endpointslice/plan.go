@@ -20,6 +20,8 @@ type plan struct {
 	create, update, delete []*discoveryv1.EndpointSlice
 	// skipped are pods left out because their node is not known; they call for another sync.
 	skipped []error
+	// allotted is empty unless the plan has hints for the annotation topology-mode.
+	allotted allotment
 }
 
 // reconcile plans the slices of a Service. Slices are given as cached and must not be changed. isNews reports whether others have written a slice.

@@ -18,7 +18,7 @@ type Unknown string
 const (
 	HookLength  Unknown = "the length of the preStop hook is unknown"
 	ClientNodes Unknown = "internalTrafficPolicy is Local, and the nodes of the clients are unknown"
-	ClientZones Unknown = "trafficDistribution keeps requests near their clients, whose places are unknown"
+	ClientZones Unknown = "trafficDistribution or topology-mode keeps requests near their clients, whose places are unknown"
 	StartHook   Unknown = "it is unknown whether the postStart hook waits until the program listens"
 )
 
