@@ -28,6 +28,7 @@ func (c *Cluster) addDisks() {
 	}
 	for _, name := range c.topology.CSIDrivers {
 		disks := volume.NewDisks(name)
+		disks.AssumesAttributes = c.topology.Existing != nil
 		if attaches, applied := c.topology.AppliedCSIDrivers[name]; applied {
 			disks.WithoutAttach = !attaches
 		}

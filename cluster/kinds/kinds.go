@@ -20,7 +20,10 @@ var WithoutKind = []string{
 }
 
 // processes lists the components that handle objects, except the controllers of the controller manager.
-var processes = []string{"kube-apiserver", "kube-scheduler", "kubelet", "kube-proxy", api.ValidatingAdmissionPolicies.Actor, api.Roles.Actor}
+var processes = []string{
+	"kube-apiserver", "kube-scheduler", "kubelet", "kube-proxy", api.ValidatingAdmissionPolicies.Actor, api.Roles.Actor,
+	api.VolumeAttributesClasses.Actor,
+}
 
 var controllers = sync.OnceValue(func() []string {
 	var names []string

@@ -15,6 +15,9 @@ var cloudWait = sim.AssumedWait("the cloud's work on a disk", "")
 
 // Disks are all disks that a CSI driver manages. They exist outside of the cluster: no crash of a machine harms them.
 type Disks struct {
+	// AssumesAttributes takes a missing VolumeAttributesClass to exist. It is for clusters from dumps, which leave out that kind.
+	AssumesAttributes bool
+
 	// Driver is the driver's name.
 	Driver string
 	// WithoutAttach means that volumes are mounted without being attached first, as network file systems are.

@@ -175,8 +175,6 @@ func TestAnObjectThatNoComponentHandlesFailsNoChange(t *testing.T) {
   spec: {scaleTargetRef: {name: web}, triggers: [{type: github-runner, metadata: {owner: shop}}]}}`, reason)
 	checkOutside(t, "range of addresses", `
 {apiVersion: networking.k8s.io/v1, kind: ServiceCIDR, metadata: {name: a}, spec: {cidrs: [10.200.0.0/24]}}`, reason)
-	checkOutside(t, "attributes of volumes", `
-{apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: a}, driverName: csi.example.com, parameters: {a: b}}`, reason)
 }
 
 func TestAnUnknownTriggerLeavesTheOtherScaledObjectsNotJudged(t *testing.T) {

@@ -115,6 +115,9 @@ func TestHarmThatNoRunShows(t *testing.T) {
 	keyed := with(shop, "env: []", "env: [{name: A, valueFrom: {configMapKeyRef: {name: settings, key: absent}}}]")
 	secret := with(keyed+widget, "configMapKeyRef: {name: settings", "secretKeyRef: {name: w", "Widget", "VaultSecret")
 	mounted := withSharedClaim(shop, "files")
+	const attributes = `
+---
+{apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: a}, driverName: csi.example.com, parameters: {a: b}}`
 	for _, c := range []struct{ name, old, present, says string }{
 		{"a late namespace", late + namespace, with(late, "Labels: {app: web}", "Labels: {track: one}") + namespace, "immutable"},
 		{"a named port", client, with(client, "{port: 80,", "{port: 81,"), "names service default/web"},
@@ -124,6 +127,7 @@ func TestHarmThatNoRunShows(t *testing.T) {
 		{"a key of an operator", secret, with(secret, "key: absent", "key: other"), "check that it has that"},
 		{"a repaired image", with(shop, "web:1", "WEB::1"), shop, "judged 1 of 1 changed object"},
 		{"a repaired Service", with(shop, "selector: {app: web}, ports", "selector: {app: none}, ports"), shop, "judged 1 of 1 changed"},
+		{"attributes of volumes", shop, shop + attributes, "the attributes of volumes have no simulated effect"},
 		{"an unknown kind", shop + widget, shop, "deleted, but not judged: widget/w"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -25,7 +25,7 @@ func (p *Plan) installAddOns() error {
 		p.NoteOnce(manifests.AssumeDrivers(&p.Cluster, p.AddOns.Manifests)...)
 	}
 	if p.Scenario.SkipUnknownKinds { // The flag also covers objects of these kinds that cannot be simulated.
-		p.Accepted = append(p.Accepted, api.ServiceCIDRs, api.VolumeAttributesClasses)
+		p.Accepted = append(p.Accepted, api.ServiceCIDRs)
 		if !p.Scenario.Spec.AssumeAddOns {
 			p.Accepted = append(p.Accepted, api.APIServices)
 		}

@@ -49,6 +49,10 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 		c.claimQueue.AddAfter(key, lastRetry)
 		return nil
 	}
+	if err := c.checkAttributes(t, claim); err != nil {
+		c.recorder.Event(claim, corev1.EventTypeWarning, "ProvisioningFailed", err.Error())
+		return err
+	}
 	size := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	disk, err := c.disks.Create(t, c.env.Process, name, size.Value(), node.Labels[volume.TopologyKey])
 	if err != nil {
@@ -66,6 +70,23 @@ func (c *Controller) syncClaim(t *sim.Task, key string) error {
 	}
 	c.recorder.Eventf(claim, corev1.EventTypeNormal, "ProvisioningSucceeded", "Successfully provisioned volume %s", name)
 	return nil
+}
+
+// checkAttributes returns an error if the claim's VolumeAttributesClass is missing or belongs to another driver. The default driver
+// stands for whichever one the user's cluster has, so it takes the classes of all.
+func (c *Controller) checkAttributes(t *sim.Task, claim *corev1.PersistentVolumeClaim) error {
+	name := api.Deref(claim.Spec.VolumeAttributesClassName, "")
+	if name == "" {
+		return nil
+	}
+	class, err := client.Get[*storagev1.VolumeAttributesClass](t, c.client, api.VolumeAttributesClasses, "", name)
+	switch {
+	case apierrors.IsNotFound(err) && c.disks.AssumesAttributes:
+		return nil
+	case err == nil && class.DriverName != c.disks.Driver && c.disks.Driver != volume.DefaultDriver:
+		return fmt.Errorf("the VolumeAttributesClass %s is for the driver %s, not for %s", name, class.DriverName, c.disks.Driver)
+	}
+	return err
 }
 
 // isMine reports whether the claim needs a volume, of this driver, now.
@@ -189,5 +210,8 @@ func (c *Controller) persistentVolume(name string, claim *corev1.PersistentVolum
 		source.FSType = cmp.Or(class.Parameters["csi.storage.k8s.io/fstype"], "ext4")
 	}
 	pv.Spec.CSI = source
+	if api.Deref(claim.Spec.VolumeAttributesClassName, "") != "" {
+		pv.Spec.VolumeAttributesClassName = claim.Spec.VolumeAttributesClassName
+	}
 	return pv
 }

@@ -191,6 +191,9 @@ func (s *storage) volumeFor(claim *corev1.PersistentVolumeClaim) *corev1.Persist
 		key, pv.Spec.Local = corev1.LabelHostname, &corev1.LocalVolumeSource{Path: "/mnt/" + name}
 	} else {
 		pv.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: cmp.Or(volume.DriverFor(provisioner), volume.DefaultDriver), VolumeHandle: name}
+		if api.Deref(claim.Spec.VolumeAttributesClassName, "") != "" {
+			pv.Spec.VolumeAttributesClassName = claim.Spec.VolumeAttributesClassName
+		}
 	}
 	if node != nil && node.Labels[key] != "" && !isShared(claim.Spec.AccessModes) {
 		pv.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{

@@ -101,6 +101,10 @@ func TestDiagnosis(t *testing.T) {
 			name: "claim of a missing class", manifests: []string{jt.Claim("storageClassName: other"), jt.Pod(web + usesClaim)},
 			want: "not-ready Pod UnboundClaim, not-ready PersistentVolumeClaim ProvisioningFailed",
 		},
+		{name: "claim with attributes", manifests: []string{
+			"{apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: a}, driverName: x.test, parameters: {a: b}}",
+			jt.Claim("volumeAttributesClassName: a"), jt.Pod(web + usesClaim),
+		}},
 		{name: "completed Job", manifests: []string{jt.Job("work", "")}},
 		{
 			name: "failed Job", manifests: []string{jt.Job("crashes", "backoffLimit: 0")},

@@ -66,6 +66,8 @@ func (r *Record) Judge(rows *change.Rows) {
 			row.NotJudged = "a drill does not follow the weights of canaries, which a scenario with requests can test"
 		case row.Ref.Kind == api.Services.Kind && losesPort(row):
 			row.NotJudged = "clients may still use its old ports"
+		case row.Ref.Kind == api.VolumeAttributesClasses.Kind || slices.ContainsFunc(row.Fields, modifiesVolume):
+			row.NotJudged = "the attributes of volumes have no simulated effect"
 		case isNodeLocal(o) && row.Action == diff.Changed:
 			row.NotJudged = string(clients.ClientNodes)
 		default:
@@ -109,6 +111,8 @@ func shiftsRequests(o api.Object, row *diff.Object) bool {
 		return ofCanary.MatchString(f.Path) || isCanary && strings.HasPrefix(f.Path, "spec.")
 	})
 }
+
+func modifiesVolume(f diff.Field) bool { return f.Path == "spec.volumeAttributesClassName" }
 
 var portOfService = regexp.MustCompile(`^spec\.ports\[.*\]\.(port|nodePort)$`)
 
