@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
+	"github.com/fauxkube/fauxkube/sim/rare"
 )
 
 // boot starts the task that waits for the cluster and then begins the steps.
@@ -53,6 +54,7 @@ func (r *run) operator() *host.Process { return r.cluster.Operator() }
 func (r *run) begin() {
 	r.origin, r.started = r.simulation.Now(), true
 	r.simulation.Unsettle() // The first steps meet all heartbeats.
+	rare.Postpone(r.simulation, false)
 	r.firstNodes = len(r.cluster.Nodes())
 	health.Of(r.cluster).Begin()
 	if r.records.Pods.Begin(r.origin); r.plan.TimeToPlace() > 0 {

@@ -31,6 +31,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/failpoints"
+	"github.com/fauxkube/fauxkube/sim/rare"
 )
 
 // run is one scenario with one seed on its way.
@@ -352,6 +353,7 @@ func switchOn(s *sim.Simulation, p *planning.Plan, bugs []string) {
 	for _, event := range p.Scenario.Spec.Rare {
 		failpoints.Plant(s, event)
 	}
+	rare.Postpone(s, true) // A slow boot would move the first step to another time of day.
 	for _, kind := range p.DefaultReads {
 		api.TableOf(s).Use(kind)
 	}

@@ -189,10 +189,11 @@ func (w *watching) whenFresh(revision uint64) {
 }
 
 var (
-	shortWatch   = rare.New("apiserver/short-watch", 30, "a watch ends within 30 s, and not after half an hour or more")
+	shortWatch   = rare.New("apiserver/short-watch", 30, "a watch ends within 30 s, and not after half an hour or more").Early()
 	lateEvent    = rare.New("apiserver/late-event", 3, "a watch brings events up to 5 s late")
 	expiredWatch = rare.New("apiserver/expired-watch", 20, "a watch cannot go on where the last one ended: the history is gone")
-	smallBuffer  = rare.New("apiserver/queue-of-one", 30, "a watch has room for a single event, and ends when its client is not fast enough")
+	smallBuffer  = rare.New("apiserver/queue-of-one", 30,
+		"a watch has room for a single event, and ends when its client is not fast enough").Early()
 )
 
 func (w *watching) setDeadline() {

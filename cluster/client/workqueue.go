@@ -68,7 +68,7 @@ type WorkQueue[K comparable] struct {
 	workerQueue, retries *sim.Wait
 }
 
-var anyOrder = rare.New("client/any-order", 20, "a controller's work queue hands out another key than the oldest")
+var anyOrder = rare.New("client/any-order", 20, "a controller's work queue hands out another key than the oldest").Early()
 
 // entry is what the queue knows of a key: it exists while any of it is of use.
 type entry[K comparable] struct {

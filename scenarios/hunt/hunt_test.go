@@ -451,9 +451,11 @@ func TestRareEventsHappen(t *testing.T) {
 	needs := map[string][]string{"apiserver/expired-watch": {"apiserver/short-watch"}, "apiserver/queue-of-one": {"apiserver/late-event"}}
 	for _, e := range rare.Events() {
 		others := needs[e.Name]
-		if !slices.ContainsFunc([]uint64{1, 2, 3}, func(seed uint64) bool {
-			return run(seed, append(others, e.Name)...) != run(seed, others...)
-		}) {
+		happens := false
+		for seed := uint64(1); seed <= 40 && !happens; seed++ { // A queue of one overflows with about one seed in ten.
+			happens = run(seed, append(others, e.Name)...) != run(seed, others...)
+		}
+		if !happens {
 			t.Errorf("%s never happens", e.Name)
 		}
 	}

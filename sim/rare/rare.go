@@ -29,6 +29,7 @@ type Event struct {
 	Name, What string
 	percent    uint32
 	site       *failpoints.Site
+	isEarly    bool
 }
 
 // all are the events of the program.
@@ -42,6 +43,19 @@ func New(name string, percent uint32, what string) *Event {
 	e := &Event{Name: name, What: what, percent: percent, site: failpoints.Declare(failpoints.Site{Name: name, What: what, Rare: true})}
 	all = append(all, e)
 	return e
+}
+
+// Early exempts the event from Postpone, and returns it. It is for events that neither lose nor delay anything.
+func (e *Event) Early() *Event {
+	e.isEarly = true
+	return e
+}
+
+// Postpone sets whether the events that are switched on in a simulation are kept from happening. Their dice are thrown all the same.
+func Postpone(h failpoints.Holder, on bool) { *postponedIn(h) = on }
+
+func postponedIn(h failpoints.Holder) *bool {
+	return h.Attach("rare events are postponed", func() any { return new(bool) }).(*bool)
 }
 
 // Events lists all events by name.
@@ -61,13 +75,14 @@ func (e *Event) In(p Process, part string) *Dice {
 	if !failpoints.Planted(p, e.Name) {
 		return nil
 	}
-	return &Dice{percent: e.percent, stream: p.Stream("rare " + e.Name + " " + p.Name() + " " + part)}
+	return &Dice{event: e, postponed: postponedIn(p), stream: p.Stream("rare " + e.Name + " " + p.Name() + " " + part)}
 }
 
 // Dice decides when an event happens. Nil is one that never does.
 type Dice struct {
-	percent uint32
-	stream  *sim.Stream
+	event     *Event
+	postponed *bool
+	stream    *sim.Stream
 }
 
 const (
@@ -76,7 +91,9 @@ const (
 )
 
 // Happens reports whether the event happens now.
-func (d *Dice) Happens() bool { return d != nil && d.stream.Chance(purposeHappens, d.percent*10_000) }
+func (d *Dice) Happens() bool {
+	return d != nil && d.stream.Chance(purposeHappens, d.event.percent*10_000) && (d.event.isEarly || !*d.postponed)
+}
 
 // Delay returns how much longer something takes, at most longest; 0 if the event does not happen.
 func (d *Dice) Delay(longest time.Duration) time.Duration {

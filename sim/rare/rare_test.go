@@ -30,3 +30,23 @@ func TestEventsHappenOnlyWhereSwitchedOn(t *testing.T) {
 		s.Close()
 	}
 }
+
+var early = New("test/early", 100, "something has another order").Early()
+
+func TestPostponedEventsWaitUnlessTheyAreEarly(t *testing.T) {
+	s := sim.New(sim.Config{Seed: 1, NoWatchdog: true})
+	defer s.Close()
+	failpoints.Plant(s, late.Name)
+	failpoints.Plant(s, early.Name)
+	dice := late.In(s.World(), "")
+	for _, postponed := range []bool{true, false} {
+		Postpone(s, postponed)
+		happened := false
+		for range 100 {
+			happened = happened || dice.Happens()
+		}
+		if happened == postponed || !early.In(s.World(), "").Happens() {
+			t.Errorf("postponed: %t, happened: %t; want the early event in any case", postponed, happened)
+		}
+	}
+}
