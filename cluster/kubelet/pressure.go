@@ -130,6 +130,16 @@ func (p *pressure) check() {
 // PressureIsInjected reports whether a fault has caused the node's last shortage of memory or disk space.
 func (n *Node) PressureIsInjected() bool { return n.current != nil && n.current.pressure.injected }
 
+// MemoryBeforeEviction returns how many bytes the node's containers can use together before a soft or hard threshold is met.
+func (n *Node) MemoryBeforeEviction() int64 {
+	k := n.current
+	if k == nil {
+		return math.MaxInt64
+	}
+	memory := k.capacityOf(corev1.ResourceMemory)
+	return memory.total - memory.reserved - k.pressure.manager.Least(eviction.MemoryAvailable, memory.total)
+}
+
 // rest waits for the next check.
 func (p *pressure) rest() {
 	p.busy, p.base = false, p.kubelet.now()

@@ -65,14 +65,15 @@ func (a *aggregator) peaksMatter(took time.Duration) bool {
 }
 
 // nearNodeMemory reports whether, with further bytes, the containers of the server's node could use more than nine tenths of its
-// allocatable memory.
+// allocatable memory, or of the amount at which its kubelet evicts pods.
 func (s *server) nearNodeMemory(further int64) bool {
 	c, name := s.traffic.cluster, s.host.Machine.Name()
 	node, exists := c.Store().Get(api.Nodes, name)
 	if !exists || c.Kubelet(name) == nil {
 		return false
 	}
-	return c.Kubelet(name).Runtime.MostLoad().MemoryBytes+further > node.(*corev1.Node).Status.Allocatable.Memory().Value()/10*9
+	most := min(node.(*corev1.Node).Status.Allocatable.Memory().Value(), c.Kubelet(name).MemoryBeforeEviction())
+	return c.Kubelet(name).Runtime.MostLoad().MemoryBytes+further > most/10*9
 }
 
 // isScaledByMemory reports whether an autoscaler in the server's namespace reads the memory of pods.

@@ -115,6 +115,16 @@ func (m *Manager) GraceEnds() (at sim.Monotonic, waits bool) {
 	return at, waits
 }
 
+// Least returns how much of a signal must be available so that none of its thresholds, soft or hard, is met.
+func (m *Manager) Least(s Signal, capacity int64) (least int64) {
+	for i := range m.thresholds {
+		if t := &m.thresholds[i]; t.Signal == s {
+			least = max(least, t.Least(capacity))
+		}
+	}
+	return least
+}
+
 // Safe reports whether no threshold can be met as long as at least this much is available.
 func (m *Manager) Safe(seen *Observations) bool {
 	return !slices.ContainsFunc(m.thresholds, func(t Threshold) bool { return t.met(seen[t.Signal], false) })
