@@ -282,6 +282,13 @@ func (w *worker) stats(at sim.Monotonic) *eviction.Stats {
 			s.Volumes = append(s.Volumes, eviction.VolumeStats{Name: v.Name, Bytes: v.Bytes})
 		}
 	}
+	for _, v := range w.kubelet.runtime.VolumesOf(w.uid) {
+		if i := slices.IndexFunc(s.Volumes, func(described eviction.VolumeStats) bool { return described.Name == v.Name }); i >= 0 {
+			s.Volumes[i].Bytes += v.Bytes
+		} else {
+			s.Volumes = append(s.Volumes, eviction.VolumeStats{Name: v.Name, Bytes: v.Bytes})
+		}
+	}
 	return s
 }
 

@@ -58,6 +58,8 @@ type container struct {
 	// limited and limitMilli are the last result of cpuLimit, with the resources that it was for.
 	limited    *corev1.ResourceRequirements
 	limitMilli int64
+	// layerBytes and memoryFileBytes are from the last call of Server.SetFiles.
+	layerBytes, memoryFileBytes int64
 }
 
 // Container describes a container to create.

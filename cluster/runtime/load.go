@@ -80,7 +80,7 @@ func (n *container) mostLoad() Load {
 }
 
 // Writes reports whether containers have written files or will do so.
-func (r *Runtime) Writes() bool { return r.most.DiskBytes > 0 }
+func (r *Runtime) Writes() bool { return r.most.DiskBytes > 0 || r.hasFiles }
 
 // Foresee returns the first of the moments from, from+step, from+2*step ... at which usage is too high, if no container starts or
 // ends until then. It must be too high if and only if a sum of usages is above its limit.

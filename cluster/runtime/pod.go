@@ -25,6 +25,7 @@ type pod struct {
 	containers      []*container
 	devices         []Device               // in use while a sandbox is ready
 	hostPorts       []corev1.ContainerPort // forwarded while a sandbox is ready
+	volumes         []VolumeUsage          // see Runtime.VolumesOf
 }
 
 func (p *pod) snapshot(s *PodStatus) {

@@ -93,6 +93,7 @@ type Runtime struct {
 	putOff    putOff
 	shares    []cpuShare // see shareCPU
 	most      Load       // what the containers use at most; see MostLoad
+	hasFiles  bool       // whether Server.SetFiles was ever called
 	calls     []*call
 	changed   func(types.UID)
 	// probeTrip is nil where there is no network of pods.

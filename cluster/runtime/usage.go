@@ -78,9 +78,10 @@ func (r *Runtime) UsageAt(uid types.UID, at sim.Monotonic) []ContainerUsage {
 // RemoveVolumes deletes what the pod's containers have written to emptyDir volumes.
 func (r *Runtime) RemoveVolumes(uid types.UID) {
 	if p := r.pods[uid]; p != nil {
+		p.volumes = nil
 		for _, c := range p.containers {
-			if len(c.written) > 0 {
-				c.written = nil
+			if len(c.written) > 0 || c.memoryFileBytes > 0 {
+				c.written, c.memoryFileBytes = nil, 0
 				c.count(c.loadAt(r.shims.Monotonic()))
 			}
 		}
@@ -94,7 +95,7 @@ func (n *container) usageAt(at sim.Monotonic) Usage {
 	}
 	running, age := n.State == Running, n.ageAt(at)
 	u := Usage{
-		WritableLayerBytes: orCourse(n.image.WritableLayer, defaultDisk).At(age),
+		WritableLayerBytes: orCourse(n.image.WritableLayer, defaultDisk).At(age) + n.layerBytes,
 		LogBytes:           orCourse(n.image.Logs, defaultDisk).At(age),
 		Files:              orCourse(n.image.Files, defaultDisk).At(age),
 	}
@@ -119,7 +120,7 @@ func (n *container) inMemory(age time.Duration) (bytes int64) {
 			bytes += w.Bytes.At(age)
 		}
 	}
-	return bytes
+	return bytes + n.memoryFileBytes
 }
 
 // cpuLimit returns the limit in thousandths of a core; 0 means none.

@@ -65,7 +65,7 @@ func (k *programStart) run(t *sim.Task) {
 	}
 	s := k.program.Command.On(p.Machine().Name(), k.ip)
 	s.Time, s.Seed = p.Wall().Time(), sim.HashString(fmt.Sprint(c.Simulation.Seed(), k.Pod, p.Incarnation()))
-	guest, err := k.runner.startGuest(s, k.program.File, nil, k.output())
+	guest, err := k.runner.startGuest(s, k.program.File, nil, k.output(), nil)
 	if err != nil {
 		c.Simulation.Stop(err)
 		return

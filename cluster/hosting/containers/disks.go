@@ -55,6 +55,10 @@ func (d *programDisks) mountAt(at string) *programMount {
 // receive takes an output of the kind turns.ToDisk.
 func (d *programDisks) receive(o *turns.Output) {
 	k, id := d.program, o.ID
+	if o.Method == spaceMethod {
+		k.takeSpace(o.Body)
+		return
+	}
 	answer := func(err error) {
 		var number syscall.Errno
 		if err != nil && !errors.As(err, &number) {

@@ -12,7 +12,7 @@
 //	starting       runner.go, surroundings.go, files.go, certificates.go; repeating.go records, replays and runs twice
 //	calls out      sockets.go, names.go, calls.go; proxy.go and exec.go for those that pass an API server
 //	calls in       listeners.go, visits.go
-//	storage        volumes.go, disks.go; power.go and losses.go for a loss of power
+//	storage        volumes.go, disks.go, space.go; power.go and losses.go for a loss of power
 //	faults         faults.go (of requests to the API), starts.go (kills and pauses), delays.go, failpoints.go, syncs.go
 //	observations   activity.go, scope.go, process.go, jobs.go, work.go, output.go, printed.go, limits.go
 //	control plane  programs.go, controlplane.go

@@ -23,8 +23,11 @@ func (run *Runner) controllerImages() []string {
 	return foreign.Images()
 }
 
-// recordedGuest starts a controller by calling start once or twice, or takes it from a recording.
-func (run *Runner) recordedGuest(s *turns.Start, start func(second bool) (turns.Guest, error)) (g turns.Guest, err error) {
+// watcher returns a guest that adds to the replies of another. The additions are recorded, and the second run does not see them.
+type watcher func(turns.Guest) turns.Guest
+
+// recordedGuest starts a controller by calling start once or twice, or takes it from a recording. watch may be nil.
+func (run *Runner) recordedGuest(s *turns.Start, watch watcher, start func(second bool) (turns.Guest, error)) (g turns.Guest, err error) {
 	if r := run.cluster.Replay; r != nil {
 		g, err = r.Start(s)
 	} else if g, err = start(false); err == nil && run.cluster.SecondRun && !run.second.Decided() {
@@ -37,6 +40,9 @@ func (run *Runner) recordedGuest(s *turns.Start, start func(second bool) (turns.
 	}
 	if err != nil {
 		return nil, err
+	}
+	if watch != nil && run.cluster.Replay == nil {
+		g = watch(g)
 	}
 	return run.recorder.Record(s, g), nil
 }

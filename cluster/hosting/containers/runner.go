@@ -129,7 +129,7 @@ func (k *realController) Begin() {
 			return
 		}
 		output := programOutput{start: k, recent: k.runner.processes.printed.of(k.Pod, k.Container)}
-		g, err := k.runner.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.mounts(), output)
+		g, err := k.runner.startGuest(k.start(pod), foreign.ProgramFile(k.Controller), k.mounts(), output, k.watchSpace)
 		if err != nil {
 			c.Simulation.Stop(err)
 			return
@@ -178,8 +178,8 @@ func (k *realController) start(pod *corev1.Pod) *turns.Start {
 	return s
 }
 
-func (run *Runner) startGuest(s *turns.Start, file string, mounts *volumes.Session, log io.Writer) (turns.Guest, error) {
-	return run.recordedGuest(s, func(second bool) (turns.Guest, error) {
+func (run *Runner) startGuest(s *turns.Start, file string, mounts *volumes.Session, log io.Writer, watch watcher) (turns.Guest, error) {
+	return run.recordedGuest(s, watch, func(second bool) (turns.Guest, error) {
 		if second {
 			return child.Start(s, child.Options{Executable: file, Mounts: mounts.Second()})
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
@@ -31,6 +32,14 @@ type surroundings struct {
 	otherPorts []string
 	// last is what the gate knew at the end.
 	last gate.State
+}
+
+// memoryLimit returns the limit of the container at its start, or else that of its pod. It is zero without one.
+func (s *surroundings) memoryLimit() *resource.Quantity {
+	if own := s.container.Resources.Limits.Memory(); !own.IsZero() || s.pod.Spec.Resources == nil {
+		return own
+	}
+	return s.pod.Spec.Resources.Limits.Memory()
 }
 
 // tokenFile is where client-go reads the token of a pod.

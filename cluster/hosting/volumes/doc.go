@@ -10,5 +10,6 @@
 // Creations, renames and removals reach the disk in their order, as with the journal of ext4 or XFS. The sync of a file or folder commits
 // them up to the last one that concerns it. POSIX promises less for a new file, but programs such as bbolt rely on what Linux does.
 //
-// A replay runs no program, and its volumes stay empty. So nothing in the simulation may depend on what they hold.
+// A replay runs no program, and its volumes stay empty. So the simulation may learn what they hold only from a guest's replies, which
+// are recorded.
 package volumes

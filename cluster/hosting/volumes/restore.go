@@ -18,10 +18,11 @@ var errMixed = errors.New("two programs that ran at the same time have written t
 
 // Open writes the volumes, their inventory and an empty journal into the private folder of a process. End must follow, also after an error.
 func (s *Session) Open(folder string) error {
+	s.layer = filepath.Join(folder, turns.RootFolder)
 	if len(s.writable) == 0 {
 		return nil
 	}
-	root, err := filepath.EvalSymlinks(filepath.Join(folder, turns.RootFolder))
+	root, err := filepath.EvalSymlinks(s.layer)
 	if err != nil {
 		return err
 	}

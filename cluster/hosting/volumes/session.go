@@ -50,6 +50,8 @@ type Session struct {
 	// described has what the process has got from described containers, by the container's paths.
 	described map[string]string
 
+	// layer is the folder of the host that stands for "/". It is empty unless the session is open.
+	layer string
 	// root stands for "/". It is nil unless the session is open and has a writable mount.
 	root    *os.Root
 	journal *os.File
@@ -186,7 +188,7 @@ func (s *Session) FinishSync(request uint64, durable bool) {
 
 // End takes the last changes of the process, which must be between two turns or have ended. It may be called more than once.
 func (s *Session) End() {
-	if s.root == nil {
+	if s.layer = ""; s.root == nil {
 		return
 	}
 	s.AfterTurn()

@@ -18,6 +18,7 @@ func main() {
 	check(os.Chdir("/data"))
 	go map[string]func(){
 		"write": write, "raw": writeAndSyncRaw, "fill": fill, "poll": poll, "look": look, "linger": linger,
+		"hoard": hoard,
 	}[os.Args[1]]()
 	<-stop
 	check(must(os.Open("/data")).Sync())
@@ -203,4 +204,13 @@ func look() {
 	}
 	fmt.Println("entries", must(must(os.Open(".")).Readdirnames(0)), "inode", must(os.Stat("c")).Sys().(*syscall.Stat_t).Ino)
 	fmt.Println(os.Rename("/tmp/file", "/data/moved"))
+}
+
+// hoard writes 2 MiB to the file in the second argument, soon after its start. It adds a link and a hole, which take no space.
+func hoard() {
+	time.Sleep(time.Millisecond)
+	f := create(os.Args[2], 0)
+	must(f.WriteString(strings.Repeat("x", 2<<20)))
+	check(f.Truncate(1 << 30))
+	_ = os.Link(os.Args[2], os.Args[2]+".link") // An earlier start may have made it.
 }
