@@ -318,9 +318,11 @@ func (s *Server) exited() {
 		e.Reply(nil, 0, s.Reset())
 	}
 	s.pending = nil
-	if s.application != nil {
+	if s.application != nil || len(s.threads) > 0 {
 		s.threads, s.background = nil, 0
 		s.schedule()
+	}
+	if s.application != nil {
 		s.application.Exited()
 	}
 }

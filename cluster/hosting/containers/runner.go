@@ -144,6 +144,7 @@ func (k *realController) Begin() {
 			Guest: g, Front: via.Front, Proxy: via, Authenticate: k.authenticator(), Exited: k.exited, Failed: c.Simulation.Stop,
 			Observer: k.observe(), Network: outgoing{k, via.Front}, Jobs: newJobs(k.runner, k.Controller), Punctual: true,
 			NeedsLastTurn: func() bool { return k.activity.IsController() }, Worked: func(w turns.Work) { k.activity.addWork(c, w) },
+			Throttle: k.server.Throttle,
 		})
 		k.followProcess()
 		k.gate.Attach(turns.ToDisk, k.disks.receive)

@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"time"
+
 	"github.com/fauxkube/fauxkube/cluster/hosting/turns"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
@@ -41,9 +43,20 @@ func (g *Program) charge(payment turns.Payment) {
 	m.total.Add(payment.Work)
 	instructions := int64(m.total.Instructions/perUnit - before.Instructions/perUnit)
 	bytes := int64(m.total.Bytes/perUnit - before.Bytes/perUnit)
+	done := func() { g.deliver(payment.Done()) }
+	if g.Throttle != nil {
+		cpu := g.cost(m.instructions, instructions) + g.cost(m.allocations, int64(payment.Allocations)) + g.cost(m.bytes, bytes)
+		done = g.Throttle(cpu, done)
+	}
 	p.ChargeFunc(m.instructions, instructions, func() { // The goroutine keeps its core for the other two rows.
 		p.Continue(m.allocations, int64(payment.Allocations), 0, m.kind, 0, func() {
-			p.Continue(m.bytes, bytes, 0, m.kind, 0, func() { g.deliver(payment.Done()) })
+			p.Continue(m.bytes, bytes, 0, m.kind, 0, done)
 		})
 	})
+}
+
+// cost returns the CPU time of some units of a row, without a random part.
+func (g *Program) cost(op host.Op, units int64) time.Duration {
+	c := g.process.Costs().Cost(op)
+	return c.Fixed + time.Duration(units)*c.PerUnit
 }

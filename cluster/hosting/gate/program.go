@@ -41,6 +41,8 @@ type Config struct {
 	Failed func(error)
 	// Worked, if not nil, is told of the work that a metered program pays for.
 	Worked func(turns.Work)
+	// Throttle, if not nil, applies a CPU limit to that work: see runtime.Server.Throttle.
+	Throttle func(cpu time.Duration, done func()) (ran func())
 	// Observer and Jobs may be nil.
 	Observer Observer
 	Jobs     Jobs
