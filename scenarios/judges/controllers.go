@@ -278,6 +278,8 @@ func (j *ControllersJudge) NoteContainers(found *Found) {
 			"is assumed to answer while it listens at these ports, which do not speak HTTP: "+format.Abridge(l.OtherPorts))
 		note(len(l.Unowned) > 0, "controller-files",
 			"is not root and has no fsGroup; whether it may write here is not judged: "+format.Abridge(l.Unowned))
+		note(len(l.MemoryLimits) > 0, "program-memory",
+			"is assumed to fit its memory limit of "+format.Abridge(l.MemoryLimits)+"; give its usage in spec.cluster.images")
 		note(len(l.Unset) > 0, "controller-variables", "lacks variables with fileKeyRef, which is not simulated: "+format.Abridge(l.Unset))
 		note(len(l.Policies) > 0 && !j.isPlain(l.Controller), "controller-egress",
 			"is assumed to reach the API despite the egress rules of NetworkPolicy "+format.Abridge(l.Policies))

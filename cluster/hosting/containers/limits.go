@@ -26,6 +26,8 @@ type ControllerLimits struct {
 	Unset []string
 	// Policies lists the NetworkPolicies for the egress of its pods, which do not apply to its connection to the API.
 	Policies []string
+	// MemoryLimits lists the limits under which it has run while the scenario does not say how much memory it uses.
+	MemoryLimits []string
 	// MissedStep says that the clock of its node has jumped, and its own has not.
 	MissedStep bool
 	// Probes names the probes that a built program does not answer itself.
@@ -55,11 +57,19 @@ func (run *Runner) ControllerLimits() (all []ControllerLimits) {
 				l.Unowned = union(l.Unowned, unownedMounts(k.pod, k.container))
 				l.Probes = union(l.Probes, assumedProbes(k.container))
 				l.OtherPorts = union(l.OtherPorts, k.otherPorts)
+				l.MemoryLimits = union(l.MemoryLimits, k.unjudgedMemoryLimit())
 			}
 		}
 		all = append(all, l)
 	}
 	return all
+}
+
+func (k *realController) unjudgedMemoryLimit() []string {
+	if image, _ := k.cluster.Catalogue.Lookup(k.container.Image); len(image.Memory) == 0 && !k.memoryLimit().IsZero() {
+		return []string{k.memoryLimit().String()}
+	}
+	return nil
 }
 
 func unownedMounts(pod *corev1.Pod, c *corev1.Container) (paths []string) {

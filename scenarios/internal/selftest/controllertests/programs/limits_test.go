@@ -42,6 +42,13 @@ func TestAProgramHasTheLimitsOfItsPod(t *testing.T) {
 			}
 		})
 	}
+	t.Run("memory that is not measured is named", func(t *testing.T) {
+		limited, o := string(hoarder("/data/f", "", "memory: 16Mi")), scenarios.Options{Seed: 1}
+		requireTexts(t, playPod(t, []byte(limited), o), []string{"held true", "program-memory", "memory limit of 16Mi"}, nil)
+		described := strings.Replace(limited, "cluster: {", "cluster: {images: {test/disks: {usage: {memory: 8Mi}}}, ", 1)
+		requireTexts(t, playPod(t, []byte(described), o), []string{"held true"}, []string{"program-memory"})
+		requireTexts(t, playPod(t, hoarder("/data/f", "", ""), o), []string{"held true"}, []string{"program-memory"})
+	})
 	t.Run("a replay has the same evictions", func(t *testing.T) {
 		text, recordings := append(hoarder("/data/f", "sizeLimit: 1Mi", ""), unmet...), t.TempDir()
 		recorded := runDiskScenario(t, text, scenarios.Options{Seed: 1, RecordFailuresIn: recordings})
