@@ -124,6 +124,7 @@ func (k *realController) writableVolume(key volumeKey, source *corev1.Volume) *p
 	if all[key] != nil {
 		return all[key]
 	}
+	discardEnded(all)
 	name := fmt.Sprint("volume/", key)
 	v := &programVolume{
 		name: name, files: volumes.New(name), disk: k.process.Machine().Disk(), claimed: k.claimOf(source) != nil,
@@ -134,6 +135,16 @@ func (k *realController) writableVolume(key volumeKey, source *corev1.Volume) *p
 	}
 	all[key] = v
 	return v
+}
+
+// discardEnded frees the volumes that belong to pods that have ended. A workload whose pods are evicted again and again leaves many.
+func discardEnded(all map[volumeKey]*programVolume) {
+	for key, v := range all { //sim:unordered each by itself
+		if len(v.users) > 0 && key.owner == v.users[0].pod.UID && !slices.ContainsFunc(v.users, (*realController).holdsVolumes) {
+			v.files, v.users = volumes.New(v.name), nil
+			delete(all, key)
+		}
+	}
 }
 
 // spaceOf returns how much fits on a volume now.

@@ -30,7 +30,6 @@ func TestAProgramHasTheLimitsOfItsPod(t *testing.T) {
 		{"a volume within ephemeral-storage", "/data/f", "", "ephemeral-storage: 3Mi", ""},
 		{"the layer over ephemeral-storage", "/tmp/f", "", "ephemeral-storage: 1Mi", ofPod},
 		{"the layer within ephemeral-storage", "/tmp/f", "", "ephemeral-storage: 3Mi", ""},
-		{"in memory over the limit", "/data/f", "medium: Memory", "memory: 5Mi", killed},
 		{"in memory within the limit", "/data/f", "medium: Memory", "memory: 7Mi, ephemeral-storage: 1Mi", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -48,6 +47,12 @@ func TestAProgramHasTheLimitsOfItsPod(t *testing.T) {
 		described := strings.Replace(limited, "cluster: {", "cluster: {images: {test/disks: {usage: {memory: 8Mi}}}, ", 1)
 		requireTexts(t, playPod(t, []byte(described), o), []string{"held true"}, []string{"program-memory"})
 		requireTexts(t, playPod(t, hoarder("/data/f", "", ""), o), []string{"held true"}, []string{"program-memory"})
+	})
+	t.Run("in memory over the limit", func(t *testing.T) {
+		text := string(hoarder("/data/f", "medium: Memory", "memory: 16Mi"))
+		text = strings.Replace(text, "cluster: {", "cluster: {images: {test/disks: {usage: {memory: 15Mi}}}, ", 1)
+		text += `  expect: [{finally: "get('Pod', 'default/store-0').status.containerStatuses[0].restartCount == 0"}]`
+		requireTexts(t, playPod(t, []byte(text), scenarios.Options{Seed: 1}), []string{"held false", killed}, nil)
 	})
 	t.Run("a replay has the same evictions", func(t *testing.T) {
 		text, recordings := append(hoarder("/data/f", "sizeLimit: 1Mi", ""), unmet...), t.TempDir()
