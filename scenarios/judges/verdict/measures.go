@@ -7,6 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
+	"github.com/fauxkube/fauxkube/reports/known"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/observe/pods"
 )
@@ -84,10 +85,25 @@ func remarkOf(x *reading) string {
 	return strings.TrimSuffix(x.episode.String()+"; "+x.remark, "; ")
 }
 
-// meets reports whether every value that a measure may still get is within its bounds, and misses whether none is.
-func (x *reading) meets(m *format.Measure) (meets, misses bool) {
-	return (!m.Max.Set || x.most <= m.Max.Value) && (!m.Min.Set || x.value >= m.Min.Value),
-		m.Max.Set && x.value > m.Max.Value || m.Min.Set && x.most < m.Min.Value
+// possible returns the values that a reading may have.
+func (x *reading) possible() known.Range { return known.Range{Least: x.value, Most: x.most} }
+
+// compare answers whether values meet each bound of a measure. They meet a bound that is not set.
+func compare(values known.Range, m *format.Measure) (meetsMin, meetsMax known.Answer) {
+	meetsMin, meetsMax = known.Yes, known.Yes
+	if m.Min.Set {
+		meetsMin = known.Exactly(m.Min.Value).AtMost(values)
+	}
+	if m.Max.Set {
+		meetsMax = values.AtMost(known.Exactly(m.Max.Value))
+	}
+	return meetsMin, meetsMax
+}
+
+// meets answers whether values meet both bounds of a measure.
+func meets(values known.Range, m *format.Measure) known.Answer {
+	meetsMin, meetsMax := compare(values, m)
+	return meetsMin.And(meetsMax)
 }
 
 // dependsOnGuess reports whether the verdict would be another without the episodes whose cause is uncertain.
@@ -95,9 +111,8 @@ func (x *reading) dependsOnGuess(m *format.Measure) bool {
 	if x.certain == nil {
 		return false
 	}
-	meets, misses := x.meets(m)
-	certainlyMeets, certainlyMisses := x.certain.meets(m)
-	return meets != certainlyMeets || misses != certainlyMisses && x.certain.most == x.certain.value
+	with, without := meets(x.possible(), m), meets(x.certain.possible(), m)
+	return with != without && (with == known.Yes || without == known.Yes || x.certain.most == x.certain.value)
 }
 
 func (r *Result) judgeMissing(row *reports.Measure, m *format.Measure, why error) {
@@ -112,27 +127,31 @@ func (r *Result) judgeMissing(row *reports.Measure, m *format.Measure, why error
 	}
 }
 
-// judge lets a bound hold only if it holds for every value that the measure may still get.
+// judge lets a bound hold only if it holds for every value that the measure may still get. A lower bound within its limit fails
+// only if the run has waited until nothing more was due, so that what it counts never happens.
 func (r *Result) judge(row *reports.Measure, m *format.Measure, x *reading) {
 	seen := fmt.Sprintf("%s is %.4g", row.Metric, x.value)
 	if row.AtLeast {
 		seen = fmt.Sprintf("%s is at least %.4g", row.Metric, x.value)
 	}
+	meetsMin, meetsMax := compare(x.possible(), m)
 	switch {
 	case x.dependsOnGuess(m):
 		row.Verdict, row.Problem = reports.NotSeen, r.problem(reports.CodeMeasureUncertain)
 		row.Message = fmt.Sprintf("%s, and %.4g without what has an uncertain cause; %s was wanted", seen, x.certain.value, row.Bound)
-	case m.Max.Set && x.value > m.Max.Value:
+	case meetsMax == known.No:
 		row.Verdict, row.Message = reports.Failed, seen+", more than "+m.Max.Text
 		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), x.value, "<=", m.Max.Value)
-	case m.Min.Set && x.most < m.Min.Value:
+	case meetsMin == known.No:
 		row.Verdict, row.Message = reports.Failed, seen+", less than "+m.Min.Text
 		row.Problem = outOfBounds(r.problem(reports.CodeMeasureOutOfBounds), x.value, ">=", m.Min.Value)
-	case m.Max.Set && x.most > m.Max.Value, m.Min.Set && x.value < m.Min.Value:
+	case meetsMin.And(meetsMax) == known.Undecided:
 		row.Verdict, row.Message = reports.Failed, seen+", which does not show that it is "+row.Bound
 		row.Problem = r.problem(reports.CodeMeasureIncomplete)
 		if r.EndedEarly || x.isCutOff {
 			row.Verdict, row.Problem.Code = reports.NotSeen, reports.CodeMeasureMissing
+		} else if r.TimedOut || meetsMax == known.Yes {
+			row.Verdict = reports.NotSeen
 		}
 	default:
 		return
@@ -140,7 +159,7 @@ func (r *Result) judge(row *reports.Measure, m *format.Measure, x *reading) {
 	if remark := remarkOf(x); remark != "" {
 		row.Message += ": " + remark
 	}
-	if x.slowest != nil && m.Max.Set && x.most > m.Max.Value {
+	if x.slowest != nil && meetsMax != known.Yes {
 		for i, w := range x.slowest() {
 			if i > 0 && !w.Unfinished && w.Time.Seconds() <= m.Max.Value {
 				break

@@ -34,6 +34,8 @@ type Result struct {
 	// EndedEarly is true if the run has not waited for the cluster: it broke, had a limit of time, or ended at a failed expectation or
 	// with a recording.
 	EndedEarly bool
+	// TimedOut is true if the scenario's timeout has ended the run.
+	TimedOut bool
 	// Ending says more exactly what the run has not waited for.
 	Ending convergence.Ending
 
