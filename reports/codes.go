@@ -44,6 +44,9 @@ const (
 	CodeExpectationNeverJudged Code = "expectation-never-judged"
 )
 
+// CodeLossesUnknown is the code of an expectation, a measure or a step that depends on lost requests whose number is not known.
+const CodeLossesUnknown Code = "losses-unknown"
+
 // Codes of findings whose source is SourceMeasure.
 const (
 	CodeMeasureOutOfBounds Code = "measure-out-of-bounds"

@@ -33,7 +33,7 @@ func (r *run) newPanel() panel {
 		admission:   &judges.AdmissionJudge{Run: view, Webhooks: r.plan.Webhooks},
 		controllers: r.newControllersJudge(),
 		definitions: &judges.DefinitionsJudge{Run: view, Read: func() []*api.Resource { return r.plan.CustomReads }},
-		hooks:       &judges.HooksJudge{Cluster: r.cluster, Now: r.simulation.Now},
+		hooks:       &judges.HooksJudge{Cluster: r.cluster, Now: r.simulation.Now, Receivers: r.receivers},
 		permissions: r.newPermissionsJudge(),
 		review:      r.newReview(),
 		serving:     &judges.ServingJudge{Run: view, OnOutage: r.noteOutage},

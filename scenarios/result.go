@@ -99,7 +99,7 @@ func (r *run) result() *verdict.Result {
 	end := &verdict.Result{
 		Records: r.records, Stored: r.stored(), At: r.seconds(r.simulation.Now()), Broken: r.ending.Broken, CutOff: r.isCutOff(),
 		EndedEarly: r.ending.Broken || r.options.Duration > 0 || hasFailed || r.work.Recording() != nil, Replay: r.replay(),
-		TimedOut: r.ending.TimedOut,
+		TimedOut: r.ending.TimedOut, UnknownLosses: r.unknownLosses("", func(_, _ sim.Time) bool { return true }),
 	}
 	r.describeSteps(end)
 	if r.work.Jobs != nil && len(r.plan.Scenario.Spec.Measure) > 0 {

@@ -248,7 +248,7 @@ func (r *run) observe() error {
 	r.judge = expectations.New(r.simulation, verdict.Source{Objects: r.cluster.Store(), Ledger: r.ledger, Cluster: r.cluster,
 		Sent: r.work.RequestsOf})
 	r.judge.Revision = r.cluster.Store().Revision
-	r.judge.IsSilent = r.desired.IsSilent
+	r.judge.IsSilent, r.judge.UnknownLosses = r.desired.IsSilent, r.unknownLosses
 	// A replay ends with its history.
 	r.endRule.MeasuresConvergence = slices.ContainsFunc(r.plan.Scenario.Spec.Measure, boundsConvergence) && r.work.Recording() == nil
 	r.endRule.Watches = func(kind *api.Resource) bool { return r.work.Recording() == nil && r.judge.Watches(kind) }

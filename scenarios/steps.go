@@ -76,6 +76,10 @@ func (r *run) perform(t *sim.Task, s *step) {
 			r.failUnitStep(s)
 			return
 		}
+		if s.isUndecided() {
+			r.fail("step %s was not decided", s.Title())
+			return
+		}
 		r.fail("step %s failed", s.Title())
 		return
 	}

@@ -1,12 +1,14 @@
 package scenarios
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/inputs/expressions"
 	"github.com/fauxkube/fauxkube/scenarios/judges/verdict"
 	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
@@ -67,6 +69,8 @@ func (r *run) row(s *step) reports.Step {
 		row.Ended = r.seconds(s.Ended)
 	}
 	switch {
+	case s.isUndecided():
+		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeLossesUnknown)
 	case s.Failure != "":
 		row.Verdict, row.Problem = reports.Failed, s.Failed(r.problemAtEnd(reports.CodeStepFailed))
 	case s.heldBy != nil:
@@ -96,6 +100,12 @@ func (r *run) row(s *step) reports.Step {
 		row.Reading = s.Reading(r.cluster, &row)
 	}
 	return row
+}
+
+// isUndecided reports whether a wait has ended because its expression depends on what is not known.
+func (s *step) isUndecided() bool {
+	_, is := errors.AsType[*expressions.UnknownError](s.Err)
+	return is
 }
 
 func (r *run) why() string {

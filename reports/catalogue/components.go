@@ -52,7 +52,7 @@ var ofComponents = []Metric{
 	counter("coredns_cache_hits_total", "DNS queries that were answered from a cache").by("job").better(Higher),
 	counter("coredns_dropped_requests_total", "DNS queries that an overloaded server dropped").by("job").
 		means("real CoreDNS cannot count them"),
-	counter("nginx_ingress_controller_requests", "responses of the ingress controller").by("namespace service status").better(Neither),
+	counter(IngressRequests, "responses of the ingress controller").by("namespace service status").better(Neither),
 	latency("kubeproxy_network_programming_duration_seconds", "network programming time").
 		means("time from the change of an endpoint until a node's rules have it"),
 	latency("kubeproxy_sync_proxy_rules_duration_seconds", "time to write a node's rules"),
@@ -85,3 +85,6 @@ var ofComponents = []Metric{
 		means("how long an attempt took, with binding"),
 	count("scheduler_unschedulable_pods", "pods that a plugin keeps from being scheduled", "").by("instance plugin profile"),
 }
+
+// IngressRequests counts the responses of the ingress controller.
+const IngressRequests = "nginx_ingress_controller_requests"

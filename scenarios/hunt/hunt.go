@@ -60,6 +60,8 @@ type Hunt struct {
 	marks  map[string]int
 	// unjudged counts the trials that could not judge each expectation, and missed those in which a fault of the scenario could not be injected.
 	unjudged, missed map[string]int
+	// unknown has the trials in which each check read lost requests that were not known.
+	unknown map[string]unknownCheck
 	// judged says for each expectation with outsideFaults how much of it the trials have judged.
 	judged map[string]judgement
 	// withExpectations counts the trials that ran with the expectations of the scenario.
@@ -125,7 +127,7 @@ func New(g *plans.Ground, o Options) *Hunt {
 		ground: g, options: o, budget: plans.DefaultBudget, known: map[trials.ID]bool{}, started: map[trials.ID]bool{},
 		seeds: newSeedList(o.Seeds),
 		kinds: map[string]*KindFigures{}, marks: map[string]int{}, recorded: map[trials.ID]record{},
-		unjudged: map[string]int{}, missed: map[string]int{},
+		unjudged: map[string]int{}, missed: map[string]int{}, unknown: map[string]unknownCheck{},
 		ignored: map[string]int{}, groups: map[findings.Key]*Group{}, filtered: map[findings.Key]*Group{},
 		paused: map[reports.Guarantee]float64{},
 		judged: map[string]judgement{}, vanished: map[string]vanishing{}, uncompared: map[string]int{}, failsAlone: map[string]bool{},
@@ -331,6 +333,11 @@ func (h *Hunt) Idle() error {
 	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
 		if h.unjudged[name] == h.Tried {
 			return fmt.Errorf("no run could judge %q: the time between its steps never came", name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.unknown)) {
+		if u := h.unknown[name]; u.runs == h.Tried && !h.Failed() {
+			return fmt.Errorf("no run could judge %q: %s", name, u.why)
 		}
 	}
 	for _, n := range h.judgedNotes() {

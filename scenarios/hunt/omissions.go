@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -121,11 +122,21 @@ func (h *Hunt) budgetNotes() (notes []reports.Note) {
 	return notes
 }
 
+// unknownCheck counts the trials in which a check was not decided because of unknown losses. why is the first of their reasons by alphabet.
+type unknownCheck struct {
+	runs int
+	why  string
+}
+
 // countOmissions counts what a trial could not do or judge.
 func (h *Hunt) countOmissions(r *trials.Result) {
 	h.countPauses(r)
 	for _, name := range r.Unjudged {
 		h.unjudged[name]++
+	}
+	for name, why := range r.Unknown { //sim:unordered each name has its own entry
+		u := h.unknown[name]
+		h.unknown[name] = unknownCheck{runs: u.runs + 1, why: min(cmp.Or(u.why, why), why)}
 	}
 	for _, step := range h.ground.Faults {
 		if _, failed := r.Failed[step]; failed {
@@ -139,6 +150,10 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 	for _, name := range slices.Sorted(maps.Keys(h.unjudged)) {
 		notes = append(notes, findings.Skipped(reports.CodeExpectationNeverCame, name,
 			"not checked in %d of %d runs, in which the time between its steps never came: %q", h.unjudged[name], h.Tried, name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.unknown)) {
+		u := h.unknown[name]
+		notes = append(notes, findings.Skipped(reports.CodeLossesUnknown, name, "%q, in %d of %d runs: %s", name, u.runs, h.Tried, u.why))
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
 		notes = append(notes, findings.Skipped("fault-not-injected", name, "the fault of step %s could not be injected in %d of %d runs",

@@ -84,12 +84,24 @@ func (j *TrafficJudge) findLostRequests(found *Found) {
 			})
 		}
 		if s.Failed > 0 && s.Succeeded == 0 && !c.Judged {
-			found.Add(reports.Finding{
-				Code: reports.CodeRequestsFailed, Subject: c.Step,
-				Object: "step " + c.Step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s),
-			})
+			found.Add(j.allFailed(c, s))
 		}
 	}
+}
+
+// allFailed returns the finding of a step without a successful request. It is undecided if even the first loss is not known.
+func (j *TrafficJudge) allFailed(c TrafficClient, s *requests.Stats) reports.Finding {
+	f := reports.Finding{
+		Code: reports.CodeRequestsFailed, Subject: c.Step,
+		Object: "step " + c.Step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s),
+	}
+	if j.Hooks == nil {
+		return f
+	}
+	if why := j.Hooks.WhyUnknown(c.Client, func(from, _ sim.Time) bool { return from == c.Began() }); why != "" {
+		f.Code, f.Undecided, f.Message = reports.CodeLossesUnknown, true, "it is not known whether any of its requests succeeds: "+why
+	}
+	return f
 }
 
 // findUnusedApplications finds descriptions that applied to no container. After a typing error, the pods would answer any load at once.

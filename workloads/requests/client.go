@@ -141,6 +141,11 @@ func (c *Client) AnsweredWithin(share float64) time.Duration {
 	return c.tallies[0].latencies.quantile(share)
 }
 
+// SendsFrom reports whether a pod is one of those that send.
+func (c *Client) SendsFrom(pod api.Object) bool {
+	return c.config.Selector != nil && c.config.Namespace == pod.GetNamespace() && c.config.Selector.Matches(labels.Set(pod.GetLabels()))
+}
+
 // Began returns when the client began to send.
 func (c *Client) Began() sim.Time { return c.began }
 

@@ -43,6 +43,8 @@ type Stats struct {
 	Unsent int64 `json:"unsent"`
 	// Example is the first failure in full.
 	Example string `json:"example"`
+	// Unknown says why only Sent and Aggregated are known, if that is so. The reader of the figures sets it.
+	Unknown string `json:"-"`
 }
 
 // Never is the latency of requests that got no successful answer. No upper bound holds for it.

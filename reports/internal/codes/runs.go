@@ -19,6 +19,8 @@ var runs = []Row{
 	{Code: "expectation-never-came", Kind: Finding, Meaning: "the interval of an expectation ended before it began"},
 	{Code: "expectation-undecided", Kind: Finding, Meaning: "the run ended before an expectation could be decided"},
 	{Code: "expectation-never-judged", Kind: Finding, Meaning: "faults left too little time to decide an expectation with `outsideFaults`"},
+	{Code: "losses-unknown", Kind: Finding,
+		Meaning: "a check is not decided, because it reads requests that a preStop hook of unknown length may lose or save"},
 	{Code: "kind-never-defined", Kind: Finding, Meaning: "an expression reads a kind whose definition was never established"},
 	{Code: "measure-note", Meaning: "a measure held, but something never got as far as it asks, or the cause of its end is uncertain"},
 	{Code: "expectation-note", Level: Detail, Meaning: "an expectation held, and has a remark"},

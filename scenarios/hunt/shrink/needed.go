@@ -63,7 +63,7 @@ func (s *Shrunk) withoutStep(index int) *trials.Trial {
 
 // RulesOut reports whether a run came to its end, and could have had a finding but did not.
 func RulesOut(r *trials.Result, want *findings.Finding) bool {
-	if r.Invalid != "" || r.Flooded || slices.Contains(r.Unjudged, want.Object) {
+	if r.Invalid != "" || r.Flooded || slices.Contains(r.Unjudged, want.Object) || r.Unknown[want.Object] != "" {
 		return false
 	}
 	return !slices.ContainsFunc(trials.FindingsOf(r), func(f *findings.Finding) bool {

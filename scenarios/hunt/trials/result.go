@@ -35,6 +35,8 @@ type Result struct {
 	Waiting []string `json:"waiting,omitempty"`
 	// Unjudged are the expectations about a time between two steps that this run did not have.
 	Unjudged []string `json:"unjudged,omitempty"`
+	// Unknown has the checks that read lost requests which were not known in this run, each with the reason.
+	Unknown map[string]string `json:"unknown,omitempty"`
 	// Judged has the share of each expectation with outsideFaults that this run has judged, by ID, unless it has not judged it at all.
 	Judged map[string]float64 `json:"judged,omitempty"`
 	// Invalid is why the scenario cannot run at all.
@@ -201,11 +203,19 @@ func ReadFindings(r *Result, all []reports.Finding, added findings.Checks) {
 	if slices.ContainsFunc(all, func(f reports.Finding) bool { return findings.IsOfProgram(&f) && !isExit(f) }) {
 		all = slices.DeleteFunc(all, isExit) // The fault limit may excuse a client's exit, which must not hide a crash or an assertion.
 	}
+	isUnknown := func(f reports.Finding) bool { return f.Code == reports.CodeLossesUnknown }
+	hasUnknownStep := slices.ContainsFunc(all, func(f reports.Finding) bool { return isUnknown(f) && f.Source == reports.SourceStep })
 	for i := range all {
 		all[i].PowerLosses = nil // A hunt names them only after an experiment.
 		f := added.FindingOf(&all[i])
 		switch {
-		case all[i].Code == reports.CodeExpectationNeverJudged:
+		case isUnknown(all[i]):
+			if r.Unknown == nil {
+				r.Unknown = map[string]string{}
+			}
+			r.Unknown[all[i].Object] = all[i].Message
+			continue
+		case all[i].Code == reports.CodeExpectationNeverJudged, hasUnknownStep && all[i].Undecided: // The later steps have not run.
 			continue
 		case all[i].Code == reports.CodeExpectationNeverCame:
 			r.Unjudged = append(r.Unjudged, f.Object)

@@ -22,6 +22,23 @@ var statsType = reflect.TypeFor[*requests.Stats]()
 // RequestsCall is a call of requests with its arguments. Since is empty for all requests of the step.
 type RequestsCall struct{ Step, Since string }
 
+// UnknownError is returned when the value of an expression depends on something that the run does not know. As with any error in CEL,
+// that is not so if another operand of && or || decides the result.
+type UnknownError struct{ Why string }
+
+func (e *UnknownError) Error() string { return "lost requests are not judged: " + e.Why }
+
+// checkKnown returns an UnknownError for a field of requests.Stats that depends on unknown losses, and nil for all other fields.
+func checkKnown(owner reflect.Value, field string) error {
+	if owner.Type() != statsType || field == "sent" || field == "aggregated" {
+		return nil
+	}
+	if stats, _ := reflect.TypeAssert[*requests.Stats](owner); stats != nil && stats.Unknown != "" {
+		return &UnknownError{Why: stats.Unknown}
+	}
+	return nil
+}
+
 // requestsFunction is requests(step) and requests(step, since).
 func requestsFunction() cel.EnvOption {
 	read := func(args ...ref.Val) ref.Val {

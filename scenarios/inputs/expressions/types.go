@@ -170,6 +170,11 @@ func (p *provider) FindStructFieldType(name, field string) (*types.FieldType, bo
 	if isObject(fieldType) { // CEL would copy a struct out of its value in order to select the next field.
 		get = func(target any) (any, error) { return inPlace{fieldOf(reflected(target), index)}, nil }
 	}
+	if t == statsType.Elem() {
+		get = func(target any) (any, error) {
+			return convert(fieldOf(reflected(target), index)), checkKnown(reflected(target), field)
+		}
+	}
 	return &types.FieldType{
 		Type:    celType(fieldType),
 		IsSet:   func(target any) bool { return isSet(fieldOf(reflected(target), index)) },
@@ -353,6 +358,9 @@ func (o object) Get(index ref.Val) ref.Val {
 		return types.NewErr("no such field: %s of %s", index, typeName(o.elem().Type()))
 	}
 	name, _ := index.Value().(string)
+	if err := checkKnown(o.v, name); err != nil {
+		return types.WrapErr(err)
+	}
 	return converterOf(o.elem().Type(), name, field.Type())(field)
 }
 

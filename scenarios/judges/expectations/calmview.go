@@ -19,7 +19,10 @@ import (
 // calmView is a view without the requests, Events and failed pods of disturbances.
 type calmView struct {
 	expressions.View
+	judge  *Judge
 	filter *disturbance.Filter
+	// leftOut are the disturbances with their recovery times.
+	leftOut []period
 	// hidden says for Events and failed pods whether they last occurred, or failed, during a disturbance. Both stay in the API long after it.
 	hidden map[objectKey]bool
 	// highest has a bit for each call of Requests in an evaluation, in their order. A call whose bit is set returns the highest
@@ -46,6 +49,7 @@ func (v *calmView) Requests(step, since string) (*requests.Stats, bool) {
 	if stats == nil {
 		return nil, false
 	}
+	stats.Unknown = v.judge.whyUnknown(step, since, v.leftOut)
 	if v.calls++; v.highest>>(v.calls-1)&1 == 1 {
 		raise(stats, leftOut)
 	}

@@ -30,4 +30,7 @@
 //
 // An expectation with outsideFaults is not evaluated during disturbances and their recovery time, and does not see the requests,
 // Events and failed pods of that time (outside.go, calmview.go). If that leaves nothing to judge, it is not decided.
+//
+// An expectation or a wait whose result depends on lost requests that are not known is not decided (unknown.go). A violation before
+// that time still fails it, and so does a condition that does not read them.
 package expectations

@@ -45,6 +45,9 @@ type Judge struct {
 	IsSilent func(node string) bool
 	// Extension, if not nil, returns how much more time an extensible eventually gets after it has waited for so long.
 	Extension func(waited time.Duration) time.Duration
+	// UnknownLosses, if not nil, says why the losses of a step are not known, or returns "". It considers only the times for which counts
+	// is true. The step "" stands for all steps.
+	UnknownLosses func(step string, counts func(from, to sim.Time) bool) string
 
 	simulation *sim.Simulation
 	origin     sim.Time

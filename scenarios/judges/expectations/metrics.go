@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 )
 
 // metricChecker is implemented by a Source that can say why a metric has no value.
@@ -31,6 +32,8 @@ type metricReads struct {
 	hadValue map[metricCall]bool
 	// missed are those without a value at first.
 	missed []missedMetric
+	// unknown says why a metric that the last evaluation has read is not known, if that is so.
+	unknown string
 }
 
 type missedMetric struct {
@@ -42,6 +45,9 @@ type missedMetric struct {
 func (v view) Metric(name string, want map[string]string) (float64, bool) {
 	value, found := v.Source.Metric(name, want)
 	r, call := v.metrics, metricCall{name, labels.Set(want).String()}
+	if name == catalogue.IngressRequests {
+		r.unknown = v.judge.whyUnknown("", "", nil)
+	}
 	had, seen := r.hadValue[call]
 	if !seen && !found {
 		r.missed = append(r.missed, missedMetric{call, maps.Clone(want)})

@@ -34,7 +34,7 @@ func (j *Judge) Track(tracker *disturbance.Tracker) {
 		for _, call := range t.watch.program.Requests {
 			filter.Count(call.Step, call.Since)
 		}
-		calm := &calmView{View: t.watch.view, filter: filter, hidden: map[objectKey]bool{}}
+		calm := &calmView{View: t.watch.view, judge: j, filter: filter, hidden: map[objectKey]bool{}}
 		t.outside = &outside{filter: filter, view: calm}
 		if c := t.watch.counting; c != nil {
 			calm.View, c.View, c.Hides = c.View, calm, calm.hides
@@ -70,6 +70,7 @@ func (t *trial) awaitsRecovery() bool {
 // setDisturbed suspends or resumes the judging. An eventually begins anew after the recovery, with all of within and stable.
 func (t *trial) setDisturbed(disturbed bool) {
 	o, j := t.outside, t.judge
+	o.view.noteDisturbed(disturbed)
 	if t.decided || o.disturbed == disturbed || t.stopped() {
 		if disturbed {
 			t.endBreach() // What follows says nothing about how bad the violation was.

@@ -35,6 +35,8 @@ type trial struct {
 	ranges *expressions.Ranges
 	// lastProblem is what the last evaluation did not find.
 	lastProblem string
+	// unknown is set once an evaluation had no known result. The expectation then cannot hold.
+	unknown *expressions.UnknownError
 
 	// progress is the state of an eventually; breach describes the first violation of an always or never.
 	progress progress
@@ -108,6 +110,8 @@ func (t *trial) close() {
 	}
 	switch {
 	case t.decided:
+	case t.unknown != nil:
+		t.leaveUndecided()
 	case !t.isWindowEmpty():
 		t.decide(reports.Held, "")
 	case t.spec.Until.Step == "":
@@ -142,7 +146,11 @@ func (t *trial) look() {
 	if t.decided && t.breach == nil || !t.opened || t.suspended() {
 		return
 	}
-	ok, err := t.watch.program.Eval(t.watch.view)
+	ok, err := t.watch.eval()
+	if unknown, is := errors.AsType[*expressions.UnknownError](err); is && t.breach == nil {
+		t.noteUnknown(unknown)
+		return
+	}
 	var absent, deleted *expressions.AbsentError
 	if errors.As(err, &absent) {
 		deleted = t.deleted()

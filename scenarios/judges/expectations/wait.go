@@ -45,7 +45,7 @@ func (w *Wait) Look() {
 	if w.IsSet() {
 		return
 	}
-	ok, err := w.watch.program.Eval(w.watch.view)
+	ok, err := w.watch.eval()
 	var absent *expressions.AbsentError
 	w.Absent = ""
 	switch {

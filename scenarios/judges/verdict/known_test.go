@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
@@ -52,6 +53,19 @@ func TestALowerBoundHasTheVerdictOfAllItsValues(t *testing.T) {
 		row := reports.Measure{Verdict: reports.Held}
 		if r.judge(&row, &m, &x); row.Verdict != want {
 			t.Fatalf("got %s, want %s: %s", row.Verdict, want, row.Message)
+		}
+	})
+}
+
+func TestUnknownLossesHaveTheVerdictOfAllCounts(t *testing.T) {
+	r := newResult(t)
+	r.UnknownLosses = "a hook takes an unknown time"
+	rapid.Check(t, func(t *rapid.T) {
+		m := drawBounds(t)
+		m.Metric = catalogue.LostRequests
+		r.Values = map[string]float64{m.Metric: float64(rapid.IntRange(0, largestBound+1).Draw(t, "simulated"))}
+		if row, want := r.Measure(&m), commonVerdict(&m, 0, math.Inf(1)); row.Verdict != want || row.Value != nil {
+			t.Fatalf("got %+v, want %s without a value", row, want)
 		}
 	})
 }

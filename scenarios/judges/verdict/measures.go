@@ -60,6 +60,10 @@ func (r *Result) Measure(asked *format.Measure) reports.Measure {
 		m.Max = x.limit
 	}
 	row := reports.Measure{ID: m.ID, Metric: FigureOf(&m).String(), Bound: boundText(&m), Verdict: reports.Held, Step: x.step}
+	if r.UnknownLosses != "" && (m.Metric == catalogue.LostRequests || m.Metric == catalogue.IngressRequests) {
+		r.judgeUnknown(&row, &m)
+		return row
+	}
 	if err != nil {
 		r.judgeMissing(&row, &m, err)
 		return row
@@ -113,6 +117,14 @@ func (x *reading) dependsOnGuess(m *format.Measure) bool {
 	}
 	with, without := meets(x.possible(), m), meets(x.certain.possible(), m)
 	return with != without && (with == known.Yes || without == known.Yes || x.certain.most == x.certain.value)
+}
+
+// judgeUnknown judges a count of requests that may have any value.
+func (r *Result) judgeUnknown(row *reports.Measure, m *format.Measure) {
+	row.Message = row.Metric + " is not known: " + r.UnknownLosses
+	if meets(known.AtLeast(0), m) != known.Yes {
+		row.Verdict, row.Problem = reports.NotSeen, r.problem(reports.CodeLossesUnknown)
+	}
 }
 
 func (r *Result) judgeMissing(row *reports.Measure, m *format.Measure, why error) {

@@ -36,6 +36,8 @@ type Result struct {
 	EndedEarly bool
 	// TimedOut is true if the scenario's timeout has ended the run.
 	TimedOut bool
+	// UnknownLosses says why the number of lost requests is not known, if that is so.
+	UnknownLosses string
 	// Ending says more exactly what the run has not waited for.
 	Ending convergence.Ending
 
