@@ -18,7 +18,7 @@ import (
 type ScriptsJudge struct {
 	Cluster *cluster.Cluster
 	// These have the images of the containers that are noted.
-	scripted, probedByScript, silent []string
+	scripted, probedByScript, probedByFile, silent []string
 }
 
 // Observe implements Judge.
@@ -48,6 +48,8 @@ func (j *ScriptsJudge) Report() (findings []reports.Finding, notes []reports.Not
 		slices.DeleteFunc(WithTags(j.scripted), func(image string) bool { return !slices.Contains(unknown, image) }))
 	note("probes with scripts in files or with more than plain commands are not judged, and are assumed to pass; they run in ",
 		WithTags(j.probedByScript))
+	note("probes that look for a file which no ConfigMap or Secret provides are not judged, and are assumed to pass; they run in ",
+		WithTags(j.probedByFile))
 	note("plain commands such as sleep listen at no port, so a real network probe would fail; that is not judged, and it passes in ",
 		WithTags(j.silent))
 	return nil, notes
@@ -76,14 +78,26 @@ func (j *ScriptsJudge) readProbe(pod *corev1.PodSpec, c *corev1.Container, p *co
 	case p == nil || isDescribed:
 	case p.Exec != nil:
 		probe := &corev1.Container{Command: p.Exec.Command, WorkingDir: c.WorkingDir, VolumeMounts: c.VolumeMounts}
-		if runsScript(pod, probe) && !isPlain(probe.Command) {
+		mayBeLine := len(probe.Command) > 0 && strings.Contains(probe.Command[0], " ") && !commandLine.MatchString(probe.Command[0])
+		if mayBeLine || runsScript(pod, probe) && !isPlain(probe.Command) {
 			j.probedByScript = with(j.probedByScript, c.Image)
+		} else if seeksUnknownFile(pod, probe) {
+			j.probedByFile = with(j.probedByFile, c.Image)
 		}
 	case isAlone(pod) && isPlain(slices.Concat(c.Command, c.Args)) && runtime.CommandOf(pod, c) != nil:
 		if j.Cluster.Image(c.Image).Program == nil {
 			j.silent = with(j.silent, c.Image)
 		}
 	}
+}
+
+// fileReaders are programs that fail if a file in their arguments is missing.
+var fileReaders = []string{"cat", "test", "[", "ls", "stat", "grep", "head", "tail", "find"}
+
+// seeksUnknownFile reports whether a command is one of fileReaders, and reads no file of a ConfigMap or a Secret.
+func seeksUnknownFile(pod *corev1.PodSpec, c *corev1.Container) bool {
+	return len(c.Command) > 1 && slices.Contains(fileReaders, path.Base(c.Command[0])) &&
+		!slices.ContainsFunc(c.Command[1:], func(word string) bool { return strings.Contains(word, "/") && isMounted(pod, c, word) })
 }
 
 // isAlone reports whether only one container can listen at a pod's address.

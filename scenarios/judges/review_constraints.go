@@ -1,6 +1,7 @@
 package judges
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -46,7 +47,7 @@ func (s *selectors) podReason(o api.Object) Cause {
 	}
 	for _, list := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
 		for i := range list {
-			if text := idleHandler(&list[i]); text != "" {
+			if text := cmp.Or(idleHandler(&list[i]), unsplitCommand(&list[i])); text != "" {
 				return NewCause("InvalidHandler", text)
 			}
 		}
@@ -75,8 +76,8 @@ func (s *selectors) podReason(o api.Object) Cause {
 	return Cause{}
 }
 
-// podDoubts finds soft constraints over a label that no node has, pull secrets that don't exist, and probes of ports that their
-// container does not declare.
+// podDoubts finds soft constraints over a label that no node has, pull secrets that don't exist, and probes and hooks of ports that
+// their container does not declare.
 func (s *selectors) podDoubts(o api.Object) (doubts []reports.Note) {
 	_, spec := podsOf(o)
 	if spec == nil {
@@ -97,19 +98,7 @@ func (s *selectors) podDoubts(o api.Object) (doubts []reports.Note) {
 		if _, built := s.running.Containers().ProgramPorts(c.Image); built { // It answers its probes itself.
 			continue
 		}
-		for _, probe := range []struct {
-			name string
-			*corev1.Probe
-		}{{"startupProbe", c.StartupProbe}, {"readinessProbe", c.ReadinessProbe}, {"livenessProbe", c.LivenessProbe}} {
-			if probe.Probe == nil {
-				continue
-			}
-			port := handlerPort(probe.HTTPGet, probe.TCPSocket).IntVal
-			if ports := without(portsOf(c), port); ports != "" {
-				doubts = append(doubts, assumption("probe-port", c.Name+" "+probe.name,
-					"port %d, used by its %s, is assumed to be open, although container %s declares only %s", port, probe.name, c.Name, ports))
-			}
-		}
+		doubts = append(doubts, assumedPorts(spec, c)...)
 	}
 	return doubts
 }

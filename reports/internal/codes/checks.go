@@ -35,7 +35,7 @@ var objects = []Row{
 	{Code: "nfs-assumed", Class: Assumption, Meaning: "NFS volumes are assumed to mount"},
 	{Code: "external-names", Level: Detail, Class: Assumption, Meaning: "the external names of Services are assumed to exist"},
 	{Code: "public-images", Class: Assumption, Meaning: "images are assumed to be public, since their pull secret does not exist"},
-	{Code: "probe-port", Class: Assumption, Meaning: "the undeclared port of a probe is assumed to be open"},
+	{Code: "probe-port", Class: Assumption, Topic: Unjudged, Meaning: "the undeclared port of a probe or a hook is assumed to be open"},
 	{Code: "ingress-assumed", Class: Assumption, Meaning: "something about an Ingress was assumed"},
 	{Code: "annotation-ignored", Class: Assumption, Meaning: "the simulated load balancer ignores an annotation"},
 	{Code: "route-unchecked", Class: Assumption, Meaning: "a part of the way from an Ingress or a route to its pods was not checked"},
