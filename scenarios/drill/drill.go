@@ -92,6 +92,7 @@ func Run(ctx context.Context, s *scenarios.Scenario, o Options) (*Result, error)
 		result.unfinished = err != nil
 		result.judgeDefects(&o, s.Spec.AcceptUnready)
 		result.settleRows()
+		result.withholdIfHidden(s.AllNotes(), o.Seed)
 		result.setPlaces()
 	}
 	return result, err
@@ -267,7 +268,7 @@ func guardedFrom[R any](
 	return batch.Guard(label, func(watch func(*sim.Simulation)) (none R, err error) {
 		run, err := scenarios.Start(s, scenarios.Options{
 			Seed: o.Seed, Repeat: o.Repeat, GetFlags: o.GetFlags, Duration: duration, Topology: d.adapt, SecondRun: s == d.scenario,
-			Checkpoint: from,
+			Checkpoint: from, AsPart: true,
 		})
 		if err != nil {
 			return none, err

@@ -20,6 +20,9 @@ func (r *Result) Sheet() *sheet.Sheet {
 	}
 	s := build()
 	r.addRows(s)
+	if r.isWithheld() {
+		s.Reason, s.Also, s.Harms = reasonHidden, nil, nil
+	}
 	return s
 }
 

@@ -50,30 +50,55 @@ func (c *Cluster) wasBroken(o api.Object) bool {
 	return original != nil && c.Baseline.Broken(original.GetUID())
 }
 
-// leaveOutImmutable leaves out the objects that exist and cannot be changed, if the dump does not have their real values. The API server
-// would refuse even the manifest that they were made from.
-func (c *Cluster) leaveOutImmutable(s *format.Scenario, objects []kubectl.Manifest) []kubectl.Manifest {
+// leaveOutImmutable leaves out the objects that exist and cannot be changed, if only values that the dump lacks can differ. The API server
+// would refuse even the manifest that they were made from. hashed are those of them whose values a dump from kubectl would have.
+func (c *Cluster) leaveOutImmutable(s *format.Scenario, objects []kubectl.Manifest) (rest, hashed []kubectl.Manifest) {
 	note := reports.Note{Kind: reports.Skipped, Code: codeImmutableKept}
 	var names []string
-	objects = slices.DeleteFunc(objects, func(m kubectl.Manifest) (kept bool) {
-		switch o := c.Object(RefOf(m.Object())).(type) {
-		case *batchv1.Job, *corev1.Pod:
-			kept = c.Hashed
-		case *corev1.ConfigMap:
-			kept = c.Hashed && api.Deref(o.Immutable, false)
-		case *corev1.Secret:
-			kept = api.Deref(o.Immutable, false)
+	rest = slices.DeleteFunc(objects, func(m kubectl.Manifest) bool {
+		if !c.cannotCompare(m.Object()) {
+			return false
 		}
-		if kept {
-			note.Objects, names = append(note.Objects, RefOf(m.Object())), append(names, Identity(m))
+		note.Objects, names = append(note.Objects, RefOf(m.Object())), append(names, Identity(m))
+		if m.Resource() != api.Secrets {
+			hashed = append(hashed, m)
 		}
-		return kept
+		return true
 	})
 	if len(names) > 0 {
 		note.Message = "not applied, because they exist, are immutable, and the dump does not have their values to compare with: " + format.Abridge(names)
 		s.AddNote(note)
 	}
-	return objects
+	return rest, hashed
+}
+
+// cannotCompare reports whether an object is immutable, has hidden values, and shows no change in its keys or images.
+func (c *Cluster) cannotCompare(applied api.Object) bool {
+	switch o := c.Object(RefOf(applied)).(type) {
+	case *batchv1.Job:
+		job, _ := applied.(*batchv1.Job)
+		hasNewImage := job != nil && slices.ContainsFunc(job.Spec.Template.Spec.Containers, func(next corev1.Container) bool {
+			return !slices.ContainsFunc(o.Spec.Template.Spec.Containers, func(old corev1.Container) bool { return old.Image == next.Image })
+		})
+		return c.Hashed && !hasNewImage && anyHash.Match(JsonOf(o.Spec))
+	case *corev1.Pod:
+		return c.Hashed && anyHash.Match(JsonOf(o.Spec))
+	case *corev1.ConfigMap:
+		next, ok := applied.(*corev1.ConfigMap)
+		return ok && c.Hashed && api.Deref(o.Immutable, false) && hasKeys(o.Data, next.Data) && hasKeys(o.BinaryData, next.BinaryData)
+	case *corev1.Secret: // Some tools dump Secrets without their keys.
+		next, ok := applied.(*corev1.Secret)
+		return ok && api.Deref(o.Immutable, false) && (len(o.Data) == 0 || hasKeys(o.Data, next.Data) && hasKeys(o.Data, next.StringData))
+	}
+	return false
+}
+
+// hasKeys reports whether stored has all keys of applied.
+func hasKeys[S, A any](stored map[string]S, applied map[string]A) bool {
+	return !slices.ContainsFunc(api.SortedKeys(applied), func(key string) bool {
+		_, has := stored[key]
+		return !has
+	})
 }
 
 // adoption returns a step that gives kubectl's annotation to the objects that exist without it, if there are any. Without it, apply would
@@ -169,11 +194,13 @@ func (in *Version) prepareCluster(s *format.Scenario, run Runner) error {
 	}
 	s.AddNote(c.matchNotes(slices.Concat(in.Plain, in.Chart.Objects))...)
 	before := len(in.Plain)
-	in.Plain, in.Chart.Objects = c.leaveOutImmutable(s, in.Plain), c.leaveOutImmutable(s, in.Chart.Objects)
+	var keptPlain, keptOfChart []kubectl.Manifest
+	in.Plain, keptPlain = c.leaveOutImmutable(s, in.Plain)
+	in.Chart.Objects, keptOfChart = c.leaveOutImmutable(s, in.Chart.Objects)
 	if in.rewritten = in.rewritten || len(in.Plain) < before; len(in.Plain)+len(in.Chart.Objects) == 0 {
 		return errors.New("all objects of the manifests exist and are immutable, and the dump does not have their values: there is nothing to apply")
 	}
-	if err := in.matchHashes(s, c); err != nil {
+	if err := in.matchHashes(s, c, slices.Concat(keptPlain, keptOfChart)); err != nil {
 		return err
 	}
 	secrets := &Installer{Scenario: s, Run: run, created: map[string]bool{}}

@@ -15,20 +15,33 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
 )
 
-// matchHashes handles a dump in which import has replaced text with hashes (freetext.TextHashPrefix). It puts the same hashes into the
-// same fields of the manifests. Otherwise these fields would look changed, and start a roll-out or be refused as immutable.
-func (in *Version) matchHashes(s *format.Scenario, c *Cluster) error {
+// matchHashes handles a dump in which import has replaced text with hashes. A pod template keeps its text, so its workload rolls out. The
+// other fields of built-in objects get the stored hashes (freetext.TextHashPrefix), because they may be immutable. reports.HiddenValue
+// reads the notes about both. kept are the manifests that were left out because their text cannot be compared.
+func (in *Version) matchHashes(s *format.Scenario, c *Cluster, kept []kubectl.Manifest) error {
 	if !c.Hashed {
 		return nil
 	}
-	var unchanged, rolling []kubectl.Manifest
-	anyHash := regexp.MustCompile("(" + freetext.ValueHashPrefix + "|" + freetext.TextHashPrefix + ")[0-9a-f]{16}")
+	var rolling []kubectl.Manifest
+	unchanged := kept
 	rules, readers := admissionRules(in.All())
 	assume(s, reports.CodeHashedCondition, readers, "these rules may read text that the dump has as hashes, so they may judge its workloads differently than in the cluster")
 	for _, objects := range [][]kubectl.Manifest{in.Plain, in.Chart.Objects} {
 		for i, m := range objects {
 			stored := c.Object(RefOf(m.Object()))
 			if stored == nil {
+				continue
+			}
+			if m.Resource().HasPodTemplate() {
+				unsure, err := mayBeUnchanged(m, stored)
+				if err != nil {
+					return err
+				}
+				if unsure {
+					rolling = append(rolling, m)
+				}
+			}
+			if m.Resource().Custom {
 				continue
 			}
 			matched, differs, err := withHashes(m, stored, rules)
@@ -38,14 +51,11 @@ func (in *Version) matchHashes(s *format.Scenario, c *Cluster) error {
 			if differs {
 				objects[i], in.rewritten, unchanged = matched, true, append(unchanged, m)
 			}
-			hashesIn := func(o api.Object) int { return len(anyHash.FindAllIndex(JsonOf(api.PodTemplate(o)), -1)) }
-			if m.Resource().HasPodTemplate() && hashesIn(stored) > hashesIn(objects[i].Object()) {
-				rolling = append(rolling, m)
-			}
 		}
 	}
-	assume(s, reports.CodeHashedRollOut, rolling, "the dump has hashes of values such as variables and arguments, so these roll out even if their manifests are unchanged")
-	assume(s, reports.CodeHashedUnchanged, unchanged, "text that the dump has as hashes, such as paths of probes, is assumed unchanged; a roll-out or refusal that it causes is missed")
+	assume(s, reports.CodeHashedRollOut, rolling,
+		"the dump has hashes of values such as variables and arguments, so these roll out even if their manifests are unchanged")
+	assume(s, reports.CodeHashedUnchanged, unchanged, "text that the dump has as hashes, and that may be immutable, is assumed unchanged")
 	return nil
 }
 
@@ -71,6 +81,10 @@ func withHashes(m kubectl.Manifest, stored api.Object, rules string) (matched ku
 	}
 	delete(old, "metadata") // Its annotations can change freely, and controllers read some.
 	delete(old, "status")
+	if spec, ok := old["spec"].(map[string]any); ok && m.Resource().HasPodTemplate() {
+		delete(spec, "template")
+		delete(spec, "jobTemplate")
+	}
 	matched, err = m.Edited(func(document map[string]any) {
 		pairs := hashPairs("", document, map[string]any(old), nil)
 		for _, p := range pairs {
@@ -81,7 +95,7 @@ func withHashes(m kubectl.Manifest, stored api.Object, rules string) (matched ku
 			}
 		}
 	})
-	if differs && err == nil && !m.Resource().Custom {
+	if differs && err == nil {
 		entry := registry.For(m.Resource())
 		differs = len(entry.Problems(entry.Defaulted(m.Object()))) <= len(entry.Problems(entry.Defaulted(matched.Object())))
 	}

@@ -122,6 +122,9 @@ var twins = []Row{
 	{Code: "hashed-roll-out", Class: Assumption,
 		Meaning: "a manifest's text is assumed to differ from a hash in the dump, so a workload rolls out"},
 	{Code: "hashed-unchanged", Class: Assumption, Meaning: "a manifest's text is assumed to equal a hash in the dump"},
+	{Code: "hidden-value", Kind: Finding,
+		Meaning: "the verdict depends on [text that `import` has hashed](twin-reference.md#manifests-over-hashes); " +
+			"use a dump from kubectl"},
 	{Code: "hashed-match-condition", Class: Assumption, Meaning: "a webhook or policy may read hashed text"},
 	{Code: "objects-matched", Level: Detail, Meaning: "how many objects of the manifests the cluster has already"},
 	{Code: "name-in-other-namespace", Meaning: "an object is new, although another namespace has one of that name"},

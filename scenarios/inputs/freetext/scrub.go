@@ -25,7 +25,7 @@ import (
 const (
 	// ValueHashPrefix is for what configures a program, such as a variable. A manifest is assumed to change it.
 	ValueHashPrefix = "hash-"
-	// TextHashPrefix is for other text, such as the path of a probe. A manifest is assumed to repeat it.
+	// TextHashPrefix is for other text, such as the path of a probe. Outside of pod templates, a manifest is assumed to repeat it.
 	TextHashPrefix = "hash-text-"
 )
 
