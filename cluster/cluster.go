@@ -253,7 +253,7 @@ func (c *Cluster) Image(name string) *runtime.Image {
 
 // Container returns how a container of a pod behaves, given its image and its command.
 func (c *Cluster) Container(pod *corev1.Pod, container *corev1.Container) *runtime.Image {
-	return c.catalogue.Behaviour(container.Image, runtime.CommandOf(&pod.Spec, container))
+	return c.catalogue.Behaviour(container.Image, runtime.WorkloadOf(pod), runtime.CommandOf(&pod.Spec, container))
 }
 
 // CheckMutations panics, naming it, at a stored object that somebody has changed since it was stored. It does nothing

@@ -131,7 +131,7 @@ func (w *worker) describe(c *corev1.Container, sandbox string, attempt int32) ru
 		ToCompletion: w.toCompletion(c), Resources: effectiveResources(w.pod, c), Written: k.written(w.pod, c),
 		OOMScoreAdj: oomScoreAdj(w.pod, c, k.config.Capacity.Memory().Value()),
 		Ports:       runtime.PortsOf(c), Measured: k.config.Usage.Of(w.pod, c.Name), Command: runtime.CommandOf(&w.pod.Spec, c),
-		FailingProbes: runtime.FailingProbesOf(c),
+		FailingProbes: runtime.FailingProbesOf(c), Workload: runtime.WorkloadOf(w.pod),
 	}
 }
 

@@ -230,8 +230,11 @@ func SleepTime(text string) (time.Duration, bool) {
 
 // Behaviour returns how a container behaves: as the scenario describes its image, and in all other respects as its command says, which
 // may be nil.
-func (c *Catalogue) Behaviour(name string, command *Command) *Image {
+func (c *Catalogue) Behaviour(name string, of Workload, command *Command) *Image {
 	image, _ := c.Lookup(name)
+	if seen, ok := image.Seen[of]; ok && image.Program == nil {
+		image = image.With(seen)
+	}
 	if command == nil || image.Program != nil || image.Idle {
 		return image
 	}

@@ -75,7 +75,7 @@ func TestADescriptionReplacesOnlyWhatItDescribes(t *testing.T) {
 		"observed":    {Image{RunFor: time.Hour, ExitCode: 2, Observed: true}, end{time.Minute, -1, 1, true}},
 		"idle":        {Image{Idle: true}, end{}},
 	} {
-		i := NewCatalogue(map[string]Image{name: c.image}).Behaviour(name, command)
+		i := NewCatalogue(map[string]Image{name: c.image}).Behaviour(name, Workload{}, command)
 		if got := (end{i.RunFor, i.StopAfter, i.ExitCode, i.IgnoreSIGTERM}); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}

@@ -83,6 +83,8 @@ type Container struct {
 	Ports []Port
 	// Measured is nil if nobody has measured what the container uses.
 	Measured *Measured
+	// Workload selects an entry of Image.Seen.
+	Workload Workload
 	// Command is nil unless the container's command is plain; see CommandOf.
 	Command *Command
 	// FailingProbes fail whatever the image does.
@@ -134,7 +136,7 @@ func (r *Runtime) CreateContainer(caller *host.Process, spec Container, done fun
 }
 
 func (r *Runtime) record(p *pod, spec Container, id string) *container {
-	image := r.measuredImage(r.lookup(spec.Image, spec.Command, Creating), &spec)
+	image := r.measuredImage(r.lookup(spec.Image, spec.Workload, spec.Command, Creating), &spec)
 	n := &container{runtime: r, uid: spec.Pod, image: image, toCompletion: spec.ToCompletion, oomScoreAdj: spec.OOMScoreAdj, written: spec.Written, ports: spec.Ports, ContainerStatus: ContainerStatus{
 		ID: id, Name: spec.Name, Sandbox: spec.Sandbox,
 		RestartCount: spec.RestartCount, SpecHash: spec.SpecHash, State: Created, CreatedAt: r.daemon.Wall(),
@@ -472,7 +474,7 @@ func (r *Runtime) Answers(uid types.UID, id string, probe Probe) bool {
 	if probe == Readiness && n.program != nil && !n.program.Ready() {
 		return false
 	}
-	if probe == Liveness && len(r.faults) > 0 && r.lookup(n.Image, nil, Probing).FailLiveness {
+	if probe == Liveness && len(r.faults) > 0 && r.lookup(n.Image, Workload{}, nil, Probing).FailLiveness {
 		return false
 	}
 	return n.listens() && !n.fails(probe)

@@ -102,7 +102,7 @@ func (r *Runtime) isSabotaged(spec *Container, image *Image) bool {
 	if len(r.faults) == 0 {
 		return false
 	}
-	own := r.config.Catalogue.Behaviour(spec.Image, spec.Command)
+	own := r.config.Catalogue.Behaviour(spec.Image, spec.Workload, spec.Command)
 	return image.RunFor != own.RunFor || image.StartError != own.StartError || image.ReadyIn != own.ReadyIn
 }
 

@@ -40,8 +40,8 @@ func (r *Runtime) Inject(f *Fault) (lift func()) {
 }
 
 // lookup returns how containers of an image behave on this machine.
-func (r *Runtime) lookup(name string, command *Command, o Occasion) *Image {
-	image := r.config.Catalogue.Behaviour(name, command)
+func (r *Runtime) lookup(name string, of Workload, command *Command, o Occasion) *Image {
+	image := r.config.Catalogue.Behaviour(name, of, command)
 	for _, f := range r.faults {
 		if f.Probes == (o == Probing) && (f.Images == nil || f.Images(name)) {
 			f.met[o]++

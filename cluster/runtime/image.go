@@ -81,6 +81,8 @@ type Image struct {
 
 	// Observed says that a dump of a real cluster, not the scenario, is the source. A plain command is then more specific.
 	Observed bool
+	// Seen has what the dump shows of each workload. It does not apply to other workloads with the same image.
+	Seen map[Workload]Seen
 	// ByCommand says that the container's command has decided when it ends: see Catalogue.Behaviour.
 	ByCommand bool
 

@@ -63,7 +63,7 @@ func (r *Runtime) Pull(caller *host.Process, name string, done func(ref string, 
 	if c == nil {
 		return
 	}
-	image := r.lookup(name, nil, Pulling)
+	image := r.lookup(name, Workload{}, nil, Pulling)
 	r.config.Catalogue.use(name).Pulls++
 	manifest := r.draws.Duration(purposeManifest, manifestWait)
 	wait := manifest + image.PullDelay

@@ -32,33 +32,39 @@ type evidence struct {
 	crashes, pullFails bool
 }
 
-// learnImages describes the images by how their containers behaved.
-func (b *builder) learnImages() {
-	images := map[string]*evidence{}
-	see := func(spec *corev1.PodSpec) {
-		for i, c := range containersOf(spec) {
-			name := runtime.Plain(c.Image)
-			if images[name] == nil {
-				images[name] = &evidence{patience: longestStart, onlyInJobs: true}
-			}
-			e := images[name]
-			e.uses, e.patience = e.uses+1, min(e.patience, patienceOf(c))
-			e.keepsRunning = e.keepsRunning || i >= len(spec.InitContainers) || api.IsSidecar(c)
-			e.onlyInJobs = e.onlyInJobs && i >= len(spec.InitContainers) && spec.RestartPolicy != corev1.RestartPolicyAlways
+// evidenceByImage has evidence by the plain names of images.
+type evidenceByImage map[string]*evidence
+
+// see adds what the spec of a pod shows.
+func (images evidenceByImage) see(spec *corev1.PodSpec) {
+	for i, c := range containersOf(spec) {
+		name := runtime.Plain(c.Image)
+		if images[name] == nil {
+			images[name] = &evidence{patience: longestStart, onlyInJobs: true}
 		}
+		e := images[name]
+		e.uses, e.patience = e.uses+1, min(e.patience, patienceOf(c))
+		e.keepsRunning = e.keepsRunning || i >= len(spec.InitContainers) || api.IsSidecar(c)
+		e.onlyInJobs = e.onlyInJobs && i >= len(spec.InitContainers) && spec.RestartPolicy != corev1.RestartPolicyAlways
 	}
+}
+
+// learnImages describes the images by how their containers behaved. Only a failure to pull applies to all workloads. In a replay,
+// everything does, because the history corrects it for each pod.
+func (b *builder) learnImages() {
+	images := evidenceByImage{}
 	for _, o := range b.workloads() {
-		see(api.PodSpecOf(o))
+		images.see(api.PodSpecOf(o))
 	}
 	for _, pod := range b.Pods {
-		see(&pod.Spec)
+		images.see(&pod.Spec)
 	}
 	for _, pod := range b.Pods {
 		observe(pod, images)
 	}
 	if b.Replay != nil {
 		for _, spec := range b.laterSpecs() {
-			see(spec)
+			images.see(spec)
 		}
 		for _, name := range b.workedImages() {
 			if e := images[runtime.Plain(name)]; e != nil {
@@ -69,13 +75,50 @@ func (b *builder) learnImages() {
 	b.Images = map[string]runtime.Image{}
 	for _, name := range api.SortedKeys(images) {
 		// A name without a tag would describe all tags.
-		if image, known := images[name].describe(); known && name != runtime.Repository(name) {
-			image.Observed = true
-			b.Images[name] = image
+		e, hasTag := images[name], name != runtime.Repository(name)
+		image := &runtime.Image{Observed: true}
+		if hasTag && e.pullFails && !e.worked && !e.pulled && !e.crashes {
+			image.PullError = "the image could not be pulled when the cluster was dumped"
+		} else if hasTag && b.Replay != nil {
+			image = image.With(e.describe())
 		}
-		if image := b.Images[name]; b.Replay != nil {
-			image.Observed, image.Bytes = true, recordedImageBytes
-			b.Images[name] = image
+		if b.Replay != nil {
+			image.Bytes = recordedImageBytes
+		}
+		if b.Replay != nil || image.PullError != "" {
+			b.Images[name] = *image
+		}
+	}
+	if b.Replay == nil {
+		b.learnWorkloads(images)
+	}
+}
+
+// learnWorkloads adds to the images what the pods of each workload show. whole is the evidence of all pods.
+func (b *builder) learnWorkloads(whole evidenceByImage) {
+	pods := map[runtime.Workload][]*corev1.Pod{}
+	for _, pod := range b.Pods {
+		w := runtime.WorkloadOf(pod)
+		pods[w] = append(pods[w], pod)
+	}
+	for w, own := range pods { //sim:unordered each workload has its own entries
+		images := evidenceByImage{}
+		for _, pod := range own {
+			images.see(&pod.Spec)
+		}
+		for name, e := range images { //sim:unordered each is changed by itself
+			e.uses, e.patience = whole[name].uses, whole[name].patience
+		}
+		for _, pod := range own {
+			observe(pod, images)
+		}
+		for name, e := range images { //sim:unordered each image has its own entry
+			if seen, image := e.describe(), b.Images[name]; seen != (runtime.Seen{}) && name != runtime.Repository(name) {
+				if image.Seen == nil {
+					image.Observed, image.Seen = true, map[runtime.Workload]runtime.Seen{}
+				}
+				image.Seen[w], b.Images[name] = seen, image
+			}
 		}
 	}
 }
@@ -93,7 +136,7 @@ func patienceOf(c *corev1.Container) time.Duration {
 }
 
 // observe adds what the status of a pod shows.
-func observe(pod *corev1.Pod, images map[string]*evidence) {
+func observe(pod *corev1.Pod, images evidenceByImage) {
 	var slowest *corev1.Container
 	var started time.Time
 	restarted := false
@@ -153,24 +196,21 @@ func statusOf(pod *corev1.Pod, container string) *corev1.ContainerStatus {
 	return nil
 }
 
-// describe returns the behaviour of the image, and false if the dump shows nothing that differs from the defaults.
-func (e *evidence) describe() (image runtime.Image, known bool) {
+// describe returns the behaviour of the containers. It is zero if the dump shows nothing that differs from the defaults.
+func (e *evidence) describe() (seen runtime.Seen) {
 	switch readyIn, runFor := median(e.readyIn), median(e.runFor); {
 	case e.crashes && !e.worked:
-		return runtime.Image{RunFor: time.Second, ExitCode: 1, FailReadiness: true}, true
-	case e.pullFails && !e.worked && !e.pulled:
-		return runtime.Image{PullError: "the image could not be pulled when the cluster was dumped"}, true
+		return runtime.Seen{RunFor: time.Second, ExitCode: 1, FailReadiness: true}
 	case e.onlyInJobs && e.runs: // By default a replacement would end at once, and free its room.
-		return runtime.Image{RunFor: -1}, true
+		seen.RunFor = -1
 	case !e.keepsRunning && runFor > runtime.DefaultRunFor && runFor <= longestStart:
-		return runtime.Image{RunFor: runFor}, true
+		seen.RunFor = runFor
 	case readyIn > 0:
 		// Liveness probes fail for as long as ReadyIn lasts. What they would not wait for goes before the start of the container.
-		image.ReadyIn = max(min(readyIn, e.patience), 0)
-		image.Startup = min(runtime.DefaultStartup+readyIn-image.ReadyIn, longestStartup)
-		return image, true
+		seen.ReadyIn = max(min(readyIn, e.patience), 0)
+		seen.Startup = min(runtime.DefaultStartup+readyIn-seen.ReadyIn, longestStartup)
 	}
-	return image, false
+	return seen
 }
 
 func median(samples []time.Duration) time.Duration {

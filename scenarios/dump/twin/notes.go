@@ -88,7 +88,8 @@ func (b *builder) writeNotes() {
 	b.noteCustom()
 	if len(b.Images) > 0 && b.Replay == nil {
 		b.Notes = append(b.Notes, reports.Note{Kind: reports.Assumed, Code: codeImages, Message: fmt.Sprintf(
-			"new containers of %d of the images behave like those in the dump: they take as long to start, fail if all of those did, or keep running if a Job did", len(b.Images))})
+			"new containers of %d of the images behave like those of their workload in the dump: "+
+				"they take as long to start, fail if all of those did, or keep running if a Job did", len(b.Images))})
 	}
 }
 
