@@ -160,6 +160,7 @@ var twins = []Row{
 	{Code: "twin-custom-objects", Class: Assumption, Topic: StandIn, Meaning: "objects of kinds that are not simulated are left out"},
 	{Code: "twin-unmanaged-pods", Class: Assumption, Topic: StandIn,
 		Meaning: "the pods of these controllers are replaced only in [drills](drill-reference.md#what-is-assumed)"},
+	{Code: "twin-deadlines", Class: Assumption, Meaning: "the pods and Jobs of the dump keep running after their `activeDeadlineSeconds`"},
 	{Code: "twin-finalizers", Class: Assumption, Meaning: "finalizers of programs that do not run are removed"},
 	{Code: "twin-rollouts-held", Class: Assumption, Meaning: "a Rollout stays in the middle of its update"},
 	{Code: "twin-rollout-strategy", Class: Assumption,

@@ -87,6 +87,7 @@ func build(d *dump.Dump, replay *Replay) (*Model, error) {
 	b.completeServices()
 	b.assumeNamespaces()
 	b.holdAutoscalers()
+	b.removeDeadlines()
 	b.learnImages()
 	b.findBroken()
 	b.recount()

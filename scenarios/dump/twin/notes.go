@@ -53,6 +53,8 @@ var (
 	autoscalersLeftOut = &topic{reports.Skipped, "twin-autoscalers-left-out", "autoscalers whose targets are missing or not simulated are left out"}
 )
 
+var deadlinesRemoved = &topic{reports.Assumed, "twin-deadlines", "these keep running, although activeDeadlineSeconds may end them"}
+
 // writeNotes puts the notes in the order of their importance.
 func (b *builder) writeNotes() {
 	refused := b.Notes
@@ -75,7 +77,7 @@ func (b *builder) writeNotes() {
 		objectsLeftOut, valuesReplaced,
 		reallyMissing, unmanagedPods, assumedNodes, assumedCapacity, podsNotDumped, assumedObjects, assumedVolumes, devicesLeftOut, webhooksLeftOut, webhookAnswers,
 		hashedConditions, policiesLeftOut, carriedContainers, carriedResources, carriedPlacement, otherScheduler, readinessGates, schedulingGates, inlineVolumes, withoutIPv6,
-		autoscalersHeld, autoscalersOff, autoscalersLeftOut, finalizersRemoved, rolloutsHeld, strategyAssumed,
+		autoscalersHeld, autoscalersOff, autoscalersLeftOut, finalizersRemoved, deadlinesRemoved, rolloutsHeld, strategyAssumed,
 	} {
 		if objects := refs.Distinct(b.noted[t]); len(objects) > 0 {
 			names := some(objects)

@@ -96,3 +96,23 @@ func (b *builder) removeFinalizers() {
 		remove(o, &api.PodTemplate(o).ObjectMeta)
 	}
 }
+
+// removeDeadlines takes activeDeadlineSeconds off the pods and Jobs that have not ended. The dump does not say when they would finish, so
+// the twin keeps them running. Templates keep their deadlines.
+func (b *builder) removeDeadlines() {
+	if b.Replay != nil {
+		return
+	}
+	for _, pod := range b.Pods {
+		if pod.Spec.ActiveDeadlineSeconds != nil && api.IsPodActive(pod) {
+			pod.Spec.ActiveDeadlineSeconds = nil
+			b.note(deadlinesRemoved, pod)
+		}
+	}
+	for _, job := range all[*batchv1.Job](b, api.Jobs) {
+		if job.Spec.ActiveDeadlineSeconds != nil && ending(job) == nil && len(active(b.podsOf(job))) > 0 {
+			job.Spec.ActiveDeadlineSeconds = nil
+			b.note(deadlinesRemoved, job)
+		}
+	}
+}
