@@ -58,6 +58,13 @@ func (d *dumpOf) replicaSet(name, spec, running string, nodes ...string) *dumpOf
 	return d
 }
 
+// resized replaces the spec of the pod that was added last.
+func (d *dumpOf) resized(from, to string) *dumpOf {
+	last := &d.documents[len(d.documents)-1]
+	*last = strings.Replace(*last, from, to, 1)
+	return d
+}
+
 // scenario returns the twin, with the manifests in app if that is not empty.
 func (d *dumpOf) scenario(t *testing.T, app string) *scenarios.Scenario {
 	t.Helper()

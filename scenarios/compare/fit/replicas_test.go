@@ -58,6 +58,8 @@ func TestReplicasThatFit(t *testing.T) {
 		{name: "a missing replica is not a further one", dump: nodes().replicaSet("web", podSpec("1", ""), "", "w-0", ""), more: 6, cause: StopScheduler},
 		{name: "an injected sidecar", more: 3, cause: StopScheduler, dump: nodes().replicaSet("web", podSpec("1", ""),
 			podSpec("1", "initContainers: [{name: proxy, image: proxy, restartPolicy: Always, resources: {requests: {cpu: 1}}}]"), "w-0")},
+		{name: "one pod was resized", more: 4, cause: StopScheduler, dump: nodes().replicaSet("web", podSpec("1", ""), "", "w-0", "w-0").
+			resized(podSpec("1", ""), podSpec("3", ""))},
 		{name: "no requests", dump: nodes().replicaSet("web", "containers: [{name: main, image: app}]", "", "w-0"), more: 115, cause: StopScheduler,
 			reasons: []Reason{{"Too many pods", 2}}, note: codeNoRequests},
 		{name: "the limit", dump: web(""), limit: 5, more: 5, cause: StopLimit},

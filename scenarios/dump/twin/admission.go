@@ -94,20 +94,18 @@ func addContainers(to, pod, template *corev1.PodSpec) (added bool) {
 	return added
 }
 
-// carryResources gives each container the highest requests and limits that it has in any of the pods.
+// carryResources gives each container the highest requests and limits that it has in any of its ordinary pods.
 func carryResources(spec *corev1.PodSpec, pods []*corev1.Pod) (changed bool) {
 	for _, c := range containersOf(spec) {
 		requests, limits, seen := corev1.ResourceList{}, corev1.ResourceList{}, false
-		for _, pod := range pods {
+		for _, pod := range ordinary(c, pods) {
 			if same := containerNamed(&pod.Spec, c.Name); same != nil {
 				raise(requests, same.Resources.Requests)
 				raise(limits, same.Resources.Limits)
 				seen = true
 			}
 		}
-		implied := corev1.ResourceList{} // A pod requests what its template only limits.
-		maps.Copy(implied, c.Resources.Limits)
-		maps.Copy(implied, c.Resources.Requests)
+		implied := impliedRequests(c)
 		for name, q := range implied { //sim:unordered builds another map
 			if _, has := requests[name]; !has { // The pods were written by hand.
 				requests[name] = q
@@ -124,6 +122,37 @@ func carryResources(spec *corev1.PodSpec, pods []*corev1.Pod) (changed bool) {
 		c.Resources.Requests, c.Resources.Limits, changed = requests, limits, true
 	}
 	return changed
+}
+
+// impliedRequests returns the requests of a container in a pod. A pod requests what its template only limits.
+func impliedRequests(c *corev1.Container) corev1.ResourceList {
+	implied := corev1.ResourceList{}
+	maps.Copy(implied, c.Resources.Limits)
+	maps.Copy(implied, c.Resources.Requests)
+	return implied
+}
+
+// ordinary returns the pods in which a container has the size of its template, or else the size that more than half of them share.
+// The others were resized one by one. If there is no such size, it returns all pods.
+func ordinary(template *corev1.Container, pods []*corev1.Pod) []*corev1.Pod {
+	like := func(size *corev1.Container) []*corev1.Pod {
+		requests := impliedRequests(size)
+		return slices.DeleteFunc(slices.Clone(pods), func(pod *corev1.Pod) bool {
+			c := containerNamed(&pod.Spec, template.Name)
+			return c == nil || !sameAmounts(impliedRequests(c), requests) || !sameAmounts(c.Resources.Limits, size.Resources.Limits)
+		})
+	}
+	if same := like(template); len(same) > 0 {
+		return same
+	}
+	for _, pod := range pods[:len(pods)/2+1] { // A majority has one of these.
+		if c := containerNamed(&pod.Spec, template.Name); c != nil {
+			if same := like(c); 2*len(same) > len(pods) {
+				return same
+			}
+		}
+	}
+	return pods
 }
 
 func raise(most, other corev1.ResourceList) {
