@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/known"
 	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/units"
@@ -190,7 +191,15 @@ func runFit(ctx context.Context, a *app, f *fitFlags, workload string, tally *re
 	if err != nil {
 		return nil, err
 	}
-	if tally.Notes = room.Notes; room.More < int(f.atLeast) || f.atLeast > 0 && room.Short() {
+	tally.Notes = room.Notes
+	tooFew := f.atLeast > 0 && room.Fits(int(f.atLeast)) == known.No
+	if room.Unknown != "" && !tooFew {
+		tally.Add(reports.Tallied{Repeat: o.Repeat, Finding: reports.Finding{
+			Source: reports.SourceRun, Code: fit.CodeUnknown, Object: room.Workload, Subject: room.Workload, Message: room.Unknown,
+			Undecided: true,
+		}})
+	}
+	if tooFew {
 		message := fmt.Sprintf("there is room for %s, and --at-least requires %d", units.Count(room.More, "further replica"), f.atLeast)
 		if room.Short() {
 			message = fmt.Sprintf("only %d of the %d replicas that the manifests want fit", room.Replicas+room.More, room.Wanted)

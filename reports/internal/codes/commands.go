@@ -111,6 +111,8 @@ var fit = []Row{
 	{Code: "fit-overloaded", Kind: Finding, Meaning: "a smaller cluster is rejected, because a node would be overloaded"},
 	{Code: "fit-no-room-kept", Kind: Finding,
 		Meaning: "a smaller cluster is rejected, because no node has room for a pod that starts later"},
+	{Code: "fit-unknown", Kind: Finding,
+		Meaning: "`fit` does not decide, because the answer depends on claims for devices (DRA) or on text that `import` has hashed"},
 	{Code: "fit-no-room-today", Meaning: "today's nodes cannot start these workloads, so `fit` keeps no further room for them"},
 	{Code: "fit-weak-today", Topic: Unjudged, Meaning: "today's cluster fails some trials, which smaller ones may fail too"},
 	{Code: "fit-lacks-replicas", Meaning: "some replicas that the workload wants today have no node"},

@@ -36,7 +36,14 @@ func Nodes(ctx context.Context, s *scenarios.Scenario, o Options) (*Plan, error)
 	if j.err != nil {
 		return nil, j.err
 	}
-	return j.plan(best, twin), nil
+	plan := j.plan(best, twin)
+	if objects := objectsOf(twin.Notes, codeTwinDevices); len(objects) > 0 && plan.Smaller {
+		plan.Findings = append(plan.Findings, reports.Finding{
+			Source: reports.SourceObject, Code: CodeUnknown, Object: objects[0].String(), Objects: objects, Undecided: true,
+			Message: unknownDevices,
+		})
+	}
+	return plan, nil
 }
 
 func modelOf(ctx context.Context, s *scenarios.Scenario, twin *planning.Twin, o Options) (*model, error) {

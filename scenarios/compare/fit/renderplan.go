@@ -32,6 +32,9 @@ func (p *Plan) Sheet() *sheet.Sheet {
 // refusal says why nothing was searched, with one finding for each kind of problem.
 func (p *Plan) refusal() *sheet.Sheet {
 	s := &sheet.Sheet{Status: sheet.Undecided, Reason: "today's cluster is not ready in the simulation, so nothing could be compared with it"}
+	if p.Findings[0].Code == CodeUnknown {
+		s.Reason = "it is not known whether fewer nodes have the devices that pods claim"
+	}
 	index := map[reports.Key]int{}
 	for _, f := range p.Findings {
 		if !f.Undecided {

@@ -13,6 +13,14 @@ import (
 
 // Sheet returns the number, what stops the next replica, and where the replicas go.
 func (r *Room) Sheet() *sheet.Sheet {
+	if r.Unknown != "" {
+		s := &sheet.Sheet{Status: sheet.Undecided, Reason: "the room for " + r.Workload + " is not known"}
+		if s.Findings = []sheet.Finding{{Text: r.Unknown}}; r.UpperBound {
+			s.Also = []string{fmt.Sprintf("at most %d more fit", r.More)}
+		}
+		wording.AddNotes(s, r.Notes...)
+		return s
+	}
 	s := &sheet.Sheet{Status: sheet.Done, Reason: r.headline(), Findings: r.obstacle()}
 	if r.Short() {
 		s.Harms = []sheet.Harm{{Severity: sheet.Degradation, Text: s.Reason, InReason: true}}

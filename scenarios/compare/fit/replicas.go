@@ -53,7 +53,7 @@ func Replicas(ctx context.Context, s *scenarios.Scenario, workload string, o Opt
 		return nil, err
 	}
 	f := &filler{limit: cmp.Or(o.Limit, DefaultLimit)}
-	options := scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, Topology: func(t *cluster.Topology) {
+	options := scenarios.Options{Seed: o.Seed, Repeat: o.Repeat, AsPart: true, Topology: func(t *cluster.Topology) {
 		holdStill(t)
 		t.Explain, t.Explained = f.wantsExplained, f.setExplanation
 	}}
@@ -76,6 +76,9 @@ func Replicas(ctx context.Context, s *scenarios.Scenario, workload string, o Opt
 		}
 		room := f.room(twin, u)
 		room.Notes = slices.Concat(run.Saturated(), f.notes(room, twin), notesOf(s, twin))
+		if twin != nil {
+			f.markUnknown(room, slices.Contains(c.applied, room.Workload))
+		}
 		return room, nil
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fauxkube/fauxkube/reports"
+	"github.com/fauxkube/fauxkube/reports/known"
 )
 
 const (
@@ -112,6 +113,20 @@ func TestWorkloadsThatCannotBeCounted(t *testing.T) {
 	} {
 		if _, err := Replicas(t.Context(), s, workload, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", workload, err, want)
+		}
+	}
+}
+
+func TestReplicasWithDevicesAreNotDecided(t *testing.T) {
+	spec := podSpec("1", "resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu}]")
+	s := new(dumpOf).pool("w", 2, "", "").replicaSet("web", spec, "", "w-0").replicaSet("plain", podSpec("1", ""), "", "w-1").scenario(t, "")
+	for workload, want := range map[string]known.Answer{"replicaset/web": known.Undecided, "replicaset/plain": known.Yes} {
+		room, err := Replicas(t.Context(), s, workload, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if room.Fits(6) != want || room.Fits(7) != known.No {
+			t.Errorf("%s: got %v for 6 and %v for 7 replicas, want %v and no", workload, room.Fits(6), room.Fits(7), want)
 		}
 	}
 }

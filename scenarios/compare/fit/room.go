@@ -27,6 +27,9 @@ type Room struct {
 	Unplaced int `json:"unplaced,omitempty"`
 	// More is the number that fit beyond Replicas. It is a lower bound if Stop.Cause is StopLimit.
 	More int `json:"more"`
+	// Unknown says why More is not the real number, and is empty if it is. UpperBound is true if the real number is not larger.
+	Unknown    string `json:"unknown,omitempty"`
+	UpperBound bool   `json:"upperBound,omitempty"`
 	// Requests are those of one replica, as the scheduler counts them.
 	Requests corev1.ResourceList `json:"requests"`
 	Stop     Stop                `json:"stop"`
