@@ -13,6 +13,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/controller/history"
+	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/scenarios/dump"
 	"github.com/fauxkube/fauxkube/scenarios/dump/twin/synthetic"
 )
@@ -173,7 +174,8 @@ func TestImagesTakeAsLongToBecomeReadyAsTheyDid(t *testing.T) {
 			},
 		}
 		image := build(t, &dump.Dump{Objects: []api.Object{pod, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "a"}}}}).Images["app:1"]
-		equal(t, c.name, [2]time.Duration{image.ReadyIn, image.Startup}, [2]time.Duration{c.readyIn, c.wantStartup})
+		seen := image.Seen[runtime.Workload{Namespace: "default", Name: "p"}]
+		equal(t, c.name, [2]time.Duration{seen.ReadyIn, seen.Startup}, [2]time.Duration{c.readyIn, c.wantStartup})
 	}
 }
 
