@@ -16,7 +16,8 @@ func (r *Result) withholdIfHidden(notes []reports.Note, seed uint64) {
 		if f.Undecided {
 			continue
 		}
-		if f.Code == CodeDrainBlocked || f.Code == CodeDestroyed || f.Reason == reasonMistake { // No roll-out causes these.
+		// These occur whether or not the change starts a roll-out. The trial of a roll-out starts its own.
+		if f.Code == CodeDrainBlocked || f.Code == CodeDestroyed || f.Reason == reasonMistake || slices.Contains(r.trials[f], RollOut) {
 			return
 		}
 		failures = append(failures, f.Finding)
