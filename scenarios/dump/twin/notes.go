@@ -39,7 +39,7 @@ var (
 	webhooksLeftOut    = &topic{reports.Skipped, "twin-webhooks", "webhook configurations that are empty or invalid are left out, so the loss of their pods blocks nothing"}
 	policiesLeftOut    = &topic{reports.Skipped, "twin-admission-policies", "admission policies are left out, so pods and other objects that they would refuse are admitted"}
 	carriedContainers  = &topic{reports.Assumed, "twin-injected-containers", "new pods get the containers that admission added to the running ones"}
-	carriedResources   = &topic{reports.Assumed, "twin-injected-resources", "new pods get the requests and limits of the running ones, which differ from the template's"}
+	carriedResources   = &topic{reports.Assumed, "twin-injected-resources", "new pods get the requests and limits of running ones"}
 	carriedPlacement   = &topic{reports.Assumed, "twin-injected-placement", "new pods get the tolerations, selectors, affinities, classes or labels that admission added to the running ones"}
 	otherScheduler     = &topic{reports.Assumed, "twin-other-scheduler", "the default scheduler places new pods in place of the one that they name"}
 	readinessGates     = &topic{reports.Assumed, "twin-readiness-gates", "readiness gates of new pods are assumed to be met at once"}

@@ -31,7 +31,8 @@ func (a hashedApp) String() string {
     args: [%q], env: [{name: MODE, value: %q}], readinessProbe: {httpGet: {path: %q, port: 80}}}]}}}}
 `, a.image, a.cpu, a.argument, a.variable, a.path)
 	if a.settings != "" {
-		text += "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: default}, immutable: true, data: {" + a.settings + "}}\n"
+		text += "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: s, namespace: default}, immutable: true, data: {" +
+			a.settings + "}}\n"
 	}
 	return text
 }
