@@ -92,7 +92,7 @@ type Container struct {
 }
 
 // The measurement and the commands follow from the pod.
-var _ = content.Leave[Container]("Measured", "Command", "FailingProbes")
+var _ = content.Leave[Container]("Measured", "Workload", "Command", "FailingProbes")
 
 // memoryLimit returns the limit of a container's memory in bytes; 0 means none.
 func memoryLimit(r *corev1.ResourceRequirements) int64 {
