@@ -51,6 +51,7 @@ func with(edit func(r *reports.Report), seeds ...uint64) func(r *reports.Report)
 }
 
 func TestRegressions(t *testing.T) {
+	const moreSeeds = "; for a verdict, run the new version with --seeds 1-8"
 	for _, x := range []struct {
 		name   string
 		before []*reports.Report
@@ -85,8 +86,14 @@ func TestRegressions(t *testing.T) {
 			slower(1.01)(r)
 			with(slower(5), 3)(r)
 		}), nil},
-		{"milliseconds with one seed", runs(1, nil), runs(1, slower(5)), nil},
-		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), nil},
+		{"milliseconds with one seed", runs(1, nil), runs(1, slower(5)), []string{
+			"shop: scheduling p50 is 400 % worse than in the baseline: 25 ms, was 5 ms (1 seed), since step “rollout”, " +
+				"and so is 1 other metric" + moreSeeds,
+		}},
+		{"seconds with one seed", runs(1, nil), runs(1, slower(500)), []string{
+			"shop: scheduling p50 is 500 times what it was in the baseline: 2.5 s, was 5 ms (1 seed), since step “rollout”, " +
+				"and so is 1 other metric" + moreSeeds,
+		}},
 		{"milliseconds with one seed in the baseline", runs(1, nil), runs(8, slower(5)), []string{
 			"shop: scheduling p50 is 500 % worse than in the baseline: 30 ms, was 5 ms (8 seeds, from 400 % to 600 %), " +
 				"since step “rollout”",
@@ -135,7 +142,10 @@ func TestRegressions(t *testing.T) {
 		}), []string{"shop: throughput is worse than in the baseline: 0.91, was 0.999 (with 3 of 8 seeds: 1 2 3)"}},
 		{"a better success rate", runs(8, bounded("at least 0.9", .91)), runs(8, bounded("at least 0.9", .999)), nil},
 		{"a success rate with hardly more errors", runs(8, bounded("at least 0.9", .9)), runs(8, bounded("at least 0.9", .895)), nil},
-		{"an objective in milliseconds with one seed", runs(1, objective(.01)), runs(1, objective(.5)), nil},
+		{"an objective in milliseconds with one seed", runs(1, objective(.01)), runs(1, objective(.5)), []string{
+			"shop: latency of the slowest kind of API call p99 is 50 times what it was in the baseline: 500 ms, was 10 ms (1 seed)" +
+				moreSeeds,
+		}},
 		{"an objective", runs(8, objective(.01)), runs(8, objective(.5)), []string{
 			"shop: latency of the slowest kind of API call p99 is 50 times what it was in the baseline: 500 ms, was 10 ms (8 seeds)",
 		}},

@@ -200,7 +200,7 @@ func (r *Result) runs() (n int) {
 	return n
 }
 
-// Regressed reports whether anything is worse, or could not be compared although it should.
+// Regressed reports whether anything is worse or may be, or could not be compared although it should.
 func (r *Result) Regressed() bool { return len(r.Regressions()) > 0 }
 
 // of returns the comparison of a run's scenario, or nil.

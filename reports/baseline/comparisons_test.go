@@ -139,7 +139,7 @@ func TestComparisonsWithFewSeedsOrOtherDefinitions(t *testing.T) {
 		fails            bool
 		want             string
 	}{
-		{"wait", 2, 2, nil, nil, false, "1 metric may be worse, but 2 seeds cannot tell"},
+		{"wait", 2, 2, nil, nil, true, "1 metric may be worse, but 2 seeds cannot tell"},
 		{"wait", 2, 8, nil, nil, true, "waiting time rose"},
 		{"wait", 1, 1, exact, exact, true, "waiting time rose"},
 		{"wait", 8, 8, nil, newer, true, "waiting time rose"},

@@ -26,9 +26,10 @@
 //
 // # Fewer than 8 seeds
 //
-// A metric that is worse by more than the threshold with each of fewer than 8 seeds is a suspect. Confirm then runs more seeds of the later
-// version, and the suspect is a regression if all 8 are worse. A seed that the baseline lacks is compared with the baseline's median.
-// Compare and Curve.Shifts use such seeds too if the later runs have them. Otherwise a suspect only gets a warning.
+// With fewer than 8 seeds, a metric is a suspect if its median is worse by more than the threshold, or if it has outliers. A result
+// with a suspect is not decided. Confirm runs more seeds of the later version, and the rules above apply once there are 8. A seed that
+// the baseline lacks is compared with the baseline's median, and clears the suspect if it is not worse. Compare and Curve.Shifts use
+// such seeds too if the later runs have them.
 //
 // The baseline cannot be run again, and its few seeds may have been lucky. If the spread of the later seeds explains the difference, the
 // metric stays a suspect (mayBeLuck in seeds.go).

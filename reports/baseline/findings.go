@@ -33,7 +33,6 @@ const (
 	codeFiguresNotCompared     reports.Code = "figures-not-compared"
 	codeConvergenceNotCompared reports.Code = "convergence-not-compared"
 	codePossibleRegression     reports.Code = "possible-regression"
-	codeFewSeeds               reports.Code = "few-seeds"
 	codeExtraSeeds             reports.Code = "extra-seeds"
 )
 
@@ -82,7 +81,7 @@ func (r *Result) Tally() *reports.Tally {
 			t.Findings = append(t.Findings, &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(seeds))})
 		}
 	}
-	t.Findings, t.Notes = append(t.Findings, r.unsettled()...), append(t.Notes, r.suspectNotes()...)
+	t.Findings = append(t.Findings, r.undecided()...)
 	for _, text := range r.extraSeeds() {
 		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeExtraSeeds, Message: text})
 	}

@@ -75,7 +75,7 @@ func (c *Change) matters() bool { return c.Clear || c.mayBeWorse() }
 // mostJitter is the share by which random delays move a short time in some seeds of nearly every comparison.
 const mostJitter = 2
 
-// isJitter reports whether a change that is not significant is too common to be worth a warning. It has no part in a verdict.
+// isJitter reports whether a change that is not significant is too common to be worth a warning or more seeds.
 func (c *Change) isJitter() bool {
 	return c.Unit == figures.Seconds && math.Abs(c.Difference) < catalogue.LeastConvergence && c.size() < mostJitter
 }

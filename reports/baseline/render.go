@@ -87,9 +87,6 @@ func (r *Result) broke() bool {
 // remarks are what was not compared, and the cost on the host.
 func (r *Result) remarks() []string {
 	all := r.notes()
-	for _, n := range r.suspectNotes() {
-		all = append(all, n.Message)
-	}
 	if r.Host != "" {
 		all = append(all, r.Host)
 	}
@@ -119,8 +116,5 @@ func (r *Result) Checks() []wording.Check {
 		return nil
 	}
 	check := wording.Check{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}
-	for _, n := range r.suspectNotes() {
-		check.Skipped = n.Message
-	}
 	return []wording.Check{check}
 }

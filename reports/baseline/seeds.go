@@ -23,8 +23,7 @@ type Runner func([]ExtraRun) ([]*reports.Report, error)
 // Confirm is Compare for a command that can run the later version. Each scenario with a suspect gets one more seed at a time, until it
 // has none left or has MinSeeds. Confirm also returns the later runs, with the extra ones after those of their scenario.
 //
-// No scenario goes on after a run of it has failed, and none after an error. A suspect that is left for that reason fails the
-// comparison.
+// No scenario goes on after a run of it has failed, and none after an error.
 func Confirm(before, after []*reports.Report, threshold float64, run Runner) (*Result, []*reports.Report) {
 	first := Compare(before, after, threshold)
 	result, all := first, slices.Clone(after)

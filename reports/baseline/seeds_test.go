@@ -51,7 +51,7 @@ func TestMoreSeedsTellAChangeFromChance(t *testing.T) {
 		"a change":    {seeded(10), seeded(12, 12, 13, 12, 12, 12, 13, 12, 9), 1, all, sheet.Failed, "1 is worse with all 8 seeds"},
 		"from zero":   {seeded(0), seeded(1, 9, 5, 30, 2, 8, 4, 7), 1, all, sheet.Failed, "rose from 0 to 6"},
 		"zero again":  {seeded(0), seeded(1, 0), 1, "[2]", sheet.Held, "other seeds did not confirm that"},
-		"lucky":       {seeded(10), seeded(12, 20, 21, 22, 23, 24, 25, 26), 1, all, sheet.Harmed, "a baseline of 1 seed cannot tell"},
+		"lucky":       {seeded(10), seeded(12, 20, 21, 22, 23, 24, 25, 26), 1, all, sheet.Undecided, "a baseline of 1 seed cannot tell"},
 		"beyond luck": {seeded(10), seeded(12, 200, 210, 220, 230, 240, 250, 260), 1, all, sheet.Failed, "rose from 10 to 225"},
 		"one far off": {seeded(10), seeded(20, 20, 20, 900, 20, 20, 20, 20), 1, all, sheet.Failed, "rose from 10 to 20"},
 		"the median":  {seeded(1, 10, 10), seeded(20, 20, 20, 10), 3, "[4]", sheet.Held, "other seeds did not confirm that"},
@@ -110,18 +110,31 @@ func TestOnlyScenariosWithSuspectsRunMoreSeeds(t *testing.T) {
 	}
 }
 
-func TestTooFewSeedsOnlyWarnIfNothingCanRun(t *testing.T) {
+func TestTooFewSeedsDoNotDecide(t *testing.T) {
 	for seeds := 1; seeds < MinSeeds; seeds++ {
 		r := Compare(runs(seeds, nil), runs(seeds, slower(20)), DefaultThreshold)
 		s, suite := r.Sheet(), &sheet.Sheet{Status: sheet.Held, Reason: "all held"}
 		r.AddTo(suite)
 		for _, s := range []*sheet.Sheet{s, suite} {
-			if s.Tone() != sheet.Harmed || !strings.Contains(s.Summary()[0], "2 metrics may be worse") {
+			if s.Status != sheet.Undecided || !strings.Contains(s.Summary()[0], "2 metrics may be worse") {
 				t.Errorf("%d seeds: %s: %s", seeds, s.Tone(), s.Heading())
 			}
 		}
-		if text := shown(t, r); r.Regressed() || !strings.Contains(text, "--seeds 1-8") || r.Checks()[0].Skipped == "" {
+		if text := shown(t, r); !r.Regressed() || !strings.Contains(text, "1-8") || len(r.Checks()[0].Failures) != 1 {
 			t.Errorf("%d seeds: %+v\n%s", seeds, r.Checks(), text)
+		}
+	}
+}
+
+func TestFewSeedsThatDisagreeDoNotDecide(t *testing.T) {
+	for want, later := range map[sheet.Status][][]float64{
+		sheet.Undecided: {{880, 880, 10}, {880, 10, 10}, {880, 9}},
+		sheet.Held:      {{10, 10, 10}, {10.9, 9, 1}},
+	} {
+		for _, values := range later {
+			if s := Compare(seeded(10, 10, 10), seeded(values...), DefaultThreshold).Sheet(); s.Status != want {
+				t.Errorf("%v: %s, want %s", values, s.Heading(), want)
+			}
 		}
 	}
 }

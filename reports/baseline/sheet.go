@@ -57,7 +57,7 @@ func (r *Result) sheet() *sheet.Sheet {
 		}
 		s.Findings[0].Facts = append(s.Findings[0].Facts, sheet.Fact{Label: sheet.Hint, Text: advice})
 	}
-	for _, f := range r.unsettled() {
+	for _, f := range r.undecided() {
 		if s.Findings = append(s.Findings, sheet.Finding{Text: f.Message}); s.Status == sheet.Held {
 			s.Status = sheet.Undecided
 		}
@@ -82,7 +82,7 @@ func (r *Result) summarize(s *sheet.Sheet) {
 	s.Also = append(s.Also, r.extraSeeds()...)
 	switch winner := r.newWinner(); {
 	case winner == "":
-	case r.Regressed() || r.hasSuspects():
+	case r.Regressed():
 		s.Also = append(s.Also, winner)
 	default:
 		s.Lead(winner)
@@ -113,7 +113,7 @@ func (r *Result) AddTo(s *sheet.Sheet) {
 		own.Reason, own.Also, own.Harms = "the suite has "+r.headline(), nil, nil
 	}
 	s.Harms = append(s.Harms, own.Harms...)
-	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && (own.Status != sheet.Held || r.hasSuspects()) {
+	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
 		s.Status, s.Reason, s.Also = own.Status, reason, slices.Concat(own.Also, []string{"apart from that, " + s.Reason}, s.Also)
 		s.HarmFirst = false
 	} else {

@@ -112,7 +112,7 @@ func (c *Curve) metricOf(s Sample) Metric {
 	return m
 }
 
-// compareUnpaired compares samples of different seeds. If they are too few for the test, their ranges must not overlap.
+// compareUnpaired compares samples of different seeds. If they are too few for the test, an improvement needs disjoint ranges.
 func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change {
 	if before.Median == after.Median {
 		return nil
@@ -124,7 +124,7 @@ func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change
 	if change.Difference > 0 && before.AtLeast || change.Difference < 0 && after.AtLeast {
 		return nil
 	}
-	beyondChance := slices.Min(y) > slices.Max(x) || slices.Max(y) < slices.Min(x)
+	beyondChance := change.isWorse(change.Difference) || slices.Min(y) > slices.Max(x) || slices.Max(y) < slices.Min(x)
 	if change.Seeds >= MinSeeds {
 		beyondChance = statistics.RankSum(x, y) <= significance
 	}

@@ -9,10 +9,6 @@ import (
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
-func (r *Result) hasSuspects() bool {
-	return slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.suspects()) > 0 })
-}
-
 // suspicion counts the suspects, for a heading.
 func (r *Result) suspicion(all []changeIn) string {
 	s := all[0].scenario
@@ -40,45 +36,32 @@ func verb(subjects int) string {
 	return "are"
 }
 
-// suspectNotes returns warnings that say how to get a verdict on the suspects which fail nothing.
-func (r *Result) suspectNotes() (all []reports.Note) {
-	var few, lucky []string
+// undecided returns a finding for each scenario with suspects, which says how to get a verdict.
+func (r *Result) undecided() (all []*reports.Tallied) {
 	for _, s := range r.Scenarios {
-		switch {
-		case len(s.suspects()) == 0 || s.unsettled != "":
-		case s.needsSeeds():
-			few = append(few, s.Name)
-		default:
-			lucky = append(lucky, s.Name)
+		if len(s.suspects()) > 0 {
+			all = append(all, s.undecided(s.suspicion()+"; "+s.missingSeeds()))
 		}
 	}
-	add := func(subject string, names []string, text string) {
-		if len(names) > 0 {
-			all = append(all, reports.Note{Kind: reports.Remark, Code: codeFewSeeds, Subject: subject, Message: nameList(names) + text})
-		}
-	}
-	seeds := fmt.Sprintf("--seeds 1-%d", MinSeeds)
-	text := " may be worse, but too few seeds fail nothing; for a verdict, run the new version with " + seeds
-	if len(few) > 0 && r.Scenarios[0].candidate == "" {
-		text += ", or use test --baseline without shards, which adds seeds itself"
-	}
-	add("new version", few, text)
-	add("baseline", lucky, " is worse with every seed, but the seeds differ so much that the baseline may have been lucky; "+
-		"for a verdict, write the baseline with "+seeds)
 	return all
 }
 
-// unsettled returns a finding for each scenario whose suspects Confirm could neither confirm nor clear.
-func (r *Result) unsettled() (all []*reports.Tallied) {
-	for _, s := range r.Scenarios {
-		if s.unsettled != "" {
-			text := fmt.Sprintf("%s; a verdict takes %d seeds, but no more were run: %s", s.suspicion(), MinSeeds, s.unsettled)
-			f := finding(codeUndecided, s.Name, text)
-			f.Undecided = true
-			all = append(all, &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(s.tried))})
-		}
+func (s *Scenario) undecided(text string) *reports.Tallied {
+	f := finding(codeUndecided, s.Name, text)
+	f.Undecided = true
+	return &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(s.tried))}
+}
+
+// missingSeeds says which runs would decide about the suspects.
+func (s *Scenario) missingSeeds() string {
+	switch {
+	case s.unsettled != "":
+		return fmt.Sprintf("a verdict takes %d seeds, but no more were run: %s", MinSeeds, s.unsettled)
+	case s.needsSeeds():
+		return fmt.Sprintf("for a verdict, run the new version with --seeds 1-%d", MinSeeds)
 	}
-	return all
+	const lucky = "the seeds differ so much that the baseline may have been lucky; for a verdict, run both versions with --seeds 1-%d"
+	return fmt.Sprintf(lucky, MinSeeds)
 }
 
 // now returns what has become of a change with more seeds, or nil.

@@ -23,7 +23,7 @@ func (r *Result) Regressions() []string {
 	for _, c := range r.collect((*Scenario).worse, worstFirst) {
 		all = append(all, c.scenario.Name+": "+c.sentence())
 	}
-	for _, f := range r.unsettled() {
+	for _, f := range r.undecided() {
 		all = append(all, f.Message)
 	}
 	if r.broke() {

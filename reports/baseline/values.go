@@ -243,6 +243,10 @@ func (v *values) judge(threshold float64) *Change {
 		c.doubtful = 2*worseSeeds > c.Seeds
 	}
 	c.fewSeeds, c.worseSeeds = !v.exact && (v.tried < MinSeeds || lucky), worseSeeds
+	cleared := worseSeeds-v.countBeyond(threshold, c.isWorse) < len(v.unpaired)
+	if c.fewSeeds && !c.Clear && !cleared && (c.doubtful || c.Some != nil && !c.isJitter()) { // More pairs may confirm it.
+		c.Clear, c.Regression = true, true
+	}
 	return c
 }
 

@@ -22,8 +22,8 @@ const Version = "fauxkube.dev/trend/v1"
 type Document struct {
 	Version string `json:"version"`
 	// Verdict is Failed if the last report of some scenario has a run that did not hold, or a figure that has become worse with
-	// enough seeds. It is NotSeen if a file is unusable, if the last report lacks a scenario or a figure, or if none of its scenarios is
-	// in an earlier report.
+	// enough seeds. It is NotSeen if a figure may be worse, if a file is unusable, if the last report lacks a scenario or a figure, or if
+	// none of its scenarios is in an earlier report.
 	Verdict   reports.Verdict `json:"verdict"`
 	Order     Order           `json:"order"`
 	Threshold float64         `json:"threshold"`
@@ -260,10 +260,23 @@ func (d *Document) verdict() reports.Verdict {
 	switch {
 	case slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.last().isBad() }):
 		return reports.Failed
-	case len(d.unusable()) > 0, !d.comparesLastReport(), slices.ContainsFunc(d.Scenarios, (*Scenario).hasJustLost):
+	case len(d.unusable()) > 0, !d.comparesLastReport(), slices.ContainsFunc(d.Scenarios, (*Scenario).hasJustLost),
+		slices.ContainsFunc(d.Scenarios, func(s *Scenario) bool { return s.doubt() != "" }):
 		return reports.NotSeen
 	}
 	return reports.Held
+}
+
+// doubt says why it is not decided whether the last entry is worse, and how to get a verdict. It is empty if that is decided.
+func (s *Scenario) doubt() string {
+	all := s.last().Shifts
+	if s.last().Runs < baseline.MinSeeds { // Repeating a report must not clear a suspect.
+		all = slices.Concat(all, s.SinceFirst)
+	}
+	if i := slices.IndexFunc(all, isSuspect); i >= 0 {
+		return fmt.Sprintf("%s, which may be chance; for a verdict, store reports with --seeds 1-%d", all[i].change(), baseline.MinSeeds)
+	}
+	return ""
 }
 
 // hasJustLost reports whether the last entry is the first that lacks the scenario or some of its figures.

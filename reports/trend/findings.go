@@ -12,10 +12,11 @@ import (
 
 // The codes of findings and notes that are no events.
 const (
-	codeWorse    reports.Code = "trend-worse"
-	codeUnusable reports.Code = "report-unusable"
-	codeNoTrend  reports.Code = "no-trend"
-	codeFewSeeds reports.Code = "few-seeds"
+	codeWorse     reports.Code = "trend-worse"
+	codeUnusable  reports.Code = "report-unusable"
+	codeNoTrend   reports.Code = "no-trend"
+	codeFewSeeds  reports.Code = "few-seeds"
+	codeUndecided reports.Code = "regression-undecided"
 	// codeRedefined is an event, and a note if the last report has it.
 	codeRedefined reports.Code = "figures-redefined"
 )
@@ -64,7 +65,7 @@ func (d *Document) finding(s *Scenario, e *Entry, shifts []Shift) sheet.Finding 
 // Warnings returns the reasons why the verdict may be wrong.
 func (d *Document) Warnings() (all []reports.Note) {
 	if slices.ContainsFunc(d.Scenarios, (*Scenario).hasFewSeeds) {
-		text := fmt.Sprintf("some reports have fewer than %d seeds, so their marks may be chance, and fail nothing; "+
+		text := fmt.Sprintf("some reports have fewer than %d seeds, so their marks may be chance; "+
 			"for a verdict, store a report with --seeds 1-%[1]d", baseline.MinSeeds)
 		all = append(all, reports.Note{Kind: reports.Remark, Code: codeFewSeeds, Message: text})
 	}
@@ -94,6 +95,8 @@ func (d *Document) Tallies() (all []*reports.Tally) {
 			add(t, codeWorse, text, false)
 		case s.hasJustLost():
 			add(t, CodeFiguresGone, text, true)
+		case s.doubt() != "":
+			add(t, codeUndecided, s.doubt(), true)
 		}
 		all = append(all, t)
 	}

@@ -73,7 +73,8 @@ func (d *Document) addHarms(to *sheet.Sheet) {
 	}
 	if worst, found := d.worst((*Scenario).oldShifts); found {
 		text := worst.brief(worst.scenario.oldShifts())
-		h := sheet.Harm{Severity: worst.curve.Severity(), Text: "since the first report, " + text, InReason: d.Verdict == reports.Held}
+		isReason := d.Verdict == reports.Held || d.Verdict == reports.NotSeen && worst.FewSeeds
+		h := sheet.Harm{Severity: worst.curve.Severity(), Text: "since the first report, " + text, InReason: isReason}
 		h.InReason = h.InReason && len(named) == 0 // Otherwise the reason is about the last report.
 		if h.InReason {
 			to.Also = append(to.Also, text)

@@ -159,7 +159,7 @@ func TestATrendNamesThePartAndTheSettings(t *testing.T) {
 	}
 }
 
-func TestFewSeedsAndOtherDefinitionsOnlyWarn(t *testing.T) {
+func TestFewSeedsAndOtherDefinitions(t *testing.T) {
 	redefined := func(r *reports.Report) {
 		r.Definitions = 2
 		slow(r)
@@ -169,8 +169,8 @@ func TestFewSeedsAndOtherDefinitionsOnlyWarn(t *testing.T) {
 		verdict       reports.Verdict
 		want, warning string
 	}{
-		{runs(nil)[:1], runs(slow)[:1], reports.Held, "the last report of shop may be worse than before", "--seeds 1-8"},
-		{runs(nil)[:7], runs(slow)[:7], reports.Held, "the last report of shop may be worse than before", "--seeds 1-8"},
+		{runs(nil)[:1], runs(slow)[:1], reports.NotSeen, "the last report of shop may be worse than before", "--seeds 1-8"},
+		{runs(nil)[:7], runs(slow)[:7], reports.NotSeen, "the last report of shop may be worse than before", "--seeds 1-8"},
 		{runs(nil)[:1], runs(slow)[:8], reports.Failed, "the last report of shop is worse than before", "--seeds 1-8"},
 		{runs(nil)[:8], runs(redefined)[:8], reports.Held, "definitions differ", "definitions differ: start-up time of pods"},
 	} {
@@ -185,6 +185,16 @@ func TestFewSeedsAndOtherDefinitionsOnlyWarn(t *testing.T) {
 		if !strings.Contains(reason, test.want) || !strings.Contains(warnings, test.warning) {
 			t.Errorf("%q with %s, want %q with %q", reason, warnings, test.want, test.warning)
 		}
+	}
+}
+
+func TestRepeatingAReportWithFewSeedsDecidesNothing(t *testing.T) {
+	var c Collection
+	c.Add("1.json", runs(nil)[:1])
+	c.Add("2.json", runs(slow)[:1])
+	c.Add("3.json", runs(slow)[:1])
+	if d := c.Document(ByName, .1); d.Verdict != reports.NotSeen || !strings.Contains(d.Sheet().Reason, "too few seeds") {
+		t.Errorf("%s: %s", d.Verdict, d.Sheet().Reason)
 	}
 }
 

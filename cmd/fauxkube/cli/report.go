@@ -37,9 +37,9 @@ A metric is worse if it has changed by more than the threshold, and by more than
 output says which metric changed, by how much, and from which step on. With two files of compare --json, it compares each
 candidate, and says whether the winner has changed. See help baselines.
 
-A verdict on a metric takes eight seeds in REPORT. With fewer, a worse metric is only a warning.
+A verdict on a metric takes eight seeds in REPORT. With fewer, a worse metric is not decided.
 
-Exit status: 0 no regression was found; 1 one was, or nothing could be compared; 2 bad files or flags.`,
+Exit status: 0 no regression was found; 1 one was, it is not decided, or nothing could be compared; 2 bad files or flags.`,
 		Example: `  fauxkube report diff main.json branch.json
   fauxkube report diff main.json branch.json --threshold 25%`,
 		Args: exactly(2, "the BASELINE and the REPORT to compare with it"),

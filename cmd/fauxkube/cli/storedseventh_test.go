@@ -52,17 +52,17 @@ func TestStoredFilesOfTheSeventhRelease(t *testing.T) {
 	}
 }
 
-// A new run may have other figures. With one seed, a worse figure is only a warning.
+// A new run may have other figures. Two p99s of this one are higher, and one seed decides nothing about them.
 func checkStoredBaseline(t *testing.T, s programFolder) {
 	checkStoredMeasures(t, s, seventhEdition, 9)
 	wantStoredRows(t, s, "pods.csv", "new-pods.csv", 1)
 	decodesWhole[[]reports.Report](t, read(t, s.path("baseline.json")))
 	s.expect(t, 0, "report diff baseline.json baseline.json", "of 2 runs are equal")
-	var texts []string
+	texts := []string{"not decided", "may be worse"}
 	if reports.Definitions != seventhEdition {
 		texts = append(texts, "definitions differ")
 	}
-	s.expect(t, 0, "report diff measured.json new-measured.json", texts...)
+	s.expect(t, statusFailed, "report diff measured.json new-measured.json", texts...)
 }
 
 // The table keeps its columns.

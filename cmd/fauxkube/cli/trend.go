@@ -35,10 +35,10 @@ func (a *app) reportTrendCommand() *cobra.Command {
 		Long: `Read the reports that run --json or test --json wrote into a folder and the folders below it, and follow each figure of each
 scenario through them. A figure is marked where it has changed by more than the threshold, and by more than chance explains.
 Failed runs, other inputs, other cost tables and files that cannot be read are listed too. --verbose shows the history
-of all scenarios. With fewer than eight seeds, a worse figure is only a warning. See help trend.
+of all scenarios. With fewer than eight seeds, a worse figure is not decided. See help trend.
 
-Exit status: 0 the last report has no regression; 1 it has a failed run or a worse figure, something is missing from it, a
-file cannot be read, or there is nothing to compare yet; 2 bad flags, or no report.`,
+Exit status: 0 the last report has no regression; 1 it has a failed run or a figure that is or may be worse, something is missing
+from it, a file cannot be read, or there is nothing to compare yet; 2 bad flags, or no report.`,
 		Example: `  fauxkube report trend reports --html trend.html
   fauxkube report trend reports --order name --threshold 25%`,
 		Args: exactly(1, "the FOLDER with the reports"),
