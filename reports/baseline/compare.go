@@ -59,6 +59,8 @@ type Scenario struct {
 	suspected []*Change
 	// unsettled says why no more seeds were run for the suspects, although the command can run them.
 	unsettled string
+	// unknown names the metrics whose lower bounds leave open whether they are worse.
+	unknown []string
 	// broke describes a run that fails in a way in which it did not in the baseline. It is empty if there is none.
 	broke string
 	// moreWork names the additional work that the input asks for, if there is any.
@@ -253,7 +255,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	s.moreWork = t.moreWork
 	s.reportMissing(t.lost, edited)
 	s.noteRedefined(t.redefined)
-	s.noteUnknown(t, s.compareFigures(pairs), pairs)
+	s.noteUnknown(t, s.compareFigures(pairs), pairs, threshold)
 	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
 	s.acceptSlowerStages()
 	for _, c := range s.Changes {
@@ -283,8 +285,12 @@ func (s *Scenario) describeFailed(failed []pair, threshold float64) {
 }
 
 // noteUnknown names what could not be compared. lacking are the tables of figures that the baseline lacks.
-func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair) {
+func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair, threshold float64) {
 	titles := titlesAfter(pairs)
+	for _, m := range t.unknown(threshold) {
+		s.unknown = appendNew(s.unknown, titles.in(m.ShownName()))
+		t.cutShort = slices.DeleteFunc(t.cutShort, func(other Metric) bool { return other.Name == m.Name })
+	}
 	for i := range t.added {
 		lacking = appendNew(lacking, titles.in(cmp.Or(t.added[i].Total, t.added[i].ShownName())))
 	}

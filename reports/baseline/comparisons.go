@@ -132,7 +132,7 @@ func (s *Scenario) compareCandidate(before, after *candidateRuns, threshold floa
 	s.report(&m)
 	s.reportMissing(t.lost, false)
 	s.noteRedefined(t.redefined)
-	s.noteUnknown(t, nil, nil)
+	s.noteUnknown(t, nil, nil, threshold)
 	s.Changes, s.unchanged, s.Equal = t.changes(threshold)
 	s.rank()
 }
@@ -182,6 +182,7 @@ func (c *candidateRuns) metric(described *comparison.Metric, measure catalogue.M
 		Least: math.Pow10(-described.Digits) / 2, Loss: d.CountsLostWork(described), Editions: figures.EditionsOf(described.Name),
 		exact: c.scenario.Exact, score: true,
 	}
+	m.AtLeast = measure.AtLeast
 	if strings.HasPrefix(described.Name, catalogue.Unavailability) { // Unlike reports of runs, comparisons counted first starts.
 		m.Editions = []int{2}
 	}

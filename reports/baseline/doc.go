@@ -36,8 +36,8 @@
 //
 // # Other rules
 //
-// If the next step begins before the cluster has converged, only a lower bound of that time is known. It is compared if it exceeds
-// the other run's time.
+// A lower bound is compared if it exceeds the other run's value, and equal bounds count as unchanged. The result is not decided if a
+// metric is not shown to be worse, but would be with some of the values that its bounds allow (bounds.go).
 //
 // False alarms were measured by comparing the library's scenarios with themselves under other seeds: 1 % with 12 or more
 // seeds, and 4 % with 8.

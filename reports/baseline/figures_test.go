@@ -234,7 +234,7 @@ func TestConvergenceThatTheNextStepCutsShort(t *testing.T) {
 			r.StepTotals.Steps = []string{"step-9d791e63", "rollout"}
 		})
 	}
-	if got := Compare(steps(new(0.0), 0), steps(nil, 0), DefaultThreshold); !slices.Equal(codes(got), []reports.Code{codeConvergenceNotCompared}) {
+	if got := Compare(steps(new(0.0), 0), steps(nil, 0), DefaultThreshold); !slices.Equal(codes(got), []reports.Code{codeUndecided}) {
 		t.Errorf("the next step begins at once: got %q", got.Lines())
 	}
 	found := Compare(steps(new(20.0), 60), steps(nil, 60), DefaultThreshold).Tally().Findings

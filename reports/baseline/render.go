@@ -23,6 +23,9 @@ func (r *Result) overall() []string {
 	if all := r.collect((*Scenario).suspects, worstFirst); len(all) > 0 {
 		return []string{r.suspicion(all), r.describe(all)}
 	}
+	if i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.unknown) > 0 }); i >= 0 {
+		return []string{"a lower bound cannot tell whether " + r.Scenarios[i].unknown[0] + " is worse"}
+	}
 	changed, equal, figures := 0, 0, 0
 	for _, s := range r.Scenarios {
 		changed, equal = changed+len(s.Changes), equal+len(s.Equal)

@@ -135,14 +135,18 @@ func (t *table) lacksSeeds() bool { return t.tried > 0 && t.tried < MinSeeds }
 
 // addUnpaired adds a later run whose seed the baseline lacks. against pairs it with each run of the baseline.
 func (t *table) addUnpaired(against *table) {
+	if t.worst != nil {
+		t.worst.addUnpaired(against.worst)
+	}
+	for _, m := range against.bounded {
+		t.bounded = appendMetric(t.bounded, m)
+	}
 	t.tried++
 	for _, v := range t.all {
 		if u := against.index[v.Name]; u != nil {
 			median := statistics.Median
 			v.unpaired = append(v.unpaired, unpaired{median(u.before), median(u.after), median(u.comparable)})
 			v.growth = cmp.Or(v.growth, u.growth)
-		} else if against.open[v.Name] > 0 {
-			t.open[v.Name]++
 		}
 	}
 }

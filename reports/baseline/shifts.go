@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports/known"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -27,10 +28,21 @@ type Shift struct {
 // Shifts returns the points at which the curve has changed by more than the threshold and by more than chance explains. Each point is
 // compared with the first one of the current level, and not with its neighbour, so that many small changes add up to a shift.
 // A worsening with too few seeds gets its verdict at the next point that has enough.
-func (c *Curve) Shifts(threshold float64) (all []Shift) {
+func (c *Curve) Shifts(threshold float64) []Shift {
+	all, _ := c.shifts(threshold)
+	return all
+}
+
+// EndsUnknown reports whether lower bounds leave open if the last point is worse than its level.
+func (c *Curve) EndsUnknown(threshold float64) bool {
+	_, unknown := c.shifts(threshold)
+	return unknown
+}
+
+func (c *Curve) shifts(threshold float64) (all []Shift, unknown bool) {
 	level, undecided := -1, -1 // undecided is the level before such a worsening.
 	for i, p := range c.Points {
-		if p == nil {
+		if unknown = false; p == nil {
 			continue
 		}
 		if level < 0 || c.Redefined(c.Points[level].definitions, p.definitions) {
@@ -38,12 +50,13 @@ func (c *Curve) Shifts(threshold float64) (all []Shift) {
 			continue
 		}
 		if undecided >= 0 && len(p.Samples) >= MinSeeds {
-			if change := c.compare(c.Points[undecided], p, threshold); change != nil && change.Regression && !change.fewSeeds {
+			if change, _ := c.compare(c.Points[undecided], p, threshold); change != nil && change.Regression && !change.fewSeeds {
 				level = undecided
 			}
 			undecided = -1
 		}
-		change := c.compare(c.Points[level], p, threshold)
+		var change *Change
+		change, unknown = c.compare(c.Points[level], p, threshold)
 		switch {
 		case change != nil && change.Clear:
 			all = append(all, Shift{
@@ -59,12 +72,12 @@ func (c *Curve) Shifts(threshold float64) (all []Shift) {
 			level = i
 		}
 	}
-	return all
+	return all, unknown
 }
 
 // compare pairs the samples by seed, as Compare does, if at least half of each point's seeds are common. It returns nil if lower bounds
-// leave the direction open.
-func (c *Curve) compare(before, after *Point, threshold float64) *Change {
+// leave the direction open. unknown says that they leave open whether the later point is worse.
+func (c *Curve) compare(before, after *Point, threshold float64) (_ *Change, unknown bool) {
 	earlier := map[uint64]Sample{}
 	for _, s := range before.Samples {
 		earlier[s.Seed] = s
@@ -78,11 +91,11 @@ func (c *Curve) compare(before, after *Point, threshold float64) *Change {
 			others = append(others, s)
 		}
 	}
-	switch {
-	case 2*t.tried < min(len(before.Samples), len(after.Samples)):
-		return c.compareUnpaired(before, after, threshold)
-	case len(t.all) == 0:
-		return nil
+	if 2*t.tried < min(len(before.Samples), len(after.Samples)) {
+		t = newTable()
+		median := func(p *Point) Sample { return Sample{Value: p.Median, AtLeast: p.AtLeast} }
+		c.addSamples(t, median(before), median(after), noGrowth)
+		return c.compareUnpaired(before, after, threshold), len(t.unknown(threshold)) > 0
 	}
 	for _, s := range others {
 		if t.lacksSeeds() {
@@ -93,12 +106,20 @@ func (c *Curve) compare(before, after *Point, threshold float64) *Change {
 			t.addUnpaired(against)
 		}
 	}
-	v := t.all[0]
-	v.changed = len(v.seeds)
-	return t.change(v, threshold)
+	for _, v := range slices.Concat(t.all, t.worst.all) {
+		v.changed = len(v.seeds)
+	}
+	if unknown = len(t.unknown(threshold)) > 0; len(t.all) == 0 {
+		return nil, unknown
+	}
+	return t.change(t.all[0], threshold), unknown
 }
 
 func (c *Curve) addSamples(t *table, before, after Sample, g growth) {
+	if t.worst != nil {
+		was, is := worstCase(c.metricOf(before), c.metricOf(after))
+		c.addSamples(t.worst, Sample{Value: Amount(was.Value)}, Sample{Seed: after.Seed, Value: Amount(is.Value)}, g)
+	}
 	if t.tried++; before.AtLeast || after.AtLeast {
 		t.addBounds(c.metricOf(before), c.metricOf(after), after.Seed)
 	} else {
@@ -114,16 +135,13 @@ func (c *Curve) metricOf(s Sample) Metric {
 
 // compareUnpaired compares samples of different seeds. If they are too few for the test, an improvement needs disjoint ranges.
 func (c *Curve) compareUnpaired(before, after *Point, threshold float64) *Change {
-	if before.Median == after.Median {
+	if was, is := before.Range(), after.Range(); was.Below(is) != known.Yes && is.Below(was) != known.Yes {
 		return nil
 	}
 	x, y := before.values(), after.values()
 	change := &Change{Metric: c.metric, Before: float64(before.Median), After: float64(after.Median), Seeds: min(len(x), len(y))}
 	change.fewSeeds = change.Seeds < MinSeeds
 	change.Difference = change.After - change.Before
-	if change.Difference > 0 && before.AtLeast || change.Difference < 0 && after.AtLeast {
-		return nil
-	}
 	beyondChance := change.isWorse(change.Difference) || slices.Min(y) > slices.Max(x) || slices.Max(y) < slices.Min(x)
 	if change.Seeds >= MinSeeds {
 		beyondChance = statistics.RankSum(x, y) <= significance

@@ -36,11 +36,14 @@ func verb(subjects int) string {
 	return "are"
 }
 
-// undecided returns a finding for each scenario with suspects, which says how to get a verdict.
+// undecided returns a finding for each scenario with suspects, and for each with unknown metrics. It says how to get a verdict.
 func (r *Result) undecided() (all []*reports.Tallied) {
 	for _, s := range r.Scenarios {
 		if len(s.suspects()) > 0 {
 			all = append(all, s.undecided(s.suspicion()+"; "+s.missingSeeds()))
+		}
+		if len(s.unknown) > 0 {
+			all = append(all, s.undecided(s.Name+": only a lower bound is known of "+nameList(s.unknown)+"; "+LongerRuns))
 		}
 	}
 	return all

@@ -22,8 +22,8 @@ type values struct {
 	growth     *growth
 	// unpaired has the later runs of seeds that the baseline lacks. They make up for too few seeds.
 	unpaired []unpaired
-	// tried counts the seeds of the table, and open those of them in which a lower bound leaves the direction open.
-	tried, open int
+	// tried counts the seeds of the table.
+	tried int
 }
 
 // table has the values of every metric, in the order of figures.Table.
@@ -36,14 +36,19 @@ type table struct {
 	cutShort []Metric
 	// redefined are the metrics that were not compared, because they mean something else on each side.
 	redefined []Metric
-	// tried counts the seeds, paired or not. open counts those of each metric of cutShort.
+	// tried counts the seeds, paired or not.
 	tried int
-	open  map[string]int
+	// bounded are the metrics that differ in some seed in which they are lower bounds.
+	bounded []Metric
+	// worst has the same runs, with the worstCase of each lower bound. Its own worst is nil.
+	worst *table
 	// moreWork names the additional work of the first seed that has any.
 	moreWork string
 }
 
-func newTable() *table { return &table{index: map[string]*values{}, open: map[string]int{}} }
+func newTable() *table {
+	return &table{index: map[string]*values{}, worst: &table{index: map[string]*values{}}}
+}
 
 func (t *table) add(m Metric, seed uint64, before, after float64) *values {
 	v := t.index[m.Name]
@@ -95,6 +100,10 @@ func (t *table) sameMeaning(before, after []Metric, was, is int) (earlier, later
 
 // addRun adds the metrics of one seed. An absent cumulative metric counts as 0. own is the result of pair.ownGrowth.
 func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float64) {
+	if t.worst != nil {
+		was, is := worstCases(before, after)
+		t.worst.addRun(seed, was, is, g, own)
+	}
 	t.moreWork = cmp.Or(t.moreWork, g.String())
 	t.tried++
 	earlier := map[string]Metric{}
@@ -105,14 +114,14 @@ func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float6
 		e, known := earlier[m.Name]
 		delete(earlier, m.Name)
 		switch {
+		case known && (e.AtLeast || m.AtLeast):
+			t.addBounds(e, m, seed)
 		case m.Grows && handlesRequests(&m):
 			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer+own, g.explains(&m)))
 		case m.Grows:
 			t.add(m, seed, e.Value, m.Value).discount(g, max(g.longer, g.explains(&m)))
 		case !known:
 			t.added = appendMetric(t.added, m)
-		case e.AtLeast || m.AtLeast:
-			t.addBounds(e, m, seed)
 		default:
 			t.add(m, seed, e.Value, m.Value).discount(g, g.explains(&m))
 		}
@@ -130,6 +139,7 @@ func (t *table) addRun(seed uint64, before, after []Metric, g growth, own float6
 // finish must follow the last addRun.
 func (t *table) finish() {
 	t.countChanged()
+	t.worst.countChanged()
 	compared := func(m Metric) bool { return t.index[m.Name] != nil }
 	t.lost, t.added = slices.DeleteFunc(t.lost, compared), slices.DeleteFunc(t.added, compared)
 }
@@ -144,17 +154,6 @@ func (t *table) changes(threshold float64) (changed, unchanged []*Change, equal 
 		}
 	}
 	return changed, unchanged, equal
-}
-
-// addBounds adds values of which one or both are lower bounds, if they show which is greater.
-func (t *table) addBounds(before, after Metric, seed uint64) {
-	switch {
-	case !before.AtLeast && after.Value > before.Value, !after.AtLeast && after.Value < before.Value, math.IsInf(after.Value, 1):
-		t.add(after, seed, before.Value, after.Value)
-	case !math.IsInf(before.Value, 1) && (before.AtLeast != after.AtLeast || before.Value != after.Value):
-		t.cutShort = appendMetric(t.cutShort, after)
-		t.open[after.Name]++
-	}
 }
 
 func appendMetric(list []Metric, m Metric) []Metric {
@@ -195,7 +194,7 @@ func byChance(differences []float64) bool {
 
 // change describes the measured values. It is a regression only if the comparable values are one.
 func (t *table) change(v *values, threshold float64) *Change {
-	v.tried, v.open = t.tried, t.open[v.Name]
+	v.tried = t.tried
 	measured := v.judge(threshold)
 	if v.growth == nil {
 		return measured
@@ -227,7 +226,7 @@ func (v *values) judge(threshold float64) *Change {
 	case !beyond:
 	case c.Seeds >= MinSeeds || v.exact:
 		c.Clear = (c.Low > 0 || c.High < 0) && (v.exact || !byChance(v.differences()))
-	case all.countBeyond(threshold, func(d float64) bool { return (d > 0) == rises })+v.open == v.tried:
+	case all.countBeyond(threshold, func(d float64) bool { return (d > 0) == rises }) == v.tried:
 		c = all.describe(threshold)
 		c.Clear = true
 	}

@@ -60,6 +60,8 @@ type Scenario struct {
 	SinceFirst []Shift `json:"worseThanAtFirst,omitempty"`
 
 	threshold float64
+	// unknown is the title of a figure whose lower bounds leave open whether it is worse in the last entry, or "".
+	unknown string
 }
 
 // Entry is a scenario in one file.
@@ -173,6 +175,9 @@ func (s *Scenario) findShifts() {
 		for _, found := range c.Shifts(s.threshold) {
 			s.Entries[found.At].Shifts = append(s.Entries[found.At].Shifts, newShift(c, found))
 		}
+		if s.unknown == "" && c.EndsUnknown(s.threshold) {
+			s.unknown = c.Title
+		}
 		ends := *c
 		first, last := slices.IndexFunc(c.Points, func(p *baseline.Point) bool { return p != nil }), len(c.Points)-1
 		ends.Points = make([]*baseline.Point, len(c.Points))
@@ -275,6 +280,9 @@ func (s *Scenario) doubt() string {
 	}
 	if i := slices.IndexFunc(all, isSuspect); i >= 0 {
 		return fmt.Sprintf("%s, which may be chance; for a verdict, store reports with --seeds 1-%d", all[i].change(), baseline.MinSeeds)
+	}
+	if s.unknown != "" {
+		return "only a lower bound is known of " + s.unknown + "; " + baseline.LongerRuns
 	}
 	return ""
 }

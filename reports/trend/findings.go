@@ -32,6 +32,8 @@ func (d *Document) findings() []sheet.Finding {
 			incomplete = append(incomplete, d.finding(s, s.last(), s.last().Shifts))
 		case s.last().mayBeWorse():
 			suspect = append(suspect, d.finding(s, s.last(), s.last().Shifts))
+		case s.unknown != "":
+			suspect = append(suspect, sheet.Finding{Text: s.Name + ": " + s.doubt()})
 		case len(s.SinceFirst) > 0:
 			still = append(still, d.finding(s, s.firstWorsening(s.SinceFirst[0].curve), s.SinceFirst))
 		}

@@ -111,7 +111,7 @@ func (s *Scenario) lastTrouble() int {
 
 // answer returns the headline.
 func (d *Document) answer() string {
-	var bad, lost, suspect []string
+	var bad, lost, suspect, unknown []string
 	for _, s := range d.Scenarios {
 		if s.last().isBad() {
 			bad = append(bad, s.Name)
@@ -119,6 +119,8 @@ func (d *Document) answer() string {
 			lost = append(lost, s.Name)
 		} else if s.last().mayBeWorse() {
 			suspect = append(suspect, s.Name)
+		} else if s.unknown != "" {
+			unknown = append(unknown, s.Name)
 		}
 	}
 	old, stillWorse := d.worst((*Scenario).oldShifts)
@@ -133,6 +135,8 @@ func (d *Document) answer() string {
 		return "no trend yet for the last report: none of its scenarios is in an earlier one"
 	case len(suspect) > 0:
 		return "the last report of " + abridge(suspect) + " may be worse than before, but has too few seeds to tell that from chance"
+	case len(unknown) > 0:
+		return "a lower bound cannot tell whether the last report of " + abridge(unknown) + " is worse than before"
 	case stillWorse && old.FewSeeds:
 		return fmt.Sprintf("“%s” may be worse than in its first report, but has too few seeds to tell that from chance", old.scenario.Name)
 	case stillWorse:

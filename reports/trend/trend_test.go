@@ -45,6 +45,7 @@ func TestWhatIsNewInTheLastReport(t *testing.T) {
 		{runs(func(r *reports.Report) { r.Add(reports.Finding{Object: "<b>pod", Message: "is stuck"}) }), reports.Failed, "8 of 8 runs did not hold"},
 		{runs(func(r *reports.Report) { r.Latencies = nil }), reports.NotSeen, "no longer measured: start-up time of pods p"},
 		{runs(func(r *reports.Report) { r.Scenario.Name = "renamed" })[:8], reports.NotSeen, "none of its scenarios is in an earlier one"},
+		{runs(func(r *reports.Report) { r.Latencies[0].AtLeastFrom = 99 }), reports.NotSeen, "only a lower bound is known of start-up"},
 		{runs(nil)[8:], reports.NotSeen, "the scenario is not in this report"},
 		{[]*reports.Report{{Partial: "nothing ran: a bad file"}}, reports.NotSeen, "10.json: nothing ran: a bad file"},
 	} {

@@ -205,7 +205,7 @@ var baselines = []Row{
 		Meaning: "the baseline has the scenario from another file, in another mode, or without these seeds"},
 	{Code: "nothing-compared", Kind: Finding, Meaning: "a comparison with a baseline, or of candidates, had nothing to compare"},
 	{Code: "regression-undecided", Kind: Finding,
-		Meaning: "a metric is worse than in the baseline, and there are too few seeds to tell that from chance"},
+		Meaning: "a metric may be worse than before, but there are too few seeds to tell, or it is only a lower bound"},
 	{Code: "extra-seeds", Level: Detail, Meaning: "more seeds were run, because a metric was worse than in the baseline"},
 	{Code: "possible-regression", Meaning: "a metric is worse, but the difference is not statistically significant"},
 	{Code: "winner-changed", Meaning: "the winner of a scenario is not that of the earlier comparison"},
