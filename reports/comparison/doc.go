@@ -27,6 +27,9 @@
 // A scheduler whose runs have findings cannot be better in any metric. Nor can one that leaves more pods without a node than another, in
 // the metrics that this would improve, such as cost. Such schedulers are ranked last (exclusions.go).
 //
+// A verdict that has read a lower bound counts only if the better scheduler is ahead in each such seed, whatever the true values are.
+// Otherwise the comparison may have no winner, and is then not decided (unknown.go).
+//
 // On a replayed history, a lead must also exceed the error of the unchanged replay in that metric (replay.go).
 //
 // When many schedulers are compared, some pairs differ by chance, so p is corrected with statistics.StepDown. Holm's correction was

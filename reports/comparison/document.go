@@ -266,8 +266,15 @@ func (d *Document) hash() string {
 func (d *Document) complete(scenario string) []uint64 { return d.samples[scenario].seeds }
 
 // values returns a scheduler's values of a metric by seed, or nil if a run did not measure it.
-func (d *Document) values(scenario, scheduler, metric string, at *float64) []float64 {
-	var values []float64
+func (d *Document) values(scenario, scheduler, metric string, at *float64) (values []float64) {
+	for _, m := range d.measures(scenario, scheduler, metric, at) {
+		values = append(values, m.Value)
+	}
+	return values
+}
+
+// measures is like values, but also says which are lower bounds.
+func (d *Document) measures(scenario, scheduler, metric string, at *float64) (values []catalogue.Measure) {
 	seeds := d.complete(scenario)
 	for i := range d.runs {
 		r := &d.runs[i]
@@ -276,7 +283,7 @@ func (d *Document) values(scenario, scheduler, metric string, at *float64) []flo
 		}
 		for _, m := range r.Measures {
 			if m.Metric == metric && same(m.At, at) {
-				values = append(values, m.Value)
+				values = append(values, m)
 			}
 		}
 	}

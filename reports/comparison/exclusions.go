@@ -122,13 +122,15 @@ func (d *Document) eligible(scenario string) []string {
 	return slices.DeleteFunc(d.ranked(scenario, m), func(s string) bool { return d.exclusion(scenario, s, m).Code != "" })
 }
 
-// Decided reports whether each scenario has a scheduler that passes all checks and was measured in the deciding metric.
-// Points of curves at which some jobs do not fit need none, but there must be another point.
+// Decided reports whether each scenario has a scheduler that passes all checks and was measured in the deciding metric, and whether
+// no winner depends on a lower bound. Points of curves at which some jobs do not fit need none, but there must be another point.
 func (d *Document) Decided() bool {
 	if d.varied() && !slices.ContainsFunc(d.Scenarios, func(s Scenario) bool { return d.unfit(s.Name) == 0 }) {
 		return false
 	}
-	return !slices.ContainsFunc(d.Scenarios, func(s Scenario) bool { return len(d.eligible(s.Name)) == 0 && !d.leftOut(s.Name) })
+	return !slices.ContainsFunc(d.Scenarios, func(s Scenario) bool {
+		return (len(d.eligible(s.Name)) == 0 || d.winnerIsUnknown(s.Name)) && !d.leftOut(s.Name)
+	})
 }
 
 // whyExcluded continues a sentence about a scheduler with the reason why it cannot win in the deciding metric. It returns "" if it can.

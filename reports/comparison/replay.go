@@ -56,13 +56,17 @@ func (d *Document) withdrawWithinError(v *Verdict) {
 // lead is the smaller of the two differences that results show: that of the medians, and the median of those by seed.
 func (v *Verdict) lead() float64 { return min(math.Abs(v.Difference), math.Abs(v.MedianA-v.MedianB)) }
 
-// isBlurred reports whether the error of a replay has withdrawn the verdict.
+// isBlurred reports whether the error of a replay or a lower bound has withdrawn the verdict.
 func (v *Verdict) isBlurred() bool {
-	return v.Excluded == CodeWithinError || v.Excluded == CodeErrorUnknown
+	return v.Excluded == CodeWithinError || v.Excluded == CodeErrorUnknown || v.Excluded == CodeLowerBounds
 }
 
 // whyBlurred is a clause about a verdict that isBlurred.
 func (v *Verdict) whyBlurred(m *Metric) string {
+	if v.Excluded == CodeLowerBounds {
+		return fmt.Sprintf("%s against %s in %s depends on a lower bound, and needs runs that last until nothing waits any more",
+			v.A, v.B, m.Title+m.point())
+	}
 	if v.Excluded == CodeErrorUnknown {
 		return fmt.Sprintf("%s against %s in %s is not judged, because the replay's error in it is unknown", v.A, v.B, m.Title+m.point())
 	}

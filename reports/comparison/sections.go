@@ -112,7 +112,7 @@ func (d view) ranking(scenario, suffix string) sheet.Section {
 			verdict.Text = notCounted
 		case v.Excluded == CodeWithinError:
 			verdict.Text = "within the error"
-		case v.Excluded == CodeErrorUnknown:
+		case v.isBlurred():
 			verdict.Text = "not judged"
 		case v.Excluded != "": // It is behind a baseline that cannot win.
 			verdict.Text = "can win"

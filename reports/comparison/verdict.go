@@ -83,6 +83,7 @@ func (d *Document) judge(scenario string, m *Metric) {
 				v.Low, v.High = v.Difference, v.Difference
 			}
 			d.withdrawVerdict(&v, m)
+			d.withdrawUnknown(&v, m)
 			d.withdrawWithinError(&v)
 			v.Sentence = v.sentence(m)
 			d.Verdicts = append(d.Verdicts, v)

@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/reports/baseline"
 	"github.com/fauxkube/fauxkube/reports/internal/curves"
 	"github.com/fauxkube/fauxkube/reports/internal/setup"
+	"github.com/fauxkube/fauxkube/reports/known"
 	"github.com/fauxkube/fauxkube/reports/sheet"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
@@ -30,16 +31,23 @@ type spread struct {
 	low, high int
 }
 
-// spreads returns those of the main curves. A lower bound is never the lowest median, because the figure may be higher.
+// spreads returns those of the main curves whose lowest median is known to be below their highest.
 func (d *Document) spreads() (all []spread) {
 	for _, c := range d.Curves {
 		if !curves.IsShown(c) || slices.ContainsFunc(d.flows, func(f *flow) bool { return f.offered == c }) {
 			continue
 		}
 		byMedian := func(a, b int) int { return cmp.Compare(c.Points[a].Median, c.Points[b].Median) }
-		exact := slices.DeleteFunc(measuredValues(c), func(value int) bool { return c.Points[value].AtLeast })
-		if len(exact) > 0 {
-			all = append(all, spread{c, slices.MinFunc(exact, byMedian), slices.MaxFunc(measuredValues(c), byMedian)})
+		values := measuredValues(c)
+		if len(values) == 0 {
+			continue
+		}
+		high := slices.MaxFunc(values, byMedian)
+		lower := slices.DeleteFunc(values, func(value int) bool {
+			return c.Points[value].Range().Below(c.Points[high].Range()) != known.Yes
+		})
+		if len(lower) > 0 {
+			all = append(all, spread{c, slices.MinFunc(lower, byMedian), high})
 		}
 	}
 	return all

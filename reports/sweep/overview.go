@@ -108,7 +108,7 @@ const flatWithin = .1
 func isFlatCurve(c *baseline.Curve) bool {
 	low, high := math.Inf(1), math.Inf(-1)
 	for _, p := range c.Points {
-		if p == nil || p.High.Never() || p.AtLeast != c.Points[0].AtLeast || p.Seeds != c.Points[0].Seeds {
+		if p == nil || p.High.Never() || p.AtLeast || p.Seeds != c.Points[0].Seeds {
 			return false
 		}
 		low, high = min(low, float64(p.Median)), max(high, float64(p.Median))
@@ -122,7 +122,7 @@ func (o *overview) flatLine() sheet.Section {
 	for _, c := range o.flat {
 		highest := slices.MaxFunc(c.Points, func(a, b *baseline.Point) int { return cmp.Compare(medianOf(a), medianOf(b)) })
 		figure := c.Median(highest)
-		if !highest.AtLeast && slices.ContainsFunc(c.Points, func(p *baseline.Point) bool { return c.Median(p) != figure }) {
+		if slices.ContainsFunc(c.Points, func(p *baseline.Point) bool { return c.Median(p) != figure }) {
 			figure = "up to " + figure
 		}
 		parts = append(parts, fmt.Sprintf("%s (%s)", c.Title, figure))

@@ -221,7 +221,8 @@ func noteLowerBounds(run *comparison.Run) {
 		}
 	}
 	if list := strings.Join(names, ", "); list != "" {
-		addRemark(run, "lower-bounds", list, "the run ended while pods, replicas or calls still waited, so these are lower bounds: "+list)
+		const text = "the run ended while pods, replicas or calls still waited, so these are lower bounds: "
+		addRemark(run, comparison.CodeLowerBounds, list, text+list)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/comparison"
+	"github.com/fauxkube/fauxkube/reports/known"
 	"github.com/fauxkube/fauxkube/reports/statistics"
 )
 
@@ -83,6 +84,14 @@ func findMetric(name string, metrics []comparison.Metric) (comparison.Metric, er
 
 // valuesOf returns a metric's value in each run, or nil if a run lacks it.
 func valuesOf(runs []comparison.Run, m *comparison.Metric) (values []float64) {
+	for _, r := range rangesOf(runs, m) {
+		values = append(values, r.Least)
+	}
+	return values
+}
+
+// rangesOf is like valuesOf, but has all values that a lower bound allows.
+func rangesOf(runs []comparison.Run, m *comparison.Metric) (values []known.Range) {
 	for _, r := range runs {
 		i := slices.IndexFunc(r.Measures, func(x catalogue.Measure) bool {
 			return x.Metric == m.Name && (x.At == nil) == (m.JudgedAt == nil) && (x.At == nil || *x.At == *m.JudgedAt)
@@ -90,7 +99,7 @@ func valuesOf(runs []comparison.Run, m *comparison.Metric) (values []float64) {
 		if i < 0 {
 			return nil
 		}
-		values = append(values, r.Measures[i].Value)
+		values = append(values, comparison.RangeOf(r.Measures[i]))
 	}
 	return values
 }
@@ -106,11 +115,29 @@ type Check struct {
 	Excess float64 `json:"excess"`
 }
 
+// isUnknown reports whether lower bounds leave open if some seed keeps the limit.
+func (c *constraint) isUnknown(runs, today []comparison.Run) bool {
+	before := rangesOf(today, &c.metric)
+	for i, value := range rangesOf(runs, &c.metric) {
+		limit := known.Exactly(c.offset)
+		if c.factor != 0 {
+			limit = known.Range{Least: float64(c.factor*before[i].Least) + c.offset, Most: float64(c.factor*before[i].Most) + c.offset}
+		}
+		if c.atLeast {
+			value, limit = limit, value
+		}
+		if value.AtMost(limit) == known.Undecided {
+			return true
+		}
+	}
+	return false
+}
+
 // check judges runs against today's on the same seeds.
 func (c *constraint) check(runs, today []comparison.Run) Check {
 	result := Check{Constraint: c.text, Seeds: len(runs), Excess: 1}
 	values, before := valuesOf(runs, &c.metric), valuesOf(today, &c.metric)
-	if values == nil || before == nil {
+	if values == nil || before == nil || c.isUnknown(runs, today) {
 		return result
 	}
 	var margins []float64
