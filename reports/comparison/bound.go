@@ -16,13 +16,16 @@ const BoundRow = "bound"
 const boundError = 1e-9
 
 // lowerBounds returns the bound of a metric for each seed. That is the least among the runs of the candidates that can win, whose pods may
-// have come and gone at slightly different times. It returns nil if one of these runs has no bound. It also does if one has beaten its
-// bound, as a scheduler can that ignores taints.
+// have come and gone at slightly different times. A candidate whose pods wait longer than another's does not count. It returns nil if one
+// of these runs has no bound. It also does if one has beaten its bound, as a scheduler can that ignores taints.
 func (d *Document) lowerBounds(scenario string, m *Metric) []float64 {
 	eligible, seeds := d.eligible(scenario), d.complete(scenario)
 	if len(eligible) == 0 || m.JudgedAt != nil || slices.Contains(d.Schedulers, BoundRow) {
 		return nil
 	}
+	eligible = slices.DeleteFunc(slices.Clone(eligible), func(a string) bool {
+		return slices.ContainsFunc(eligible, func(b string) bool { return d.waitsMore(scenario, a, b) })
+	})
 	isOwn := func(x catalogue.Measure) bool { return x.Metric == m.Name && x.At == nil }
 	bounds := slices.Repeat([]float64{math.Inf(1)}, len(seeds))
 	for i := range d.runs {

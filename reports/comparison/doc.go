@@ -25,7 +25,8 @@
 // alone would not allow for the number of pairs that are compared, and the test alone ignores the size of the difference.
 //
 // A scheduler whose runs have findings cannot be better in any metric. Nor can one that leaves more pods without a node than another, in
-// the metrics that this would improve, such as cost. Such schedulers are ranked last (exclusions.go).
+// the metrics that this would improve, such as cost. Such schedulers are ranked last (exclusions.go). That includes a scheduler that is
+// ahead in the use of nodes while its pods wait longer for one (podtime.go).
 //
 // A verdict that has read a lower bound counts only if the better scheduler is ahead in each such seed, whatever the true values are.
 // Otherwise the comparison may have no winner, and is then not decided (unknown.go).

@@ -155,6 +155,8 @@ type Run struct {
 	Jobs *Jobs `json:"jobs,omitempty"`
 	// Latency is nil if the run has no pods, or does not know how long they waited, and in older documents.
 	Latency *SchedulingLatency `json:"scheduling_latency,omitempty"`
+	// PodTime is nil unless schedulers are compared over the time of a scenario, and in older documents.
+	PodTime *PodTime `json:"pod_time,omitempty"`
 	// Pods is the table of pods, if the run was asked for it. No document keeps it.
 	Pods []reports.Pod `json:"-"`
 	// Split says where the time went, if a time decides.

@@ -68,6 +68,7 @@ type runReport struct {
 	Latency    *SchedulingLatency  `json:"scheduling_latency,omitempty"`
 	Replay     *reports.Replay     `json:"replay,omitempty"`
 	Bounds     []catalogue.Measure `json:"lower_bounds,omitempty"`
+	PodTime    *PodTime            `json:"pod_time,omitempty"`
 }
 
 // JSON returns the document in JSON, with one row per line.
@@ -83,10 +84,10 @@ func (d *Document) JSON() []byte {
 		r := &d.runs[i]
 		runs = append(runs, encode(runOnHost{r.Scheduler, r.Scenario, r.Seed, r.Decisions, r.Host.Nanoseconds()}))
 		hasDetails := r.Placements != "" || r.Jobs != nil || r.Split != nil || r.Settings != nil || r.Latency != nil || r.Replay != nil
-		if len(r.Findings)+len(r.Notes)+len(r.LowerBounds) > 0 || hasDetails {
+		if len(r.Findings)+len(r.Notes)+len(r.LowerBounds) > 0 || hasDetails || r.PodTime != nil {
 			reported = append(reported, encode(runReport{
 				r.Scheduler, r.Scenario, r.Seed, r.Findings, r.Notes, r.Repeat, r.Placements, r.Jobs, r.Split, r.Settings, r.Latency,
-				r.Replay, r.LowerBounds,
+				r.Replay, r.LowerBounds, r.PodTime,
 			}))
 		}
 	}
@@ -171,6 +172,7 @@ func collect(hosts []runOnHost, rows []Row, reported []runReport) []Run {
 		r := run(key{x.Scheduler, x.Scenario, x.Seed})
 		r.Findings, r.Notes, r.Repeat, r.Placements, r.Jobs = x.Findings, x.Notes, x.Repeat, x.Placements, x.Jobs
 		r.Split, r.Settings, r.Latency, r.Replay, r.LowerBounds = x.Split, x.Settings, x.Latency, x.Replay, x.Bounds
+		r.PodTime = x.PodTime
 	}
 	return runs
 }

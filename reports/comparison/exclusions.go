@@ -67,11 +67,17 @@ func (d *Document) exclusion(scenario, scheduler string, m *Metric) Exclusion {
 // overload the cluster, every scheduler leaves some pods out, and which ones is partly chance.
 const workTolerance = .01
 
-// placesLess reports whether a leaves more pods without a node than b, according to the metric's guard. No cycle of schedulers can each
+// placesLess reports whether a leaves more pods without a node than b, for a time or for good. No cycle of schedulers can each
 // place less than the next.
 func (d *Document) placesLess(scenario string, m *Metric, a, b string) bool {
+	return d.leavesMoreUndone(scenario, m, a, b) ||
+		m.Guard != "" && d.leadsByWaiting(scenario, m, a, b) && !d.leavesMoreUndone(scenario, m, b, a)
+}
+
+// leavesMoreUndone compares two schedulers in the guard of a metric.
+func (d *Document) leavesMoreUndone(scenario string, m *Metric, a, b string) bool {
 	i := slices.IndexFunc(d.Metrics, func(guard Metric) bool { return guard.Name == m.Guard })
-	if i < 0 || a == b {
+	if i < 0 || a == b || m.Guard == catalogue.MeanPending {
 		return false
 	}
 	guard, at := &d.Metrics[i], m.JudgedAt
@@ -82,10 +88,6 @@ func (d *Document) placesLess(scenario string, m *Metric, a, b string) bool {
 	switch {
 	case len(x) == 0 || len(y) == 0:
 		return false
-	case guard.Name == catalogue.MeanPending: // In a history, some pods wait under every scheduler. That only takes a lead away.
-		placed, order := d.values(scenario, b, catalogue.MeanPlaced, nil), d.byMedian(scenario, m)
-		return len(placed) > 0 && slices.Index(order, a) < slices.Index(order, b) &&
-			statistics.Median(x)-statistics.Median(y) > workTolerance*statistics.Median(placed)
 	case guard.Better == catalogue.Higher:
 		return statistics.Median(x) < (1-workTolerance)*statistics.Median(y)
 	}

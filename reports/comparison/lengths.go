@@ -59,6 +59,9 @@ func (d *Document) handicap(scenario string, m *Metric, s string, passing []stri
 
 // shortfall says in what a does less than b according to a metric's guard.
 func (d *Document) shortfall(scenario string, m *Metric, a, b string) string {
+	if m.Guard != catalogue.MeanPending && !d.leavesMoreUndone(scenario, m, a, b) {
+		return "leaves pods without a node for longer"
+	}
 	i := slices.IndexFunc(d.Metrics, func(guard Metric) bool { return guard.Name == m.Guard && guard.Includes != "" })
 	if i >= 0 && !d.placesLess(scenario, &Metric{Guard: d.Metrics[i].Includes}, a, b) {
 		return "loses more pods or finishes fewer Jobs"

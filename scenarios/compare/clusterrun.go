@@ -107,6 +107,9 @@ func (s *Clusters) simulate(ctx context.Context, c Cell, candidate *resolved, wa
 			run.Measures = append(run.Measures, placement.Preferences(execution.Cluster().Store())...)
 			addJobs(&run, outcome())
 		}
+		if !s.onHistories() && !s.onOwnPods() { // A history has means of its own, and with own pods only the end counts.
+			run.PodTime = placed.podTime(execution.Pods())
+		}
 		s.addFigures(&run, report)
 		s.options.addComputation(&run, candidate, report)
 	}

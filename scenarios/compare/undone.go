@@ -31,16 +31,21 @@ type losses struct {
 	pods int
 	// owed counts by owner the Jobs that have not completed, and the pods that an operator has not replaced.
 	owed map[types.UID]int
+	// completed has the pods that have succeeded.
+	completed map[types.NamespacedName]bool
 }
 
 func (l *losses) observe(change *cluster.Change) {
 	if l.owed == nil {
-		l.owed = map[types.UID]int{}
+		l.owed, l.completed = map[types.UID]int{}, map[types.NamespacedName]bool{}
 	}
 	switch o := change.New.(type) {
 	case *corev1.Pod:
 		old, _ := change.Old.(*corev1.Pod)
 		l.observePod(old, o)
+		if o.Status.Phase == corev1.PodSucceeded && o.DeletionTimestamp == nil {
+			l.completed[types.NamespacedName{Namespace: o.Namespace, Name: o.Name}] = true
+		}
 	case *batchv1.Job:
 		id := cmp.Or(types.UID(o.Spec.Template.Annotations[jobinfo.AnnotationJob]), o.UID) // Each attempt of a replayed job is a new Job.
 		delete(l.owed, id)
@@ -93,6 +98,20 @@ func neverPlaced(q pods.Query) (n int) {
 		}
 	}
 	return n
+}
+
+// podTime adds up the times of the pods that a scheduler had to place.
+func (p *placements) podTime(q pods.Query) *comparison.PodTime {
+	var sum comparison.PodTime
+	for w := range q.Waits(pods.Scheduling) {
+		if !w.Pod.OfReplayedJob && !p.lost.completed[types.NamespacedName{Namespace: w.Pod.Namespace, Name: w.Pod.Name}] {
+			sum.Pending += w.Time.Seconds()
+		}
+		if !w.Unfinished {
+			sum.Placed += max(0, min(w.Pod.Ended, w.Pod.Gone, q.Now).Sub(w.To).Seconds())
+		}
+	}
+	return &sum
 }
 
 // undone returns the values of neverPlacedMetric and undoneMetric.
