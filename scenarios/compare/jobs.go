@@ -40,7 +40,13 @@ func addJobs(run *comparison.Run, o *jobs.Outcome) {
 	if run.Jobs = jobfigures.Report(o); run.Jobs == nil {
 		return
 	}
+	fitting := *o // Jobs that never fit are left out for every candidate.
+	fitting.Records = slices.DeleteFunc(slices.Clone(o.Records), func(r jobs.Record) bool { return r.State == jobs.NeverFits })
+	isCutOff := slices.ContainsFunc(o.Records, func(r jobs.Record) bool { return r.State == jobs.Unfinished })
 	for _, m := range jobs.Measure(o) {
+		if _, listed := catalogue.Find(m.Metric); listed && isCutOff {
+			m.AtLeast = jobs.ShortfallOf(&fitting, m.Metric, m.Value).Most > m.Value
+		}
 		if !hasMeasure(run, m.Metric) {
 			run.Measures = append(run.Measures, m)
 		}

@@ -112,6 +112,7 @@ func (s *Statistic) CheckSelection(t *jobs.Table) error {
 // Measure returns the value for the jobs of a run. ok is false if it has no such job.
 func (s *Statistic) Measure(run *comparison.Jobs) (_ catalogue.Measure, ok bool) {
 	var values []float64
+	m := catalogue.Measure{Metric: s.Name}
 	for r := range run.Rows {
 		if r.State == string(jobs.NeverFits) || !s.selects(&r) {
 			continue
@@ -121,13 +122,14 @@ func (s *Statistic) Measure(run *comparison.Jobs) (_ catalogue.Measure, ok bool)
 			value = r.End - r.Submit
 		}
 		values = append(values, value)
+		m.AtLeast = m.AtLeast || r.State == string(jobs.Unfinished) && (s.ofCompletion || len(r.Nodes) == 0)
 	}
 	if len(values) == 0 {
 		return catalogue.Measure{}, false
 	}
 	slices.Sort(values)
-	if s.percentile == 0 {
-		return catalogue.Measure{Metric: s.Name, Value: statistics.Mean(values)}, true
+	if m.Value = statistics.Mean(values); s.percentile != 0 {
+		m.Value = statistics.Percentile(values, s.percentile)
 	}
-	return catalogue.Measure{Metric: s.Name, Value: statistics.Percentile(values, s.percentile)}, true
+	return m, true
 }
