@@ -94,18 +94,6 @@ type Container struct {
 // The measurement and the commands follow from the pod.
 var _ = content.Leave[Container]("Measured", "Workload", "Command", "FailingProbes")
 
-// memoryLimit returns the limit of a container's memory in bytes; 0 means none.
-func memoryLimit(r *corev1.ResourceRequirements) int64 {
-	if r == nil {
-		return 0
-	}
-	return r.Limits.Memory().Value()
-}
-
-// leastMemory is the lowest memory limit with which runc can start a container. Its own init process needs some memory.
-// Docker has the same minimum.
-const leastMemory = 6 << 20
-
 // memoryTooLow is containerd's error if the container's init process exceeds the memory limit.
 const memoryTooLow = "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: container init was OOM-killed (memory limit too low?)"
 

@@ -3,9 +3,23 @@ package runtime
 import (
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/fauxkube/fauxkube/cluster/api/decision"
 	"github.com/fauxkube/fauxkube/sim"
 )
+
+// memoryLimit returns the limit of a container's memory in bytes; 0 means none.
+func memoryLimit(r *corev1.ResourceRequirements) int64 {
+	if r == nil {
+		return 0
+	}
+	return r.Limits.Memory().Value()
+}
+
+// leastMemory is the lowest memory limit with which runc can start a container. Its own init process needs some memory.
+// Docker has the same minimum.
+const leastMemory = 6 << 20
 
 // memory is the part of the kernel that kills processes when there is no memory left. All containers of a node share the
 // cgroup kubepods, whose limit the kubelet sets.

@@ -57,7 +57,9 @@ func countedTraffic(r *reports.Report) []reports.Traffic {
 	if l := r.StoreLoad; l != nil {
 		return []reports.Traffic{{Succeeded: l.Served(), Failed: l.Lost()}}
 	}
-	return slices.DeleteFunc(slices.Clone(r.Traffic), func(t reports.Traffic) bool { return t.NotJudged != "" || IsMeantToBeBlocked(r, &t) })
+	return slices.DeleteFunc(slices.Clone(r.Traffic), func(t reports.Traffic) bool {
+		return t.NotJudged != "" || IsMeantToBeBlocked(r, &t)
+	})
 }
 
 // codePacketsDenied is the code of the note that NetworkPolicies have dropped packets.

@@ -66,7 +66,8 @@ func assumedPorts(spec *corev1.PodSpec, c *corev1.Container) (notes []reports.No
 		port := h.port()
 		declares := func(other corev1.Container) bool { return slices.Contains(portsOf(&other), port) }
 		ports := without(portsOf(c), port)
-		if ports == "" || (h.isHook || h.Exec != nil) && slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), declares) {
+		reachesOthers := h.isHook || h.Exec != nil
+		if ports == "" || reachesOthers && slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), declares) {
 			continue
 		}
 		notes = append(notes, assumption("probe-port", c.Name+" "+h.name,

@@ -84,7 +84,8 @@ func (h *HooksJudge) WhyUnknown(c *requests.Client, counts func(from, to sim.Tim
 	for _, s := range h.stops {
 		from, to := max(s.from, c.Began()), min(s.to, c.Began().Add(c.Lasted()))
 		if from <= to && (s.serves || c.SendsFrom(s.pod)) && counts(from, to) {
-			return "a pod of " + s.image + " was stopped, whose preStop hook takes an unknown time; set images." + s.image + ".preStop.takes"
+			return "a pod of " + s.image + " was stopped, whose preStop hook takes an unknown time; " +
+				"set images." + s.image + ".preStop.takes"
 		}
 	}
 	return ""

@@ -119,7 +119,8 @@ func TestWorkloadsThatCannotBeCounted(t *testing.T) {
 
 func TestReplicasWithDevicesAreNotDecided(t *testing.T) {
 	spec := podSpec("1", "resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu}]")
-	s := new(dumpOf).pool("w", 2, "", "").replicaSet("web", spec, "", "w-0").replicaSet("plain", podSpec("1", ""), "", "w-1").scenario(t, "")
+	s := new(dumpOf).pool("w", 2, "", "").replicaSet("web", spec, "", "w-0").
+		replicaSet("plain", podSpec("1", ""), "", "w-1").scenario(t, "")
 	for workload, want := range map[string]known.Answer{"replicaset/web": known.Undecided, "replicaset/plain": known.Yes} {
 		room, err := Replicas(t.Context(), s, workload, Options{})
 		if err != nil {

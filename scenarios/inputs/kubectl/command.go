@@ -268,7 +268,7 @@ func parse(line string, words []string, files Files) (_ *Command, err error) {
 		return nil, fmt.Errorf("kubectl %s: only create deployment NAME and create job NAME take a command after --", line)
 	}
 	if flags.Changed("from-literal") && len(c.surplus(before)) > 0 { // The error must not repeat a part of the value.
-		return nil, fmt.Errorf("kubectl %s: there are too many arguments: put quotes around a value of --from-literal that has spaces", line)
+		return nil, fmt.Errorf("kubectl %s: too many arguments: put quotes around a value of --from-literal that has spaces", line)
 	}
 	if extra := c.surplus(before); len(extra) > 0 {
 		return nil, fmt.Errorf("kubectl %s: nothing takes %q: want kubectl %s %s, and each command by itself", line, strings.Join(extra, " "), v.name, v.usage)
