@@ -144,6 +144,7 @@ require (
 	k8s.io/kubelet v0.37.4 // indirect
 	k8s.io/metrics v0.37.4 // indirect
 	k8s.io/pod-security-admission v0.37.4 // indirect
+	mvdan.cc/sh/v3 v3.15.0 // indirect
 	sigs.k8s.io/apiserver-network-proxy/konnectivity-client v0.37.3 // indirect
 	sigs.k8s.io/json v0.0.0-20260909141634-11ed52e25bc5 // indirect
 	sigs.k8s.io/kustomize/api v0.21.1 // indirect
