@@ -12,7 +12,7 @@ import (
 
 // hoarder returns a scenario whose program writes 2 MiB to a file.
 func hoarder(file, emptyDir, limits string) []byte {
-	text := diskCase{action: "hoard, " + file, volume: "emptyDir: {" + emptyDir + "}"}.scenario("test/disks")
+	text := diskCase{action: "hoard, " + file, volume: "emptyDir: {" + emptyDir + "}"}.scenario("test/limits")
 	return []byte(strings.NewReplacer(
 		"name: main,", "name: main, resources: {limits: {"+limits+"}},",
 		`"ready(get('StatefulSet', 'default/store'))"`, "'true'",
@@ -21,7 +21,7 @@ func hoarder(file, emptyDir, limits string) []byte {
 
 func TestAProgramHasTheLimitsOfItsPod(t *testing.T) {
 	const ofVolume, ofPod, killed = `Usage of EmptyDir volume "data" exceeds`, "ephemeral local storage usage exceeds", "OOMKilled"
-	registerFolder(t, "disks")
+	registerFolderAs(t, "disks", "test/limits")
 	for _, c := range []struct{ name, file, emptyDir, limits, want string }{
 		{"over sizeLimit", "/data/f", "sizeLimit: 1Mi", "", ofVolume},
 		{"at sizeLimit", "/data/f", "sizeLimit: 2Mi", "", ""},
@@ -44,13 +44,13 @@ func TestAProgramHasTheLimitsOfItsPod(t *testing.T) {
 	t.Run("memory that is not measured is named", func(t *testing.T) {
 		limited, o := string(hoarder("/data/f", "", "memory: 16Mi")), scenarios.Options{Seed: 1}
 		requireTexts(t, playPod(t, []byte(limited), o), []string{"held true", "program-memory", "memory limit of 16Mi"}, nil)
-		described := strings.Replace(limited, "cluster: {", "cluster: {images: {test/disks: {usage: {memory: 8Mi}}}, ", 1)
+		described := strings.Replace(limited, "cluster: {", "cluster: {images: {test/limits: {usage: {memory: 8Mi}}}, ", 1)
 		requireTexts(t, playPod(t, []byte(described), o), []string{"held true"}, []string{"program-memory"})
 		requireTexts(t, playPod(t, hoarder("/data/f", "", ""), o), []string{"held true"}, []string{"program-memory"})
 	})
 	t.Run("in memory over the limit", func(t *testing.T) {
 		text := string(hoarder("/data/f", "medium: Memory", "memory: 16Mi"))
-		text = strings.Replace(text, "cluster: {", "cluster: {images: {test/disks: {usage: {memory: 15Mi}}}, ", 1)
+		text = strings.Replace(text, "cluster: {", "cluster: {images: {test/limits: {usage: {memory: 15Mi}}}, ", 1)
 		text += `  expect: [{finally: "get('Pod', 'default/store-0').status.containerStatuses[0].restartCount == 0"}]`
 		requireTexts(t, playPod(t, []byte(text), scenarios.Options{Seed: 1}), []string{"held false", killed}, nil)
 	})

@@ -139,12 +139,18 @@ func TestOperationsHaveTheResultsOfLinux(t *testing.T) {
 // registerFolder builds the program in testdata/NAME for the image test/NAME.
 func registerFolder(t *testing.T, name string) {
 	t.Helper()
+	registerFolderAs(t, name, "test/"+name)
+}
+
+// registerFolderAs is for a further test of a program, because an image can be registered only once.
+func registerFolderAs(t *testing.T, name, image string) {
+	t.Helper()
 	file := filepath.Join(t.TempDir(), name)
 	err := foreign.Build(t.Context(), foreign.BuildRequest{Folder: "testdata/" + name, Package: ".", Output: file})
 	if errors.Is(err, errors.ErrUnsupported) {
 		t.Skip(err)
 	}
-	if err := errors.Join(err, foreign.RegisterProgram("test/"+name, file)); err != nil {
+	if err := errors.Join(err, foreign.RegisterProgram(image, file)); err != nil {
 		t.Fatal(err)
 	}
 }
