@@ -44,8 +44,8 @@ const (
 	CodeExpectationNeverJudged Code = "expectation-never-judged"
 )
 
-// CodeLossesUnknown is the code of an expectation, a measure or a step that depends on lost requests whose number is not known.
-const CodeLossesUnknown Code = "losses-unknown"
+// CodeUnknownInput is the code of a check that depends on an input whose effect the run does not simulate.
+const CodeUnknownInput Code = "unknown-input"
 
 // Codes of findings whose source is SourceMeasure.
 const (

@@ -53,6 +53,7 @@ func (r *run) operator() *host.Process { return r.cluster.Operator() }
 // begin is step time 0.
 func (r *run) begin() {
 	r.origin, r.started = r.simulation.Now(), true
+	r.watchUnknownInputs()
 	r.simulation.Unsettle() // The first steps meet all heartbeats.
 	rare.Postpone(r.simulation, false)
 	r.firstNodes = len(r.cluster.Nodes())

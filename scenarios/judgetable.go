@@ -68,6 +68,7 @@ func (r *run) judgeTable(p *panel) []judgeRow {
 		{judge: judges.AtEnd(r.findMistakes), skipped: r.neverSettled},
 		{judge: judges.AtEnd(p.writes.CheckEndState), skipped: r.neverSettled},
 		{judge: p.hooks, skipped: r.neverSettled},
+		{judge: p.unknown, skipped: r.neverSettled},
 		{judge: judges.AtEnd(r.noteRequests), skipped: r.neverSettled},
 		{judge: judges.Later(r.newAssumptionsJudge), skipped: r.neverSettled},
 		{judge: &judges.ScriptsJudge{Cluster: r.cluster}, skipped: r.neverSettled},

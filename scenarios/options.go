@@ -35,7 +35,7 @@ type Options struct {
 	VaryJobs bool
 	// AsRecorded says that the run is the unchanged replay of a history: Topology and ControlPlane describe the recorded cluster.
 	AsRecorded bool
-	// AsPart says that the run is a part of a larger result, to which the caller applies reports.HiddenValue.
+	// AsPart says that the run is a part of a larger result, which says itself what is not known, as with reports.HiddenValue.
 	AsPart bool
 	// Restore, if not nil, is the content of a backup file from which the store is restored at the start. The clock then
 	// starts at the time of the backup, unless the scenario sets another time.

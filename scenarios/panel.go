@@ -20,6 +20,7 @@ type panel struct {
 	permissions *judges.PermissionsJudge
 	review      *judges.Inactive
 	serving     *judges.ServingJudge
+	unknown     *judges.UnknownJudge
 	writes      *judges.WritesJudge
 
 	// figures is the report that is being made, and sent has judged its requests. addJudgeFigures sets both.
@@ -39,6 +40,7 @@ func (r *run) newPanel() panel {
 		serving:     &judges.ServingJudge{Run: view, OnOutage: r.noteOutage},
 		writes:      r.newWritesJudge(),
 	}
+	p.unknown = &judges.UnknownJudge{Run: view, Inactive: p.review}
 	p.rows = r.judgeTable(&p)
 	return p
 }

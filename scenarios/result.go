@@ -76,23 +76,12 @@ func (r *run) report() *reports.Report {
 	}
 	r.reportCauses(report)
 	r.withholdIfHidden(report)
+	r.withholdIfUnknown(report)
 	report.Digest = hex(r.simulation.Digest())
 	report.Outcome = hex(end.Outcome(report))
 	r.repeating.report(report, r.judgesView(), &r.options)
 	r.reportPlaces(report)
 	return report
-}
-
-// withholdIfHidden makes a report undecided if its verdict depends on text that an imported cluster has only as a hash.
-func (r *run) withholdIfHidden(report *reports.Report) {
-	if r.options.AsPart || r.plan.Imported == nil || r.partial != "" {
-		return
-	}
-	all := report.Findings()
-	failures := slices.DeleteFunc(slices.Clone(all), func(f reports.Finding) bool { return f.Undecided })
-	if hidden, depends := reports.HiddenValue(r.plan.Scenario.AllNotes(), failures); depends && (len(failures) > 0 || len(all) == 0) {
-		report.Withhold(hidden)
-	}
 }
 
 // partialProblem says why a run was stopped, or is nil if it was not.

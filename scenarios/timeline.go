@@ -70,7 +70,7 @@ func (r *run) row(s *step) reports.Step {
 	}
 	switch {
 	case s.isUndecided():
-		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeLossesUnknown)
+		row.Verdict, row.Problem = reports.NotSeen, r.problemAtEnd(reports.CodeUnknownInput)
 	case s.Failure != "":
 		row.Verdict, row.Problem = reports.Failed, s.Failed(r.problemAtEnd(reports.CodeStepFailed))
 	case s.heldBy != nil:

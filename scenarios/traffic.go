@@ -39,22 +39,9 @@ func (r *run) receivers() []requests.Receiver {
 	return r.work.Traffic.Receivers()
 }
 
-// unknownLosses is expectations.Judge.UnknownLosses.
-func (r *run) unknownLosses(step string, counts func(from, to sim.Time) bool) string {
-	for _, c := range r.work.Clients {
-		if step != "" && c.Step != step {
-			continue
-		}
-		if why := r.hooks.WhyUnknown(c.Client, counts); why != "" {
-			return why
-		}
-	}
-	return ""
-}
-
 // newTrafficJudge describes the clients and disturbances of a run that has ended.
 func (r *run) newTrafficJudge() *judges.TrafficJudge {
-	j := &judges.TrafficJudge{Run: r.judgesView(), Traffic: r.work.Traffic, Hooks: r.hooks, Accepted: r.plan.Accepted}
+	j := &judges.TrafficJudge{Run: r.judgesView(), Traffic: r.work.Traffic, WhyUnknown: r.whyUnknown, Accepted: r.plan.Accepted}
 	for _, c := range r.work.Clients {
 		client := judges.TrafficClient{
 			Client: c.Client, Step: c.Step, Judged: r.plan.Judged[c.Step], ExpectsUnsent: r.plan.ExpectsUnsent(c.Step),

@@ -3,12 +3,14 @@ package addons
 import (
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
 // ConstraintGroup has the kinds that Gatekeeper's ConstraintTemplates define.
 const ConstraintGroup = "constraints.gatekeeper.sh"
 
-// Values of Kind.Effect that several add-ons have.
+// Values of Kind.Effect.
 const (
 	meshes   = "add proxies, and route or refuse requests"
 	routes   = "route requests from outside"
@@ -17,6 +19,8 @@ const (
 	balances = "configure load balancers"
 	observes = "configure monitoring"
 	starts   = "start pods, which are not tested"
+	resizes  = "change the requests of pods and may evict them, unless updateMode is Off"
+	replaces = "replace workloads with copies, create their Services, and roll them out in steps"
 )
 
 // unsimulatedKinds are accepted although their add-ons would change what happens.
@@ -33,7 +37,7 @@ var unsimulatedKinds = slices.Concat(
 		group{"policy.linkerd.io", "v1beta3 v1beta2 v1beta1 v1alpha1", "Server HTTPRoute", ""},
 		group{"policy.linkerd.io", "v1beta1 v1alpha1", "ServerAuthorization", ""},
 		group{"policy.linkerd.io", "v1alpha1", "AuthorizationPolicy MeshTLSAuthentication NetworkAuthentication EgressNetwork HTTPLocalRateLimitPolicy", ""}),
-	would("Vertical Pod Autoscaler", "change the requests of pods and may evict them, unless updateMode is Off",
+	would("Vertical Pod Autoscaler", resizes,
 		group{"autoscaling.k8s.io", "v1 v1beta2", "VerticalPodAutoscaler", ""}),
 	would("Cilium", filters,
 		group{"cilium.io", "v2", "CiliumNetworkPolicy CiliumLocalRedirectPolicy CiliumEnvoyConfig", "CiliumClusterwideNetworkPolicy CiliumEgressGatewayPolicy"},
@@ -87,7 +91,7 @@ var unsimulatedKinds = slices.Concat(
 	would("ExternalDNS", "publish DNS records", group{"externaldns.k8s.io", "v1alpha1", "DNSEndpoint", ""}),
 	would("the snapshot controller", "take snapshots of volumes", group{"snapshot.storage.k8s.io", "v1", "VolumeSnapshot", "VolumeSnapshotClass VolumeSnapshotContent"}),
 	would("Velero", "take backups", group{"velero.io", "v1", "Backup Schedule BackupStorageLocation VolumeSnapshotLocation", ""}),
-	would("Flagger", "replace workloads with copies, create their Services, and roll them out in steps",
+	would("Flagger", replaces,
 		group{"flagger.app", "v1beta1", "Canary MetricTemplate AlertProvider", ""}),
 	would(grafanaOperator, observes,
 		group{"grafana.integreatly.org", "v1beta1", "GrafanaDatasource GrafanaFolder GrafanaAlertRuleGroup GrafanaContactPoint GrafanaNotificationPolicy", ""}),
@@ -146,6 +150,16 @@ func constraint(kind string) *Kind {
 
 // StartsPods reports whether the kind stands for a workload that is not simulated. k may be nil.
 func (k *Kind) StartsPods() bool { return k != nil && k.Effect == starts }
+
+// ActsOnRequests reports whether the add-on would decide where requests go, or whether they arrive.
+func (k *Kind) ActsOnRequests() bool {
+	return slices.Contains([]string{meshes, routes, filters, balances}, k.Effect)
+}
+
+// ActsOnWorkloads reports whether an object of the kind would make the add-on refuse or change workloads or their pods.
+func (k *Kind) ActsOnWorkloads(o *api.Custom) bool {
+	return k.Effect == admits || k.Effect == replaces || k.Effect == resizes && o.FieldOf(".spec.updatePolicy.updateMode") != "Off"
+}
 
 // KindsOf returns the names of the known kinds of an API group.
 func KindsOf(group string) (names []string) {

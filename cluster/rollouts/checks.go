@@ -48,9 +48,8 @@ func Assumptions(o api.Object) (all []string) {
 			all = append(all, text)
 		}
 	}
-	add(c.Analysis != nil || b.PrePromotionAnalysis != nil || b.PostPromotionAnalysis != nil || has(func(s step) bool { return s.Analysis != nil }),
-		"the analyses of Rollouts are assumed to pass at once")
-	add(has(func(s step) bool { return s.Experiment != nil || s.Plugin != nil }), "the experiments and plugins of Rollouts are assumed to pass at once, without pods")
+	add(hasAnalyses(&c, &b), "the analyses of Rollouts are assumed to pass at once")
+	add(has(isExperiment), "the experiments and plugins of Rollouts are assumed to pass at once, without pods")
 	add(!api.Deref(b.AutoPromotionEnabled, true) || has(func(s step) bool { return s.Pause != nil && s.Pause.Duration == nil }),
 		fmt.Sprintf("Rollouts that wait for a promotion are assumed to get it after %v", promotionDelay))
 	ignores := func(isSet bool, field string) { add(isSet, "the field "+field+" of Rollouts is not simulated") }
@@ -62,4 +61,21 @@ func Assumptions(o api.Object) (all []string) {
 	ignores(s.RollbackWindow != nil, "rollbackWindow")
 	ignores(s.RestartAt != nil, "restartAt")
 	return all
+}
+
+func hasAnalyses(c *canary, b *blueGreen) bool {
+	return c.Analysis != nil || b.PrePromotionAnalysis != nil || b.PostPromotionAnalysis != nil ||
+		slices.ContainsFunc(c.Steps, func(s step) bool { return s.Analysis != nil })
+}
+
+func isExperiment(s step) bool { return s.Experiment != nil || s.Plugin != nil }
+
+// UnknownUpdate reports whether a Rollout is in an update that analyses or experiments could stop, and in one that shifts requests.
+func UnknownUpdate(o api.Object) (analyses, routes bool) {
+	r := View(o)
+	if r.Status.StableRS == "" || r.Status.StableRS == r.Status.CurrentPodHash {
+		return false, false
+	}
+	c, b := api.Deref(r.Spec.Strategy.Canary, canary{}), api.Deref(r.Spec.Strategy.BlueGreen, blueGreen{})
+	return hasAnalyses(&c, &b) || slices.ContainsFunc(c.Steps, isExperiment), c.TrafficRouting != nil || c.PingPong != nil
 }

@@ -109,7 +109,7 @@ func eachDocument(file string, data []byte, f func(n *yaml.Node) error) error {
 			return nil
 		}
 		if err != nil {
-			return SyntaxError(file, 0, err)
+			return SyntaxError(file, 0, err).WithUnseenCause(data, 1)
 		}
 		if len(document.Content) == 0 || document.Content[0].Tag == "!!null" {
 			continue
@@ -133,6 +133,25 @@ func SyntaxError(file string, offset int, err error) *Error {
 		line, _ := strconv.Atoi(m[1])
 		e.Line += line
 		e.What = "this is not YAML: " + strings.Replace(text, m[0], "", 1)
+	}
+	return e
+}
+
+// WithUnseenCause adds a cause that editors do not show to a SyntaxError, and corrects its line: the parser is often one off.
+// first is the number of the text's first line.
+func (e *Error) WithUnseenCause(text []byte, first int) *Error {
+	n := first
+	for line := range bytes.Lines(text) {
+		switch {
+		case n < e.Line-1 || n > e.Line+1:
+		case bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")):
+			e.Line, e.What = n, e.What+"; the line begins with a tab, which YAML does not allow"
+			return e
+		case bytes.Contains(line, []byte(":\u00a0")):
+			e.Line, e.What = n, e.What+"; a no-break space follows the colon, where YAML wants a plain one"
+			return e
+		}
+		n++
 	}
 	return e
 }

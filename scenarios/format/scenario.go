@@ -83,7 +83,7 @@ type Spec struct {
 	// Controllers are required, not registered: see package cluster/foreign.
 	Controllers []string `json:"controllers,omitempty" jsonschema_description:"Images of real controllers that the scenario is about. Each needs its --program, and a run fails if one never starts."`
 	// AcceptInactive is the same as the flag --accept-inactive.
-	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"Kinds, such as NetworkPolicy, whose objects are allowed although no simulated component acts on them. Such objects of other kinds fail the run."`
+	AcceptInactive []string `json:"acceptInactive,omitempty" jsonschema_description:"Kinds, such as NetworkPolicy, whose objects are allowed although no simulated component acts on them. Such objects of other kinds fail the run. An entry can also be a code that a finding unknown-input names."`
 	// AssumeAddOns is what the flag -f sets.
 	AssumeAddOns bool `json:"assumeAddOns,omitempty" jsonschema_description:"Assume that the cluster has an ingress controller, cert-manager and other usual add-ons, as -f does. The Secrets that they would write are created, and the backends of Ingresses and routes are checked at the end."`
 	// AcceptUnready is the same as the flag --accept-unready.

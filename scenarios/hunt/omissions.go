@@ -153,7 +153,7 @@ func (h *Hunt) trialNotes() (notes []reports.Note) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.unknown)) {
 		u := h.unknown[name]
-		notes = append(notes, findings.Skipped(reports.CodeLossesUnknown, name, "%q, in %d of %d runs: %s", name, u.runs, h.Tried, u.why))
+		notes = append(notes, findings.Skipped(reports.CodeUnknownInput, name, "%q, in %d of %d runs: %s", name, u.runs, h.Tried, u.why))
 	}
 	for _, name := range slices.Sorted(maps.Keys(h.missed)) {
 		notes = append(notes, findings.Skipped("fault-not-injected", name, "the fault of step %s could not be injected in %d of %d runs",

@@ -10,7 +10,7 @@ import (
 )
 
 func TestUnknownLossesAreNoFindingOfAHunt(t *testing.T) {
-	unknown := reports.Finding{Source: reports.SourceStep, Code: reports.CodeLossesUnknown, Object: "calm", Message: "why", Undecided: true}
+	unknown := reports.Finding{Source: reports.SourceStep, Code: reports.CodeUnknownInput, Object: "calm", Message: "why", Undecided: true}
 	later := reports.Finding{Source: reports.SourceStep, Code: reports.CodeStepNotStarted, Object: "next", Undecided: true}
 	var r trials.Result
 	if trials.ReadFindings(&r, []reports.Finding{unknown, later}, findings.Checks{}); r.Finding != nil || r.Unknown["calm"] != "why" {

@@ -48,8 +48,8 @@ func (j *AssumptionsJudge) Report() (findings []reports.Finding, notes []reports
 		notes = append(notes, listNote(reports.Remark, "description-unused", "described, but not used: ", []string{part}))
 	}
 	if hooks := j.Cluster.AssumedHooks(); len(hooks) > 0 {
-		const text = "hooks with more than plain commands are not judged, and are assumed to succeed after their sleeps; they run in "
-		notes = append(notes, listNote(reports.Skipped, "script-not-judged", text, WithTags(hooks)))
+		const text = "hooks with more than plain commands are assumed to succeed after their sleeps; they run in "
+		notes = append(notes, listNote(reports.Skipped, codeScriptAssumed, text, WithTags(hooks)))
 	}
 	if _, what, ok := j.LastDue(math.MaxInt64); ok && !j.Failed() {
 		notes = append(notes, reports.Note{Kind: reports.Skipped, Code: "ended-before", Message: "the run ended before this could happen: " + what})

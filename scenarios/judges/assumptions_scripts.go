@@ -40,17 +40,17 @@ func (j *ScriptsJudge) Report() (findings []reports.Finding, notes []reports.Not
 	}
 	note := func(text string, images []string) {
 		if len(images) > 0 {
-			notes = append(notes, listNote(reports.Skipped, "script-not-judged", text, images))
+			notes = append(notes, listNote(reports.Skipped, codeScriptAssumed, text, images))
 		}
 	}
 	unknown := WithTags(j.Cluster.UnknownEnds())
-	note("scripts in files or with more than plain commands are not judged, and are assumed not to fail; they run in ",
+	note("scripts in files or with more than plain commands are assumed not to fail, like other programs; they run in ",
 		slices.DeleteFunc(WithTags(j.scripted), func(image string) bool { return !slices.Contains(unknown, image) }))
-	note("probes with scripts in files or with more than plain commands are not judged, and are assumed to pass; they run in ",
+	note("probes with scripts in files or with more than plain commands are assumed to pass, like other probes; they run in ",
 		WithTags(j.probedByScript))
-	note("probes that look for a file which no ConfigMap or Secret provides are not judged, and are assumed to pass; they run in ",
+	note("probes that look for a file which no ConfigMap or Secret provides are assumed to pass; they run in ",
 		WithTags(j.probedByFile))
-	note("plain commands such as sleep listen at no port, so a real network probe would fail; that is not judged, and it passes in ",
+	note("plain commands such as sleep listen at no port, so a real network probe would fail; it is assumed to pass in ",
 		WithTags(j.silent))
 	return nil, notes
 }
@@ -84,11 +84,14 @@ func (j *ScriptsJudge) readProbe(pod *corev1.PodSpec, c *corev1.Container, p *co
 		} else if seeksUnknownFile(pod, probe) {
 			j.probedByFile = with(j.probedByFile, c.Image)
 		}
-	case isAlone(pod) && isPlain(slices.Concat(c.Command, c.Args)) && runtime.CommandOf(pod, c) != nil:
-		if j.Cluster.Image(c.Image).Program == nil {
-			j.silent = with(j.silent, c.Image)
-		}
+	case isSilent(pod, c, j.Cluster.Image(c.Image)):
+		j.silent = with(j.silent, c.Image)
 	}
+}
+
+// isSilent reports whether nothing in a pod listens at a port, because its container runs only plain commands.
+func isSilent(pod *corev1.PodSpec, c *corev1.Container, image *runtime.Image) bool {
+	return image.Program == nil && isAlone(pod) && isPlain(slices.Concat(c.Command, c.Args)) && runtime.CommandOf(pod, c) != nil
 }
 
 // fileReaders are programs that fail if a file in their arguments is missing.

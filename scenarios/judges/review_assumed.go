@@ -40,7 +40,7 @@ func assumptions(store *cluster.Store, known func(api.Object) bool) (all []repor
 	for _, r := range rollouts.In(store.Resources()) {
 		for _, o := range store.List(r, "", nil) {
 			for _, text := range rollouts.Assumptions(o) {
-				add(o, assumption("rollout-assumed", text, "%s", text))
+				add(o, assumption(codeRolloutAssumed, text, "%s", text))
 			}
 		}
 	}

@@ -19,7 +19,8 @@ type TrafficJudge struct {
 	// Traffic is nil without requests and applications.
 	Traffic *requests.Traffic
 	Clients []TrafficClient
-	Hooks   *HooksJudge
+	// WhyUnknown is like HooksJudge.WhyUnknown.
+	WhyUnknown func(c *requests.Client, counts func(from, to sim.Time) bool) string
 	// Acts are in the order of their times.
 	Acts []TrafficAct
 	// Accepted are the kinds in acceptInactive.
@@ -95,11 +96,11 @@ func (j *TrafficJudge) allFailed(c TrafficClient, s *requests.Stats) reports.Fin
 		Code: reports.CodeRequestsFailed, Subject: c.Step,
 		Object: "step " + c.Step, Message: fmt.Sprintf("all of its requests failed, and no expectation is about them: %v", s),
 	}
-	if j.Hooks == nil {
+	if j.WhyUnknown == nil {
 		return f
 	}
-	if why := j.Hooks.WhyUnknown(c.Client, func(from, _ sim.Time) bool { return from == c.Began() }); why != "" {
-		f.Code, f.Undecided, f.Message = reports.CodeLossesUnknown, true, "it is not known whether any of its requests succeeds: "+why
+	if why := j.WhyUnknown(c.Client, func(from, _ sim.Time) bool { return from == c.Began() }); why != "" {
+		f.Code, f.Undecided, f.Message = reports.CodeUnknownInput, true, "it is not known whether any of its requests succeeds: "+why
 	}
 	return f
 }

@@ -33,7 +33,7 @@ func (j *TrafficJudge) AddFigures(report *reports.Report) {
 		if known && s.Succeeded > 0 {
 			t.NeededAtMost = new(needed / float64(s.Succeeded))
 		}
-		t.Target, t.Lasted, t.NotJudged = c.Address(), c.Lasted().Seconds(), j.Hooks.WhyUnknown(c.Client, anyTime)
+		t.Target, t.Lasted, t.NotJudged = c.Address(), c.Lasted().Seconds(), j.WhyUnknown(c.Client, anyTime)
 		if at, ended := c.Ended(); ended {
 			t.Ended = j.Seconds(at)
 		}

@@ -52,12 +52,20 @@ func (h *HooksJudge) Observe(commit *cluster.Commit) {
 }
 
 func (h *HooksJudge) isUnknown(c corev1.Container) bool {
-	hook := api.Deref(c.Lifecycle, corev1.Lifecycle{}).PreStop
-	if hook == nil || h.Cluster.Image(c.Image).PreStop.Takes > 0 {
+	if c.Lifecycle == nil {
+		return false
+	}
+	image := h.Cluster.Image(c.Image)
+	return takesUnknownTime(c.Lifecycle.PreStop, image.PreStop, image)
+}
+
+// takesUnknownTime reports whether a hook, which may be nil, neither is described nor has only plain commands.
+func takesUnknownTime(hook *corev1.LifecycleHandler, described runtime.Hook, image *runtime.Image) bool {
+	if hook == nil || described.Takes > 0 {
 		return false
 	}
 	if hook.Exec == nil {
-		return hook.HTTPGet != nil && h.Cluster.Image(c.Image).Program == nil
+		return hook.HTTPGet != nil && image.Program == nil
 	}
 	_, isPlain := runtime.ResultOf(hook.Exec.Command)
 	return !isPlain

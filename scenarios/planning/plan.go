@@ -8,9 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/fauxkube/fauxkube/cluster"
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/foreign"
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/scenarios/causes/variation"
 	"github.com/fauxkube/fauxkube/scenarios/format"
@@ -201,13 +204,19 @@ func (p *Plan) acceptInactive() error {
 	for i, name := range p.Scenario.Spec.AcceptInactive {
 		if r := forNameOrKind(p.Resources, name); r != nil {
 			p.Accepted = append(p.Accepted, r)
-		} else if !isNamedByRollouts(name) &&
+		} else if !isNamedByRollouts(name) && !p.isLeftOutOfTwin(name) && !judges.IsUnknownInput(reports.Code(name)) &&
 			!slices.ContainsFunc(p.SkippedKinds, func(e *api.ErrNotServed) bool { return strings.EqualFold(e.Kind, name) }) {
 			return p.Problem(0, fmt.Sprintf("spec.acceptInactive[%d]", i),
 				fmt.Errorf("%q is neither a known kind nor the kind of an object in the manifests", name))
 		}
 	}
 	return nil
+}
+
+// isLeftOutOfTwin reports whether the dump has custom objects of a kind.
+func (p *Plan) isLeftOutOfTwin(kind string) bool {
+	return p.Imported != nil &&
+		slices.ContainsFunc(p.Imported.Custom, func(u *unstructured.Unstructured) bool { return strings.EqualFold(u.GetKind(), kind) })
 }
 
 // forNameOrKind also finds a custom resource whose singular name is not its kind, such as network-attachment-definition.

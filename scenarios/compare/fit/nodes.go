@@ -217,7 +217,7 @@ func (j *judge) place(a *attempt) {
 	}
 	s := j.today
 	s.Spec.Cluster = j.clusterOf(a)
-	o := scenarios.Options{Seed: j.options.Seed, Repeat: j.options.Repeat, Topology: asInDrill}
+	o := scenarios.Options{Seed: j.options.Seed, Repeat: j.options.Repeat, Topology: asInDrill, AsPart: true}
 	a.placement, j.err = guarded(j.inStage("placing pods"), &s, o, func(ctx context.Context, run *scenarios.Execution) (*placement, error) {
 		report, err := run.Finish(ctx)
 		if err != nil || ctx.Err() != nil {

@@ -59,6 +59,8 @@ type Model struct {
 	// Replay is nil unless the model is a result of BuildForReplay.
 	Replay *Replay
 
+	// policies are the admission policies and their bindings, which are not among Objects.
+	policies []api.Object
 	// workloadsOf has the workloads that each pod belongs to.
 	workloadsOf map[types.UID][]types.UID
 }

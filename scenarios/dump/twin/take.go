@@ -68,6 +68,7 @@ func (b *builder) enters(o api.Object) bool {
 	case api.ValidatingAdmissionPolicies, api.ValidatingAdmissionPolicyBindings, api.MutatingAdmissionPolicies, api.MutatingAdmissionPolicyBindings:
 		// They would judge redacted values, miss their parameters, and add to pods what admission.go has already put into the templates.
 		b.note(policiesLeftOut, o)
+		b.policies = append(b.policies, o)
 		return false
 	case api.CustomResourceDefinitions, api.CertificateSigningRequests: // See standIn. Requests concern keys that the twin does not have.
 		return false

@@ -203,7 +203,7 @@ func ReadFindings(r *Result, all []reports.Finding, added findings.Checks) {
 	if slices.ContainsFunc(all, func(f reports.Finding) bool { return findings.IsOfProgram(&f) && !isExit(f) }) {
 		all = slices.DeleteFunc(all, isExit) // The fault limit may excuse a client's exit, which must not hide a crash or an assertion.
 	}
-	isUnknown := func(f reports.Finding) bool { return f.Code == reports.CodeLossesUnknown }
+	isUnknown := func(f reports.Finding) bool { return f.Code == reports.CodeUnknownInput }
 	hasUnknownStep := slices.ContainsFunc(all, func(f reports.Finding) bool { return isUnknown(f) && f.Source == reports.SourceStep })
 	for i := range all {
 		all[i].PowerLosses = nil // A hunt names them only after an experiment.

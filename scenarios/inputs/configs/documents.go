@@ -106,7 +106,7 @@ func parse(file string, data []byte, offset int) ([]*yaml.Node, error) {
 		if err := decoder.Decode(&n); errors.Is(err, io.EOF) {
 			return roots, nil
 		} else if err != nil {
-			return nil, format.SyntaxError(file, offset, err)
+			return nil, format.SyntaxError(file, offset, err).WithUnseenCause(data, offset+1)
 		}
 		if len(n.Content) == 0 || isNull(n.Content[0]) {
 			continue

@@ -66,13 +66,7 @@ func (o origin) fieldError(field, what string) *format.Error { return o.errorAt(
 func (o origin) syntaxError(err error) *format.Error {
 	e := format.SyntaxError(o.path, o.document.Line-1, err)
 	e.Line = max(e.Line, o.document.FirstLine()) // The parser does not name its first line.
-	n := o.document.Line
-	for line := range bytes.Lines(o.document.Text) {
-		if n == e.Line && bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")) {
-			e.What += "; the line begins with a tab, which YAML does not allow"
-		}
-		n++
-	}
+	e = e.WithUnseenCause(o.document.Text, o.document.Line)
 	if !o.generated && bytes.Contains(o.document.Text, []byte("{{")) && chartObjects().Match(o.document.Text) {
 		e.What += "; this looks like a template of a Helm chart: give the chart's folder to --chart"
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 )
 
-func TestProbesThatPassOnlyByAssumptionAreNotJudged(t *testing.T) {
+func TestProbesThatPassOnlyByAssumptionAreNamed(t *testing.T) {
 	const sleeps = "command: [sleep, infinity], readinessProbe: {httpGet: {port: 80}}"
 	for container, want := range map[string]string{
 		`livenessProbe: {exec: {command: [sh, -c, "false || exit 1"]}}`: "probes with scripts",
@@ -21,7 +21,7 @@ func TestProbesThatPassOnlyByAssumptionAreNotJudged(t *testing.T) {
   - kubectl: apply -f -
     manifest: '{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: a, `+container+`}]}}'
 `, scenarios.Options{Seed: 1})
-		if note, warns := noteOf(r, "script-not-judged"); !r.Held() || warns != (want != "") || !strings.Contains(note.Message, want) {
+		if note, warns := noteOf(r, "script-not-judged"); r.Held() == (container == sleeps) || warns != (want != "") || !strings.Contains(note.Message, want) {
 			t.Errorf("%s: found %q and noted %q, want %q", container, messages(r), note.Message, want)
 		}
 	}

@@ -50,7 +50,7 @@ func TestChecksOfUnknownLossesAreNotDecided(t *testing.T) {
 		r := run(t, fmt.Sprintf(hookedRollOut, c.images, c.hook, c.restarted, "true"), scenarios.Options{Seed: 1, NoExperiments: true})
 		var names []string
 		for _, f := range r.Findings() {
-			if f.Code != reports.CodeLossesUnknown || !f.Undecided || !strings.Contains(f.Message, "images.web.preStop.takes") {
+			if f.Code != reports.CodeUnknownInput || !f.Undecided || !strings.Contains(f.Message, "images.web.preStop.takes") {
 				t.Errorf("%+v: found %s: %v", c, f.Code, f)
 			}
 			if f.Source == reports.SourceMeasure {
@@ -67,7 +67,7 @@ func TestChecksOfUnknownLossesAreNotDecided(t *testing.T) {
 func TestAWaitForUnknownLossesIsNotDecided(t *testing.T) {
 	spec := fmt.Sprintf(hookedRollOut, "", "{httpGet: {port: 80}}", "web", "requests('users').failed == 0")
 	r := run(t, spec, scenarios.Options{Seed: 1, NoExperiments: true})
-	if s := stepOf(t, r, "check"); r.Verdict() != reports.NotSeen || s.Problem == nil || s.Problem.Code != reports.CodeLossesUnknown {
+	if s := stepOf(t, r, "check"); r.Verdict() != reports.NotSeen || s.Problem == nil || s.Problem.Code != reports.CodeUnknownInput {
 		t.Errorf("the run is %s, and has found %q", r.Verdict(), messages(r))
 	}
 }

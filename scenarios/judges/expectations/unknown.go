@@ -69,6 +69,6 @@ func (t *trial) noteUnknown(err *expressions.UnknownError) {
 }
 
 func (t *trial) leaveUndecided() {
-	t.result.Problem = t.problem(reports.CodeLossesUnknown, "")
+	t.result.Problem = t.problem(reports.CodeUnknownInput, "")
 	t.decide(reports.NotSeen, "not decided: %v", t.unknown)
 }

@@ -123,7 +123,7 @@ func (x *reading) dependsOnGuess(m *format.Measure) bool {
 func (r *Result) judgeUnknown(row *reports.Measure, m *format.Measure) {
 	row.Message = row.Metric + " is not known: " + r.UnknownLosses
 	if meets(known.AtLeast(0), m) != known.Yes {
-		row.Verdict, row.Problem = reports.NotSeen, r.problem(reports.CodeLossesUnknown)
+		row.Verdict, row.Problem = reports.NotSeen, r.problem(reports.CodeUnknownInput)
 	}
 }
 
