@@ -92,6 +92,13 @@ func missing(parts map[int]*Part, of int) error {
 
 // checkInputs names the parts whose inputs are not those of this machine.
 func checkInputs(parts []*Part, here []Input) error {
+	here, first := slices.Clone(here), parts[0]
+	for i := range here {
+		if here[i].OfBuild && first.Build != Build() && i < len(first.Inputs) {
+			here[i].Hash = first.Inputs[i].Hash
+		}
+		here[i].OfBuild = false
+	}
 	return blame(parts, func(p *Part) string {
 		if slices.Equal(p.Inputs, here) {
 			return ""

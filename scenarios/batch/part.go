@@ -44,6 +44,9 @@ type Part struct {
 type Input struct {
 	Name string `json:"name"`
 	Hash string `json:"hash"`
+	// OfBuild is true if each build may derive another hash from the same files. The parts of another build then only have to agree
+	// with each other.
+	OfBuild bool `json:"-"`
 }
 
 // partBatch has the results of a batch, by the keys of their jobs.

@@ -77,7 +77,7 @@ func (s *Split) Begin(inputs []Input) (err error) {
 	}
 	s.own.Inputs = inputs
 	if s.journalPath != "" {
-		identity := sha256.Sum256(fmt.Appendf(nil, "%q %q", s.own.Command, inputs))
+		identity := sha256.Sum256(fmt.Appendf(nil, "%q %v", s.own.Command, inputs))
 		s.journal, err = OpenJournal[partRecord](s.journalPath, NewHead(s.own.Command[0], "shard "+s.own.Shard.String(), fmt.Sprintf("%x", identity)))
 	}
 	return err

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	someInputs = []Input{{"scenario a", "1"}, {"scenario b", "2"}}
+	someInputs = []Input{{Name: "scenario a", Hash: "1"}, {Name: "scenario b", Hash: "2"}}
 	someJobs   = []int{1, 2, 3, 4, 5, 6, 7}
 )
 

@@ -160,7 +160,9 @@ func splitInputs(jobs []job) (inputs []batch.Input) {
 			name = j.origin("")
 		}
 		j.options.Repeat = "" // It has the folders of --allow-files.
-		inputs = append(inputs, batch.Input{Name: name, Hash: inputsOf([]job{j})})
+		// How manifests are rewritten for a dump's hashes is part of the scenario.
+		isRewritten := j.isOfManifests() && j.scenario.Spec.Cluster.From != ""
+		inputs = append(inputs, batch.Input{Name: name, Hash: inputsOf([]job{j}), OfBuild: isRewritten})
 	}
 	return inputs
 }
