@@ -24,7 +24,7 @@ func (d *Document) lowerBounds(scenario string, m *Metric) []float64 {
 		return nil
 	}
 	eligible = slices.DeleteFunc(slices.Clone(eligible), func(a string) bool {
-		return slices.ContainsFunc(eligible, func(b string) bool { return d.waitsMore(scenario, a, b) })
+		return slices.ContainsFunc(eligible, func(b string) bool { return d.waitsMore(scenario, m, a, b) })
 	})
 	isOwn := func(x catalogue.Measure) bool { return x.Metric == m.Name && x.At == nil }
 	bounds := slices.Repeat([]float64{math.Inf(1)}, len(seeds))

@@ -38,3 +38,18 @@ func TestWaitingPodsAreNoSaving(t *testing.T) {
 		}
 	}
 }
+
+func TestPostponedWorkLowersNoMeanButMayLowerATotal(t *testing.T) {
+	for metric, want := range map[string]string{"nodes_used": "fast", "cost_dollars": "slow"} {
+		h := Header{Schedulers: []string{"slow", "fast"}, Scenarios: []Scenario{{Name: "jobs", Exact: true}}, Seeds: []uint64{1}}
+		run := func(name string, value, postponed float64) Run {
+			return Run{
+				Scheduler: name, Scenario: "jobs", Seed: 1, PodTime: &PodTime{Postponed: postponed, Placed: 540},
+				Measures: []catalogue.Measure{{Metric: metric, Value: value}},
+			}
+		}
+		if got := New(h, []Metric{MetricOf(metric)}, []Run{run("slow", 1, 550), run("fast", 3, 0)}).Winner("jobs"); got != want {
+			t.Errorf("%s: %q wins, want %q", metric, got, want)
+		}
+	}
+}

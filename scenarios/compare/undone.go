@@ -104,7 +104,11 @@ func neverPlaced(q pods.Query) (n int) {
 func (p *placements) podTime(q pods.Query) *comparison.PodTime {
 	var sum comparison.PodTime
 	for w := range q.Waits(pods.Scheduling) {
-		if !w.Pod.OfReplayedJob && !p.lost.completed[types.NamespacedName{Namespace: w.Pod.Namespace, Name: w.Pod.Name}] {
+		switch {
+		case w.Pod.OfReplayedJob:
+		case p.lost.completed[types.NamespacedName{Namespace: w.Pod.Namespace, Name: w.Pod.Name}]:
+			sum.Postponed += w.Time.Seconds()
+		default:
 			sum.Pending += w.Time.Seconds()
 		}
 		if !w.Unfinished {
