@@ -89,7 +89,7 @@ func templateOf(line, masked string) template {
 
 // maskCommand masks what becomes the free text of an object. The values of Secrets are hidden wherever they are: see scanCommand.
 func maskCommand(line string) string {
-	if !strings.ContainsAny(line, "={") && !strings.Contains(line, " -") {
+	if !strings.ContainsAny(line, "={") && !strings.Contains(" "+line, " -") {
 		return line
 	}
 	for _, missingQuote := range []string{"", `'`, `"`} { // The error about an open quote shows the command.
@@ -112,7 +112,7 @@ func maskCommand(line string) string {
 }
 
 // firstValue matches what may stand before free text in a command.
-var firstValue = regexp.MustCompile(`=|\s--[\w-]*\s+|\s['"]?[{\[]`)
+var firstValue = regexp.MustCompile(`=|(^|\s)--[\w-]*\s+|\s['"]?[{\[]`)
 
 // maskedParts returns the parts of a command that have free text, each with the value to show.
 func maskedParts(line string, syntax kubectl.Syntax) (parts []kubectl.Part) {

@@ -13,6 +13,7 @@ func TestCommandsLoseTheirFreeText(t *testing.T) {
 		{"set evn deploy/web A=Dummy", "set evn deploy/web A=(redacted)"},
 		{"exec deploy/web -- app Dummy", "exec deploy/web -- (redacted)"},
 		{"get pods --token Dummy", "get pods --token (redacted)"},
+		{"--token Dummy get pods", "--token (redacted)"},
 		{"logn --password Dummy", "logn --password (redacted)"},
 		{"create secret generic a --from-literal=k=Dummy Dummy2", "create secret generic a --from-literal=(redacted)"},
 		{"create cm a --from-literal k=a Dummy", "create cm a --from-literal (redacted)"},

@@ -2,6 +2,7 @@ package secrets
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"math"
 	"slices"
 	"strings"
@@ -82,7 +83,7 @@ func init() {
 func (s *Set) scan(text string) {
 	for _, d := range stream.Split([]byte(text)) {
 		var document yaml.Node
-		if yaml.Unmarshal(d.Text, &document) == nil {
+		if yaml.Unmarshal(asYAML(string(d.Text)), &document) == nil {
 			s.walk(&document, len(text))
 		}
 	}
@@ -137,8 +138,15 @@ func entriesOf(secret *yaml.Node) []entry {
 
 func entriesIn(name string, mapping *yaml.Node) (all []entry) {
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
-		if value := resolve(mapping.Content[i+1]); value.Tag != "!!null" {
-			all = append(all, entry{name, mapping.Content[i].Value, value})
+		switch key, value := mapping.Content[i], resolve(mapping.Content[i+1]); {
+		case key.Tag == "!!merge" && value.Kind == yaml.SequenceNode:
+			for _, merged := range value.Content {
+				all = append(all, entriesIn(name, resolve(merged))...)
+			}
+		case key.Tag == "!!merge":
+			all = append(all, entriesIn(name, value)...)
+		case value.Tag != "!!null":
+			all = append(all, entry{name, key.Value, value})
 		}
 	}
 	return all
@@ -218,4 +226,12 @@ func (s *Set) scanPatch(text string) {
 	if yaml.Unmarshal([]byte(text), &document) == nil && len(document.Content) > 0 {
 		s.addEntries(entriesOfPatch(document.Content[0]))
 	}
+}
+
+// asYAML returns a document for the YAML parser, which lacks JSON's escape for a slash.
+func asYAML(text string) []byte {
+	if strings.Contains(text, `\/`) && json.Valid([]byte(text)) {
+		text = strings.NewReplacer(`\\`, `\\`, `\/`, "/").Replace(text)
+	}
+	return []byte(text)
 }

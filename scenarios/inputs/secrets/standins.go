@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
@@ -34,11 +35,13 @@ func (s StandIns) Replace(text string) string {
 }
 
 // rewrite returns a document as edit has left it. It returns text itself if that is no YAML, or if edit reports no change.
+// Comments are removed, because people note the values of Secrets there.
 func rewrite(text string, edit func(*yaml.Node) bool) string {
 	var document yaml.Node
-	if yaml.Unmarshal([]byte(text), &document) != nil || len(document.Content) == 0 || !edit(document.Content[0]) {
+	if yaml.Unmarshal(asYAML(text), &document) != nil || len(document.Content) == 0 || !edit(document.Content[0]) {
 		return text
 	}
+	removeComments(&document)
 	var b strings.Builder
 	encoder := yaml.NewEncoder(&b)
 	encoder.SetIndent(2)
@@ -46,9 +49,19 @@ func rewrite(text string, edit func(*yaml.Node) bool) string {
 	return b.String()
 }
 
+func removeComments(n *yaml.Node) {
+	n.HeadComment, n.LineComment, n.FootComment = "", "", ""
+	for _, child := range n.Content {
+		removeComments(child)
+	}
+}
+
 func (s StandIns) walk(n *yaml.Node) (changed bool) {
 	if field(n, "kind").Value == "Secret" {
 		changed = s.replaceEntries(entriesOf(n))
+		if applied := field(field(field(n, "metadata"), "annotations"), corev1.LastAppliedConfigAnnotation); applied.Value != "" {
+			applied.Value, changed = s.of(applied.Value), true
+		}
 	}
 	edit := func(scalar *yaml.Node, replace func(string) string) {
 		replaced := replace(scalar.Value)

@@ -15,6 +15,10 @@ func TestStandInsHaveTheLengthOfTheirValues(t *testing.T) {
 		{"steps: [{kubectl: [create secret generic db --from-literal k=Dummy -n a]}]", "--from-literal 'k=xxxx0' -n a"},
 		{"steps:\n- kubectl: >-\n    patch secret db -p '{\"stringData\": {\"k\": \"Dummy\"}}'", `{"stringData": {"k": "xxxx0"}}`},
 		{"steps:\n- kubectl: >-\n    patch secret/db --type=json -p '[{op: add, path: /data/k, value: RHVtbXk=}]'", `"eHh4eDA="`},
+		{"kind: Secret\ndata:\n  a: RHVtbXk= # Dummy\n", `a: "eHh4eDA="`},
+		{"{kind: Secret, stringData: {<<: {a: Dummy}}}", `{a: "xxxx0"}`},
+		{`{"kind": "Secret", "stringData": {"a": "Dummy\/"}}`, `"xxxxx0"`},
+		{`{kind: Secret, metadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"a":"Dummy"}'}}}`, "{           }"},
 		{other, other},
 	} {
 		got := StandIns{}.Replace(c.text)
