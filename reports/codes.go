@@ -47,6 +47,9 @@ const (
 // CodeUnknownInput is the code of a check that depends on an input whose effect the run does not simulate.
 const CodeUnknownInput Code = "unknown-input"
 
+// CodeUnknownTime is the code of the note about such an input that may delay pods. A baseline reads it.
+const CodeUnknownTime Code = "unknown-time"
+
 // Codes of findings whose source is SourceMeasure.
 const (
 	CodeMeasureOutOfBounds Code = "measure-out-of-bounds"

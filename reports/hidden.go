@@ -3,6 +3,8 @@ package reports
 import (
 	"slices"
 	"strings"
+
+	"github.com/fauxkube/fauxkube/reports/internal/codes"
 )
 
 // CodeHiddenValue is the code of an undecided finding: the verdict depends on text that an imported cluster has only as a hash.
@@ -35,7 +37,7 @@ func HiddenValue(notes []Note, failures []Finding) (_ Finding, depends bool) {
 // occursWithoutRollOut reports whether a failure is certain, whether or not some workloads roll out.
 func (f *Finding) occursWithoutRollOut(workloads []Ref) bool {
 	switch {
-	case f.Source == SourcePromise, f.Source == SourceController:
+	case f.Source == SourcePromise, f.Source == SourceController, codes.NeedsNoRun(string(f.Code)):
 		return true
 	case f.Code == CodeStepFailed:
 		return f.Reason == "Invalid" || f.Reason == "BadRequest"

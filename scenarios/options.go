@@ -37,6 +37,8 @@ type Options struct {
 	AsRecorded bool
 	// AsPart says that the run is a part of a larger result, which says itself what is not known, as with reports.HiddenValue.
 	AsPart bool
+	// OnlyFailures says that the caller looks only for failures, so a check that has held stays so despite unknown inputs.
+	OnlyFailures bool
 	// Restore, if not nil, is the content of a backup file from which the store is restored at the start. The clock then
 	// starts at the time of the backup, unless the scenario sets another time.
 	Restore []byte

@@ -2,10 +2,15 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios/format"
+	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
+	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
@@ -22,7 +27,8 @@ func (r *run) watchUnknownInputs() {
 		r.unknown.Twin = r.plan.Imported.Model
 		notes = slices.Concat(notes, r.plan.Imported.Notes)
 	}
-	r.unknown.Begin(notes)
+	r.unknown.PodsConnect = len(foreign.Images()) > 0 || slices.ContainsFunc(r.plan.Scenario.Spec.Cluster.Applications, topology.ConnectsUnasked)
+	r.unknown.Begin(notes, r.hooks)
 }
 
 // whyUnknown says why the losses of a client are not known, or returns "".
@@ -46,34 +52,46 @@ func (r *run) unknownLosses(step string, counts func(from, to sim.Time) bool) st
 	return ""
 }
 
-// withholdIfUnknown makes the checks undecided that have held only because an input had no effect. Checks of requests have seen to that
-// themselves.
+// withholdIfUnknown makes the checks undecided that may have held only because an input had no effect. Checks of requests have seen to
+// that themselves.
 func (r *run) withholdIfUnknown(report *reports.Report) {
-	onTimes, onAll := r.unknown.Inputs(judges.OnTimes), r.unknown.Inputs(judges.OnAll)
+	inputs, spec := r.unknown.Inputs(), &r.plan.Scenario.Spec
+	if len(inputs) == 0 || r.options.OnlyFailures {
+		return
+	}
 	withhold := func(inputs []judges.UnknownInput, verdict *reports.Verdict, problem **reports.Problem, message *string) {
 		if *verdict == reports.Held && len(inputs) > 0 {
 			*verdict, *problem = reports.NotSeen, r.problemAtEnd(reports.CodeUnknownInput)
 			*message, (*problem).Objects = judges.ExplainUnknown(inputs), objectsOf(inputs)
 		}
 	}
-	for i := range report.Expectations {
-		e, inputs := &report.Expectations[i], onAll
-		hasDeadline := func(x format.Expectation) bool { return x.ID == e.ID && x.Within > 0 && !x.Extensible }
-		if len(onTimes) > 0 && slices.ContainsFunc(r.plan.Scenario.Spec.Expect, hasDeadline) {
-			inputs = onTimes
+	for i := range report.Timeline {
+		row := &report.Timeline[i]
+		if s := r.byID[row.ID]; s != nil && s.Within > 0 && change.VersionsOf(r.plan.Scenario) == nil { // Those of -f are defaults.
+			slack := s.Within.Duration() - s.Ended.Sub(s.Began)
+			withhold(judges.UnknownToStep(inputs, slack), &row.Verdict, &row.Problem, &row.Error)
 		}
-		withhold(inputs, &e.Verdict, &e.Problem, &e.Message)
+	}
+	for i := range report.Expectations {
+		e := &report.Expectations[i]
+		if k := slices.IndexFunc(spec.Expect, func(x format.Expectation) bool { return x.ID == e.ID }); k >= 0 {
+			withhold(judges.UnknownTo(inputs, &spec.Expect[k], r.plan.Expectations[k], e), &e.Verdict, &e.Problem, &e.Message)
+		}
 	}
 	for i := range report.Measures {
-		if m := &report.Measures[i]; !m.IsUnbounded() {
-			withhold(onTimes, &m.Verdict, &m.Problem, &m.Message)
+		m := &report.Measures[i]
+		if k := slices.IndexFunc(spec.Measure, func(x format.Measure) bool { return x.ID == m.ID }); k >= 0 && !m.IsUnbounded() {
+			withhold(judges.UnknownToMeasure(inputs, &spec.Measure[k], m), &m.Verdict, &m.Problem, &m.Message)
 		}
 	}
-	if len(onAll) > 0 && report.Held() {
+	if onAll := judges.OnlyOnAll(inputs); len(onAll) > 0 && report.Held() {
 		report.Add(r.seenNow(reports.Finding{
 			Code: reports.CodeUnknownInput, Object: "the run", Objects: objectsOf(onAll), Undecided: true,
 			Message: judges.ExplainUnknown(onAll),
 		}))
+	}
+	for _, n := range judges.UnknownTimes(inputs) {
+		report.AddNote(n)
 	}
 }
 
@@ -83,7 +101,7 @@ func objectsOf(inputs []judges.UnknownInput) (objects []reports.Ref) {
 			objects = append(objects, in.Object)
 		}
 	}
-	return objects
+	return refs.Distinct(objects)
 }
 
 // withholdIfHidden makes a report undecided if its verdict depends on text that an imported cluster has only as a hash.
@@ -95,5 +113,16 @@ func (r *run) withholdIfHidden(report *reports.Report) {
 	failures := slices.DeleteFunc(slices.Clone(all), func(f reports.Finding) bool { return f.Undecided })
 	if hidden, depends := reports.HiddenValue(r.plan.Scenario.AllNotes(), failures); depends && (len(failures) > 0 || len(all) == 0) {
 		report.Withhold(hidden)
+	} else if len(failures) == 1 && r.mayHaveMetHash(&failures[0]) {
+		report.Withhold(reports.Finding{
+			Source: reports.SourceObject, Code: reports.CodeHiddenValue, Object: failures[0].Name(), Undecided: true,
+			Message: "it may only differ from immutable text that import has hashed; give --cluster a dump from kubectl get",
+		})
 	}
+}
+
+// mayHaveMetHash reports whether a step was refused for a change of immutable text. Only the manifests of -f get the stored hashes.
+func (r *run) mayHaveMetHash(f *reports.Finding) bool {
+	return r.plan.Imported.Hashed && change.VersionsOf(r.plan.Scenario) == nil && f.Code == reports.CodeStepFailed &&
+		f.Reason == "Invalid" && strings.Contains(f.Message, "immutable") //wording:allow The API server has no type for this cause.
 }

@@ -1,6 +1,7 @@
 package addons
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -158,7 +159,24 @@ func (k *Kind) ActsOnRequests() bool {
 
 // ActsOnWorkloads reports whether an object of the kind would make the add-on refuse or change workloads or their pods.
 func (k *Kind) ActsOnWorkloads(o *api.Custom) bool {
-	return k.Effect == admits || k.Effect == replaces || k.Effect == resizes && o.FieldOf(".spec.updatePolicy.updateMode") != "Off"
+	switch k.Effect {
+	case admits:
+		return !k.onlyReports(o)
+	case resizes:
+		return o.FieldOf(".spec.updatePolicy.updateMode") != "Off"
+	}
+	return k.Effect == replaces
+}
+
+// onlyReports is true for a constraint of Gatekeeper that does not deny, and for a policy of Kyverno whose rules only validate and audit.
+func (k *Kind) onlyReports(o *api.Custom) bool {
+	if action := o.FieldOf(".spec.enforcementAction"); k.Group == ConstraintGroup {
+		return action == "dryrun" || action == "warn"
+	}
+	spec, err := json.Marshal(o.FieldOf(".spec"))
+	acts := func(word string) bool { return strings.Contains(strings.ToLower(string(spec)), `"`+word+`"`) }
+	return err == nil && k.Group == "kyverno.io" && acts("validate") &&
+		!slices.ContainsFunc([]string{"enforce", "mutate", "generate", "verifyimages"}, acts)
 }
 
 // KindsOf returns the names of the known kinds of an API group.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/catalogue"
 	"github.com/fauxkube/fauxkube/reports/known"
 )
@@ -21,10 +22,13 @@ func rangeOf(value float64, atLeast bool) known.Range {
 // Range returns the values that the median may have.
 func (p *Point) Range() known.Range { return rangeOf(float64(p.Median), p.AtLeast) }
 
-// addBounds adds values of which one or both are lower bounds, if they show which is greater. Equal bounds count as unchanged.
+// addBounds adds values of which one or both are lower bounds, if they show which is greater.
 func (t *table) addBounds(before, after Metric, seed uint64) {
 	was, is := rangeOf(before.Value, before.AtLeast), rangeOf(after.Value, after.AtLeast)
 	if was == is {
+		if after.Better == catalogue.Lower && !math.IsInf(was.Least, 1) {
+			t.equalBounds = appendMetric(t.equalBounds, after)
+		}
 		return
 	}
 	if was.Below(is) == known.Yes || is.Below(was) == known.Yes {
@@ -66,4 +70,28 @@ func (t *table) unknown(threshold float64) []Metric {
 		return v != nil && in.change(v, threshold).Regression
 	}
 	return slices.DeleteFunc(slices.Clone(t.bounded), func(m Metric) bool { return isWorse(t, &m) || !isWorse(t.worst, &m) })
+}
+
+// hasOtherInputs reports whether scenario or manifests are known to have changed. Otherwise equal lower bounds count as unchanged.
+func (p pair) hasOtherInputs() bool {
+	return p.before.Scenario.Inputs != "" && p.before.Scenario.Inputs != p.after.Scenario.Inputs
+}
+
+// newUnknownTime describes an input of unknown time that a change has added, or returns "". One that both versions have is assumed to
+// take the same time in both.
+func newUnknownTime(pairs []pair) string {
+	var earlier []reports.NoteKey
+	for _, p := range pairs {
+		for i := range p.before.NoteValues {
+			earlier = append(earlier, p.before.NoteValues[i].Key())
+		}
+	}
+	for _, p := range pairs {
+		for _, n := range p.after.NoteValues {
+			if n.Code == reports.CodeUnknownTime && p.hasOtherInputs() && !slices.Contains(earlier, n.Key()) {
+				return n.Message
+			}
+		}
+	}
+	return ""
 }

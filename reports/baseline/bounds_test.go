@@ -80,3 +80,33 @@ func TestWhatHoldsWithLowerBoundsHoldsWithTheTrueValues(t *testing.T) {
 		}
 	})
 }
+
+func TestAChangeWithAnUnknownEffectIsNotDecided(t *testing.T) {
+	hook := reports.Note{Kind: reports.Assumed, Code: reports.CodeUnknownTime, Subject: "web", Message: "its hook takes an unknown time"}
+	var (
+		plain     = func(*reports.Report) {}
+		hooked    = func(r *reports.Report) { r.AddNote(hook) }
+		cutShort  = func(r *reports.Report) { r.Measures[0].AtLeast = true }
+		undecided = func(r *reports.Report) {
+			r.Add(reports.Finding{Code: reports.CodeUnknownInput, Object: "the run", Message: "a policy is left out", Undecided: true})
+		}
+	)
+	for name, x := range map[string]struct {
+		before, after func(*reports.Report)
+		want          sheet.Status
+	}{
+		"a new hook": {plain, hooked, sheet.Undecided}, "a hook in both": {hooked, hooked, sheet.Held},
+		"equal lower bounds": {cutShort, cutShort, sheet.Undecided}, "an undecided run": {plain, undecided, sheet.Undecided},
+	} {
+		side := func(inputs string, change func(*reports.Report)) []*reports.Report {
+			return runs(MinSeeds, func(r *reports.Report) {
+				bounded("at most 1000", 100)(r)
+				r.Scenario.Inputs = inputs
+				change(r)
+			})
+		}
+		if s := Compare(side("old", x.before), side("new", x.after), DefaultThreshold).Sheet(); s.Status != x.want {
+			t.Errorf("%s: %s", name, s.Heading())
+		}
+	}
+}

@@ -61,6 +61,8 @@ type Scenario struct {
 	unsettled string
 	// unknown names the metrics whose lower bounds leave open whether they are worse.
 	unknown []string
+	// unknownInput describes a new input that is not simulated.
+	unknownInput string
 	// broke describes a run that fails in a way in which it did not in the baseline. It is empty if there is none.
 	broke string
 	// moreWork names the additional work that the input asks for, if there is any.
@@ -287,7 +289,12 @@ func (s *Scenario) describeFailed(failed []pair, threshold float64) {
 // noteUnknown names what could not be compared. lacking are the tables of figures that the baseline lacks.
 func (s *Scenario) noteUnknown(t *table, lacking []string, pairs []pair, threshold float64) {
 	titles := titlesAfter(pairs)
-	for _, m := range t.unknown(threshold) {
+	unknown := t.unknown(threshold)
+	if slices.ContainsFunc(pairs, pair.hasOtherInputs) {
+		unknown = append(unknown, t.equalBounds...)
+	}
+	s.unknownInput = cmp.Or(s.unknownInput, newUnknownTime(pairs))
+	for _, m := range unknown {
 		s.unknown = appendNew(s.unknown, titles.in(m.ShownName()))
 		t.cutShort = slices.DeleteFunc(t.cutShort, func(other Metric) bool { return other.Name == m.Name })
 	}

@@ -14,6 +14,8 @@ type matching struct {
 	missing, added, failedBefore, twiceBefore, twice []uint64
 	// broke held in the baseline. worse failed there too, but has a further finding.
 	broke, worse failures
+	// unknownInput is why a run that held in the baseline is not decided.
+	unknownInput string
 }
 
 // failures are seeds that fail, with the answer of the first.
@@ -77,6 +79,10 @@ func (s *Scenario) match(before, after []*reports.Report) (pairs, failed []pair)
 }
 
 func (m *matching) addFailed(p pair) {
+	if all := p.after.Findings(); p.before.Held() && len(all) > 0 && all[0].Code == reports.CodeUnknownInput {
+		m.unknownInput = all[0].Message // Failures would have come first.
+		return
+	}
 	if p.before.Held() {
 		m.broke.add(p.after.Seed, p.after.Answer())
 		return
@@ -89,6 +95,7 @@ func (m *matching) addFailed(p pair) {
 
 // report adds the problems and notes about seeds that were not compared.
 func (s *Scenario) report(m *matching) {
+	s.unknownInput = m.unknownInput
 	if f := m.broke; len(f.seeds) > 0 {
 		s.problem(codeFailedNow, f.seeds, fmt.Sprintf("failed with %s, but held in the baseline: %s", seedList(f.seeds), describe(f.first)))
 		s.broke = fmt.Sprintf("%s now fails with %s: %s", s.Name, units.Count(len(f.seeds), "seed"), f.first.Text)

@@ -26,6 +26,9 @@ func (r *Result) overall() []string {
 	if i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.unknown) > 0 }); i >= 0 {
 		return []string{"a lower bound cannot tell whether " + r.Scenarios[i].unknown[0] + " is worse"}
 	}
+	if slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.unknownInput != "" }) {
+		return []string{"the change depends on an input that is not simulated"}
+	}
 	changed, equal, figures := 0, 0, 0
 	for _, s := range r.Scenarios {
 		changed, equal = changed+len(s.Changes), equal+len(s.Equal)

@@ -42,6 +42,9 @@ func (r *Result) undecided() (all []*reports.Tallied) {
 		if len(s.suspects()) > 0 {
 			all = append(all, s.undecided(s.suspicion()+"; "+s.missingSeeds()))
 		}
+		if s.unknownInput != "" {
+			all = append(all, s.undecided(s.Name+": unlike in the baseline, "+s.unknownInput))
+		}
 		if len(s.unknown) > 0 {
 			all = append(all, s.undecided(s.Name+": only a lower bound is known of "+nameList(s.unknown)+"; "+LongerRuns))
 		}

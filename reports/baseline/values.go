@@ -34,6 +34,8 @@ type table struct {
 	lost, added []Metric
 	// cutShort are the metrics that were not compared in some seed, because only a lower bound is known.
 	cutShort []Metric
+	// equalBounds are those that had the same lower bound in both runs of a seed.
+	equalBounds []Metric
 	// redefined are the metrics that were not compared, because they mean something else on each side.
 	redefined []Metric
 	// tried counts the seeds, paired or not.

@@ -110,7 +110,9 @@ func (o *Outcome) survey(ctx context.Context, s *scenarios.Scenario, watch func(
 	if err := refuseBugsOfModels(s.Spec.Bugs); err != nil {
 		return nil, err
 	}
-	options := scenarios.Options{Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true, NoExperiments: o.options.NoExperiments}
+	options := scenarios.Options{
+		Seed: seed, Repeat: o.options.Commands.Run, SecondRun: true, NoExperiments: o.options.NoExperiments, ExactRules: true,
+	}
 	ground, report, err := plans.SurveyWith(ctx, &bare, options, watch)
 	if err != nil || ctx.Err() != nil {
 		return nil, err

@@ -22,7 +22,9 @@ type HooksJudge struct {
 	Now     func() sim.Time
 	// Receivers returns the containers that have received requests.
 	Receivers func() []requests.Receiver
-	stops     []stop
+	// Accepted is true if the user accepts that such hooks take only their sleeps.
+	Accepted bool
+	stops    []stop
 }
 
 // stop is the grace period of such a pod.
@@ -52,7 +54,7 @@ func (h *HooksJudge) Observe(commit *cluster.Commit) {
 }
 
 func (h *HooksJudge) isUnknown(c corev1.Container) bool {
-	if c.Lifecycle == nil {
+	if c.Lifecycle == nil || h.Accepted {
 		return false
 	}
 	image := h.Cluster.Image(c.Image)

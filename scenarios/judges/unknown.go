@@ -3,7 +3,9 @@ package judges
 import (
 	"slices"
 	"strings"
+	"time"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -25,7 +27,7 @@ type Reach int
 const (
 	// OnRequests are the checks that read lost requests or their latencies.
 	OnRequests Reach = iota
-	// OnTimes are the bounds of measures, and the deadlines that the user has set.
+	// OnTimes are the bounds of measures, and the expectations that say when something holds.
 	OnTimes
 	// OnAll is the verdict of the whole run.
 	OnAll
@@ -38,8 +40,11 @@ type UnknownInput struct {
 	Since sim.Time
 	// Object is zero if the input is no object.
 	Object reports.Ref
+	// Pod is one that the input would have delayed, if its reach is OnTimes. AtMost limits that delay, unless it is 0.
+	Pod    *corev1.Pod
+	AtMost time.Duration
 	Text   string
-	// Name is the entry of acceptInactive that accepts it. If it is empty, Text says what the user can supply.
+	// Name is the entry of acceptInactive that accepts it.
 	Name string
 }
 
@@ -72,19 +77,24 @@ type UnknownJudge struct {
 	Inactive *Inactive
 	// Twin is nil unless the cluster is imported.
 	Twin *twin.Model
+	// PodsConnect is true if pods make calls of their own, so that everything may depend on the network.
+	PodsConnect bool
 
 	began  bool
+	hooks  *HooksJudge
 	inputs []UnknownInput
 	// ofPods are the inputs that act when a workload gets a pod. ofWrites act when the user writes an object with pods.
 	ofPods   map[reports.Ref][]UnknownInput
 	ofWrites []UnknownInput
-	// written are the resources that the user has written.
-	written []*api.Resource
+	// written are the user's kinds of writes, and namespaces are those in which the user has written objects with pods.
+	written    []twin.Write
+	namespaces map[string]bool
 }
 
 // Begin must be called before the first step. A judge that has not begun finds nothing.
-func (j *UnknownJudge) Begin(notes []reports.Note) {
-	j.began, j.ofPods = true, map[reports.Ref][]UnknownInput{}
+func (j *UnknownJudge) Begin(notes []reports.Note, hooks *HooksJudge) {
+	j.hooks, hooks.Accepted = hooks, j.accepts(string(codeScriptAssumed))
+	j.began, j.ofPods, j.namespaces = true, map[reports.Ref][]UnknownInput{}, map[string]bool{}
 	for i := range notes {
 		n := &notes[i]
 		reach, isUnknown := reachOfNote(n.Code)
@@ -110,7 +120,9 @@ func (j *UnknownJudge) Begin(notes []reports.Note) {
 
 // add records an input, unless it is accepted or one like it is recorded.
 func (j *UnknownJudge) add(in UnknownInput) {
-	isAlike := func(other UnknownInput) bool { return other.Name == in.Name && other.Text == in.Text }
+	isAlike := func(other UnknownInput) bool {
+		return other.Name == in.Name && other.Object == in.Object && other.Text == in.Text
+	}
 	if !slices.ContainsFunc(j.inputs, isAlike) && !j.accepts(in.Name) {
 		in.Since = j.Simulation.Now()
 		j.inputs = append(j.inputs, in)
@@ -134,6 +146,11 @@ func (j *UnknownJudge) Observe(commit *cluster.Commit) {
 			if c.Old == nil {
 				j.readNewPod(o)
 			}
+		case *corev1.PersistentVolumeClaim:
+			if old, ok := c.Old.(*corev1.PersistentVolumeClaim); ok && old.Spec.VolumeName != "" && attributesOf(old) != attributesOf(o) {
+				const text = "the modification of a volume is not simulated"
+				j.add(UnknownInput{Reach: OnAll, Object: refs.Of(o), Text: text, Name: api.VolumeAttributesClasses.Kind})
+			}
 		case *api.Custom:
 			if api.IsRollout(c.Resource) {
 				j.readRollout(o)
@@ -145,32 +162,41 @@ func (j *UnknownJudge) Observe(commit *cluster.Commit) {
 	}
 }
 
+func attributesOf(claim *corev1.PersistentVolumeClaim) string {
+	return api.Deref(claim.Spec.VolumeAttributesClassName, "")
+}
+
 func (j *UnknownJudge) readNewPod(pod *corev1.Pod) {
 	if len(j.ofPods) > 0 {
 		for _, in := range j.ofPods[refs.Of(health.TopOf(j.Cluster.Store(), pod))] {
+			in.Pod = pod
 			j.add(in)
 		}
 	}
 	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for i := range containers {
-			j.readContainer(&pod.Spec, &containers[i])
+			j.readContainer(pod, &containers[i])
 		}
 	}
 }
 
-func (j *UnknownJudge) readContainer(pod *corev1.PodSpec, c *corev1.Container) {
+func (j *UnknownJudge) readContainer(pod *corev1.Pod, c *corev1.Container) {
 	if c.Lifecycle != nil {
 		if image := j.Cluster.Image(c.Image); takesUnknownTime(c.Lifecycle.PostStart, image.PostStart, image) {
-			text := "the postStart hook of " + c.Image + " takes an unknown time; set images." + c.Image + ".postStart.takes"
-			j.add(UnknownInput{Reach: OnTimes, Text: text})
+			j.add(unknownHook(j.Cluster.Store(), pod, c.Image, "postStart"))
 		}
 	}
 	callsPort := func(p *corev1.Probe) bool { return p != nil && p.Exec == nil }
 	if len(c.Command) > 0 && (callsPort(c.StartupProbe) || callsPort(c.ReadinessProbe) || callsPort(c.LivenessProbe)) &&
-		isSilent(pod, c, j.Cluster.Image(c.Image)) {
+		isSilent(&pod.Spec, c, j.Cluster.Image(c.Image)) {
 		text := "a probe of " + c.Image + " is assumed to be answered, although the container's command listens at no port"
 		j.add(UnknownInput{Reach: OnAll, Text: text, Name: string(codeScriptAssumed)})
 	}
+}
+
+func unknownHook(store *cluster.Store, pod *corev1.Pod, image, hook string) UnknownInput {
+	text := "its " + hook + " hook takes an unknown time; set images." + image + "." + hook + ".takes"
+	return UnknownInput{Reach: OnTimes, Object: refs.Of(health.TopOf(store, pod)), Pod: pod, Text: text, Name: string(codeScriptAssumed)}
 }
 
 func (j *UnknownJudge) readRollout(o api.Object) {
@@ -193,8 +219,11 @@ func (j *UnknownJudge) readAddOn(ref reports.Ref, o *api.Custom) {
 	in := UnknownInput{Object: ref, Text: string(kind.AddOn) + " does not run here, and would " + kind.Effect, Name: ref.Kind}
 	switch {
 	case kind.ActsOnRequests():
+		if j.PodsConnect {
+			in.Reach = OnAll
+		}
 		j.add(in)
-	case kind.ActsOnWorkloads(o) && !slices.ContainsFunc(j.ofWrites, func(other UnknownInput) bool { return other.Name == in.Name }):
+	case kind.ActsOnWorkloads(o):
 		in.Reach = OnAll
 		j.ofWrites = append(j.ofWrites, in)
 	}
@@ -206,8 +235,19 @@ func (j *UnknownJudge) readWrite(c *cluster.Change, by *api.Author) {
 	case by.Subresource == "eviction" && j.Twin != nil && !j.Twin.AllBudgets:
 		text := "pods were evicted, but the dump may lack PodDisruptionBudgets that forbid it"
 		j.add(UnknownInput{Reach: OnAll, Text: text, Name: string(codeNoBudgets)})
-	case c.New != nil && c.New.GetDeletionTimestamp() == nil && !health.IsSystem(by.User) && !slices.Contains(j.written, c.Resource):
-		j.written = append(j.written, c.Resource)
+	case !health.IsSystem(by.User):
+		r, write := c.Resource, twin.Write{Resource: c.Resource, Operation: admissionv1.Update}
+		if c.Old == nil {
+			write.Operation = admissionv1.Create
+		} else if c.New == nil || c.New.GetDeletionTimestamp() != nil {
+			write.Operation = admissionv1.Delete
+		}
+		if !slices.Contains(j.written, write) {
+			j.written = append(j.written, write)
+		}
+		if write.Operation != admissionv1.Delete && (r == api.Pods || r.HasPodTemplate() || api.IsRollout(r)) {
+			j.namespaces[c.New.GetNamespace()] = true
+		}
 	}
 }
 
@@ -217,22 +257,40 @@ func (j *UnknownJudge) Pending(*Agenda) {}
 // Report implements Judge. The run applies Inputs to its checks.
 func (j *UnknownJudge) Report() ([]reports.Finding, []reports.Note) { return nil, nil }
 
-// Inputs returns the inputs of at least a reach that would have acted so far.
-func (j *UnknownJudge) Inputs(least Reach) []UnknownInput {
+// Inputs returns the inputs that would have acted so far, with the preStop hooks that another judge has recorded.
+func (j *UnknownJudge) Inputs() []UnknownInput {
+	if !j.began {
+		return nil
+	}
 	written := j.written
-	if slices.ContainsFunc(written, func(r *api.Resource) bool { return r == api.Pods || r.HasPodTemplate() || api.IsRollout(r) }) {
-		written = append(slices.Clip(written), api.Pods)
+	if len(j.namespaces) > 0 {
+		written = append(slices.Clip(written), twin.Write{Resource: api.Pods, Operation: admissionv1.Create})
 		for _, in := range j.ofWrites {
-			j.add(in)
+			if in.Object.Namespace == "" || j.namespaces[in.Object.Namespace] {
+				j.add(in)
+			}
 		}
 	}
 	if j.Twin != nil {
-		if policy := j.Twin.PolicyFor(written); policy != nil {
-			text := "the dump's admission policies are left out, and it may refuse or change what a step has written"
-			j.add(UnknownInput{Reach: OnAll, Object: refs.Of(policy), Text: text, Name: api.ResourceOf(policy).Kind})
+		if policy := j.Twin.PolicyFor(written...); policy != nil {
+			j.add(LeftOutPolicy(policy))
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(j.inputs), func(in UnknownInput) bool { return in.Reach < least })
+	all := slices.Clone(j.inputs)
+	for _, s := range j.hooks.stops {
+		if s.to > s.from {
+			in := unknownHook(j.Cluster.Store(), s.pod, s.image, "preStop")
+			in.AtMost = s.to.Sub(s.from)
+			all = append(all, in)
+		}
+	}
+	return all
+}
+
+// LeftOutPolicy describes a result of twin.Model.PolicyFor.
+func LeftOutPolicy(policy api.Object) UnknownInput {
+	const text = "it is left out of the twin, and may refuse or change new objects"
+	return UnknownInput{Reach: OnAll, Object: refs.Of(policy), Text: text, Name: api.ResourceOf(policy).Kind}
 }
 
 // WhyUnknown is like HooksJudge.WhyUnknown.
@@ -253,12 +311,9 @@ func ExplainUnknown(inputs []UnknownInput) string {
 		text = refs.Title(ref) + ": " + text
 	}
 	for _, in := range inputs {
-		if in.Name != "" && !slices.Contains(names, in.Name) {
+		if !slices.Contains(names, in.Name) {
 			names = append(names, in.Name)
 		}
 	}
-	if inputs[0].Name != "" {
-		text += "; --accept-inactive " + strings.Join(names, ",") + " accepts that"
-	}
-	return text
+	return text + "; --accept-inactive " + strings.Join(names, ",") + " accepts that"
 }

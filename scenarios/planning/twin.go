@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -17,6 +18,8 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/history"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/versions"
+	"github.com/fauxkube/fauxkube/scenarios/judges"
+	"github.com/fauxkube/fauxkube/scenarios/manifests"
 	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 )
 
@@ -49,6 +52,15 @@ type Twin struct {
 
 	scenario *format.Scenario
 	from     *imported
+}
+
+// UnknownPolicy says why the admission of new pods is not known, or returns "".
+func (t *Twin) UnknownPolicy() string {
+	policy := t.from.PolicyFor(twin.Write{Resource: api.Pods, Operation: admissionv1.Create})
+	if policy == nil || manifests.AcceptsInactive(t.scenario, api.ResourceOf(policy)) {
+		return ""
+	}
+	return judges.ExplainUnknown([]judges.UnknownInput{judges.LeftOutPolicy(policy)})
 }
 
 // TwinPool is a node pool of an imported cluster.

@@ -6,6 +6,7 @@ package codes
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -105,6 +106,11 @@ var table = []subject{
 func Find(code string) Row {
 	row, _ := locate(code)
 	return row
+}
+
+// NeedsNoRun reports whether a code is that of an exact rule.
+func NeedsNoRun(code string) bool {
+	return slices.ContainsFunc(lint, func(r Row) bool { return r.Code == code })
 }
 
 // Position returns the number of rows before that of a code. Of two defects, the one with the earlier row is the worse.

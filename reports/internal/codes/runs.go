@@ -21,6 +21,8 @@ var runs = []Row{
 	{Code: "expectation-never-judged", Kind: Finding, Meaning: "faults left too little time to decide an expectation with `outsideFaults`"},
 	{Code: "unknown-input", Kind: Finding,
 		Meaning: "a check is not decided, because it depends on [an input that is not simulated](simulated.md#what-is-not-decided)"},
+	{Code: "unknown-time", Level: Detail, Class: Assumption,
+		Meaning: "a hook or a gate may delay pods by an unknown time. If a baseline lacks it, the comparison is not decided"},
 	{Code: "kind-never-defined", Kind: Finding, Meaning: "an expression reads a kind whose definition was never established"},
 	{Code: "measure-note", Meaning: "a measure held, but something never got as far as it asks, or the cause of its end is uncertain"},
 	{Code: "expectation-note", Level: Detail, Meaning: "an expectation held, and has a remark"},

@@ -131,3 +131,20 @@ func TestReplicasWithDevicesAreNotDecided(t *testing.T) {
 		}
 	}
 }
+
+func TestReplicasThatAPolicyMayRefuseAreNotDecided(t *testing.T) {
+	const policy = `{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: p}, spec: {
+  matchConstraints: {resourceRules: [{apiGroups: [''], apiVersions: [v1], operations: [%s], resources: [pods]}]},
+  validations: [{expression: 'false'}]}}`
+	for operation, want := range map[string]known.Answer{"CREATE": known.Undecided, "DELETE": known.Yes} {
+		d := new(dumpOf).pool("w", 2, "", "").replicaSet("web", podSpec("1", ""), "", "w-0")
+		d.documents = append(d.documents, fmt.Sprintf(policy, operation))
+		room, err := Replicas(t.Context(), d.scenario(t, ""), "replicaset/web", Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if room.Fits(7) != want || room.Fits(8) != known.No {
+			t.Errorf("%s: got %v for 7 and %v for 8 replicas, want %v and no", operation, room.Fits(7), room.Fits(8), want)
+		}
+	}
+}

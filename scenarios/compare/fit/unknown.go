@@ -31,7 +31,8 @@ func objectsOf(notes []reports.Note, code reports.Code) []reports.Ref {
 }
 
 // markUnknown says in a room of a twin why its number is not known, if it is not. isApplied says that manifests have the workload.
-func (f *filler) markUnknown(r *Room, isApplied bool) {
+// policy is the result of planning.Twin.UnknownPolicy.
+func (f *filler) markUnknown(r *Room, isApplied bool, policy string) {
 	self, withDevices := refs.Of(f.Object), objectsOf(r.Notes, codeTwinDevices)
 	rolling := objectsOf(r.Notes, reports.CodeHashedRollOut)
 	// The workload's own roll-out leaves the room for its replicas as it is, once it has finished.
@@ -44,6 +45,8 @@ func (f *filler) markUnknown(r *Room, isApplied bool) {
 		r.Unknown = unknownText
 	case len(f.template.Spec.ResourceClaims) > 0 && (len(withDevices) > 0 || f.store.Count(api.ResourceSlices) == 0):
 		r.Unknown = unknownDevices
+	case policy != "" && r.More > 0:
+		r.Unknown, r.UpperBound = policy, r.Stop.Cause != StopLimit
 	case hadClaims && !isApplied && r.More > 0:
 		r.Unknown, r.UpperBound = unknownDevices, r.Stop.Cause != StopLimit
 	}

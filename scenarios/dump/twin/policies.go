@@ -8,8 +8,14 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 )
 
-// PolicyFor returns an admission policy that is left out, and that could refuse or change an object of one of the resources, or nil.
-func (m *Model) PolicyFor(resources []*api.Resource) api.Object {
+// Write is a kind of request that admission sees.
+type Write struct {
+	Resource  *api.Resource
+	Operation admissionv1.OperationType
+}
+
+// PolicyFor returns an admission policy that is left out, and that could refuse or change one of some writes, or nil.
+func (m *Model) PolicyFor(writes ...Write) api.Object {
 	for _, o := range m.policies {
 		var match *admissionv1.MatchResources
 		switch p := o.(type) {
@@ -20,7 +26,7 @@ func (m *Model) PolicyFor(resources []*api.Resource) api.Object {
 				match = p.Spec.MatchConstraints
 			}
 		}
-		if match != nil && slices.ContainsFunc(resources, func(r *api.Resource) bool { return hasRuleFor(match, r) }) {
+		if match != nil && slices.ContainsFunc(writes, func(w Write) bool { return hasRuleFor(match, w) }) {
 			return o
 		}
 	}
@@ -40,11 +46,12 @@ func (m *Model) denies(p *admissionv1.ValidatingAdmissionPolicy) bool {
 	return !hasBindings
 }
 
-func hasRuleFor(match *admissionv1.MatchResources, r *api.Resource) bool {
+func hasRuleFor(match *admissionv1.MatchResources, w Write) bool {
 	has := func(names []string, name string) bool {
 		return slices.ContainsFunc(names, func(n string) bool { return n == name || n == name+"/scale" || n == "*" || n == "*/*" })
 	}
 	return slices.ContainsFunc(match.ResourceRules, func(rule admissionv1.NamedRuleWithOperations) bool {
-		return has(rule.APIGroups, r.Group) && has(rule.Resources, r.Name)
+		return has(rule.APIGroups, w.Resource.Group) && has(rule.Resources, w.Resource.Name) &&
+			(slices.Contains(rule.Operations, w.Operation) || slices.Contains(rule.Operations, admissionv1.OperationAll))
 	})
 }

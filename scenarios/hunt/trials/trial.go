@@ -119,7 +119,7 @@ func (t *Trial) run(ctx context.Context, watch func(*sim.Simulation), result *Re
 	if t.Luck != 0 {
 		fork = func(c *sim.Config) { c.ForkAt, c.ForkEpoch = sim.Time(t.From), t.Luck }
 	}
-	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: fork})
+	run, err := scenarios.Start(s, scenarios.Options{Seed: t.Seed, Configure: fork, OnlyFailures: true})
 	if err != nil {
 		return err
 	}

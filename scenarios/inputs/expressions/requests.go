@@ -26,7 +26,7 @@ type RequestsCall struct{ Step, Since string }
 // that is not so if another operand of && or || decides the result.
 type UnknownError struct{ Why string }
 
-func (e *UnknownError) Error() string { return "lost requests are not judged: " + e.Why }
+func (e *UnknownError) Error() string { return e.Why }
 
 // checkKnown returns an UnknownError for a field of requests.Stats that depends on unknown losses, and nil for all other fields.
 func checkKnown(owner reflect.Value, field string) error {

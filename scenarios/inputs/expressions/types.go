@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/fauxkube/fauxkube/scenarios/inputs/freetext"
 	"github.com/fauxkube/fauxkube/workloads/requests"
 )
 
@@ -272,6 +273,9 @@ func toCEL(v reflect.Value) ref.Val {
 		}
 		return object{v}
 	case reflect.String:
+		if freetext.HasHash(v.String()) {
+			return types.WrapErr(&UnknownError{Why: "it reads text that import has hashed; give --cluster a dump from kubectl get"})
+		}
 		return types.String(v.String())
 	case reflect.Bool:
 		return types.Bool(v.Bool())

@@ -9,7 +9,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"regexp"
 	"strings"
+	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -28,6 +30,15 @@ const (
 	// TextHashPrefix is for other text, such as the path of a probe. Outside of pod templates, a manifest is assumed to repeat it.
 	TextHashPrefix = "hash-text-"
 )
+
+var anyHash = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(^|[^a-z0-9-]|^-+)(` + ValueHashPrefix + "|" + TextHashPrefix + `)[0-9a-f]{16}\b`)
+})
+
+// HasHash reports whether a text contains a hash of either sort.
+func HasHash(text string) bool {
+	return strings.Contains(text, ValueHashPrefix) && anyHash().MatchString(text)
+}
 
 // scrubber replaces values by hashes with one key, or by Mask.
 type scrubber struct {

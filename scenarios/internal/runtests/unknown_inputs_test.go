@@ -56,18 +56,22 @@ func TestChecksThatDependOnUnknownInputsAreNotDecided(t *testing.T) {
 `
 		autoscaler = "{apiVersion: autoscaling.k8s.io/v1, kind: VerticalPodAutoscaler, metadata: {name: v}, " +
 			"spec: {updatePolicy: {updateMode: '%s'}}}"
-		hook = `lifecycle: {postStart: {exec: {command: [sh, -c, "%s"]}}}`
+		rules = "{apiVersion: kyverno.io/v1, kind: ClusterPolicy, metadata: {name: p}, spec: {rules: [{validate: {failureAction: %s}}]}}"
+		hook  = `lifecycle: {postStart: {exec: {command: [sh, -c, "%s"]}}}`
 	)
 	mesh, policy := objectOfKind("networking.istio.io/v1", "VirtualService"), objectOfKind("kyverno.io/v1", "ClusterPolicy")
 	for name, c := range map[string]struct{ accepted, container, object, want, supply string }{
-		"mesh":              {object: mesh, want: ofRequests, supply: "--accept-inactive VirtualService"},
-		"accepted mesh":     {object: mesh, accepted: "virtualservices"},
-		"policy":            {object: policy, want: "deadline state requests measure", supply: "--accept-inactive ClusterPolicy"},
-		"accepted policy":   {object: policy, accepted: "ClusterPolicy"},
-		"autoscaler":        {object: fmt.Sprintf(autoscaler, "Auto"), want: "deadline state requests measure", supply: "Vertical"},
-		"autoscaler is off": {object: fmt.Sprintf(autoscaler, "Off")},
-		"backups":           {object: objectOfKind("velero.io/v1", "Schedule")},
-		"plain hook":        {container: fmt.Sprintf(hook, "sleep 1")},
+		"mesh":                 {object: mesh, want: ofRequests, supply: "--accept-inactive VirtualService"},
+		"accepted mesh":        {object: mesh, accepted: "virtualservices"},
+		"policy":               {object: policy, want: "deadline state requests measure", supply: "--accept-inactive ClusterPolicy"},
+		"accepted policy":      {object: policy, accepted: "ClusterPolicy"},
+		"autoscaler":           {object: fmt.Sprintf(autoscaler, "Auto"), want: "deadline state requests measure", supply: "Vertical"},
+		"autoscaler is off":    {object: fmt.Sprintf(autoscaler, "Off")},
+		"policy that audits":   {object: fmt.Sprintf(rules, "Audit")},
+		"policy that enforces": {object: fmt.Sprintf(rules, "Enforce"), want: "deadline state requests measure", supply: "Kyverno"},
+		"accepted hook":        {container: fmt.Sprintf(hook, "/bin/hook"), accepted: "script-not-judged"},
+		"backups":              {object: objectOfKind("velero.io/v1", "Schedule")},
+		"plain hook":           {container: fmt.Sprintf(hook, "sleep 1")},
 		"hook with a loop": {
 			container: fmt.Sprintf(hook, "for i in $(seq 600); do sleep 1; done"),
 			want:      "deadline requests measure", supply: "images.web.postStart.takes",
@@ -102,7 +106,7 @@ func TestOnlyTheUpdateOfARolloutDependsOnItsAnalysis(t *testing.T) {
 func TestWhatATwinLeavesOutCountsOnlyIfItWouldAct(t *testing.T) {
 	const (
 		policy = `{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: p}, spec: {
-  matchConstraints: {resourceRules: [{apiGroups: ['*'], apiVersions: [v1], operations: ['*'], resources: [%s]}]},
+  matchConstraints: {resourceRules: [{apiGroups: ['*'], apiVersions: [v1], operations: [CREATE, DELETE], resources: [%s]}]},
   validations: [{expression: 'false'}]}}
 ---
 {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: b},
@@ -122,8 +126,13 @@ func TestWhatATwinLeavesOutCountsOnlyIfItWouldAct(t *testing.T) {
 		"policy for other kind": {object: fmt.Sprintf(policy, "services", "Deny"), step: scale},
 		"add-on":                {object: objectOfKind("kyverno.io/v1", "ClusterPolicy"), step: scale, want: ofAll, supply: "ClusterPolicy"},
 		"accepted add-on":       {object: objectOfKind("kyverno.io/v1", "ClusterPolicy"), step: scale, accepted: "ClusterPolicy"},
-		"no budgets":            {step: drain, want: ofAll, supply: "twin-without-budgets"},
-		"budgets":               {object: budget, step: drain},
+		"policy for others":     {object: fmt.Sprintf(policy, "deployments", "Deny"), step: scale},
+		"policy for deletions": {
+			object: fmt.Sprintf(policy, "deployments", "Deny") + "\n---\n" + gated, step: "delete deployment gated",
+			want: ofAll, supply: "ValidatingAdmissionPolicy",
+		},
+		"no budgets": {step: drain, want: ofAll, supply: "twin-without-budgets"},
+		"budgets":    {object: budget, step: drain},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rest := fmt.Sprintf("  acceptInactive: [%s]\n  steps: [{kubectl: %s}]\n", c.accepted, c.step) + threeChecks
@@ -131,4 +140,70 @@ func TestWhatATwinLeavesOutCountsOnlyIfItWouldAct(t *testing.T) {
 			wantUndecided(t, runScenario(t, s, scenarios.Options{Seed: 1, NoExperiments: true}), c.want, c.supply)
 		})
 	}
+}
+
+func TestADelayMattersOnlyToChecksThatItCanBreak(t *testing.T) {
+	const spec = small + `  steps:
+  - name: up
+    kubectl: [apply -f -, create deployment other --image=other, rollout status deployment/web]
+    manifest: |
+      {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, selector: {matchLabels: {app: web}}, template: {
+        metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: web, lifecycle: {%s: {exec: {command: [/bin/hook]}}}}]}}}}
+  - {name: down, after: up+40s, kubectl: scale deployment web --replicas=1}
+  - {name: gone, wait: "list('Pod', 'default', 'app=web').size() == 1", within: 20s}
+  measure: [{metric: convergence_seconds, fault: down, max: %s}]
+  expect:
+  - {name: soon, eventually: "list('Pod', 'default', 'app=web').size() == 1", after: down, within: 20s}
+  - {name: late, eventually: "list('Pod', 'default', 'app=web').size() == 1", after: down, within: 1m}
+  - {name: always, always: "get('Deployment', 'default/web').status.readyReplicas > 0", from: up}
+  - {name: other, eventually: "ready(get('Deployment', 'default/other'))", after: up, within: 20s}
+`
+	for _, c := range []struct{ hook, most, want string }{
+		{hook: "preStop", most: "20s", want: "gone soon measure"},
+		{hook: "preStop", most: "1m", want: "gone soon"},
+		{hook: "postStart", most: "1m", want: "gone soon late always measure"},
+	} {
+		r := run(t, fmt.Sprintf(spec, c.hook, c.most), scenarios.Options{Seed: 1, NoExperiments: true})
+		wantUndecided(t, r, c.want, "images.web."+c.hook+".takes")
+		if _, noted := noteOf(r, reports.CodeUnknownTime); !noted {
+			t.Errorf("%+v: no note for baselines", c)
+		}
+	}
+}
+
+func TestAnExpressionDecidesNothingByAHash(t *testing.T) {
+	const (
+		rest = `  expect:
+  - {name: value, never: "get('ConfigMap', 'default/c').data['mode'] == 'debug'"}
+  - {name: key, always: "'mode' in get('ConfigMap', 'default/c').data"}
+`
+		hashed = "{apiVersion: v1, kind: ConfigMap, metadata: {name: c, namespace: default}, data: {mode: hash-0123456789abcdef}}"
+	)
+	r := runScenario(t, onDump(t, "", rest, twoNodesAnd(hashed)...), scenarios.Options{Seed: 1, NoExperiments: true})
+	wantUndecided(t, r, "value", "a dump from kubectl")
+}
+
+func TestAStartMayDependOnAnUnknownNetworkPolicy(t *testing.T) {
+	r := run(t, `  cluster: {applications: [{image: web, calls: [{url: 'http://db/', madeBy: [start]}], onFailedStart: wait}]}
+  assumeAddOns: true
+  steps:
+  - kubectl: [apply -f -, create deployment db --image=db --port=80, expose deployment db --port=80, create deployment web --image=web]
+    manifest: '`+objectOfKind("cilium.io/v2", "CiliumNetworkPolicy")+`'
+  expect: [{name: starts, eventually: "ready(get('Deployment', 'default/web'))"}]
+`, scenarios.Options{Seed: 1, NoExperiments: true})
+	wantUndecided(t, r, "starts", "--accept-inactive CiliumNetworkPolicy")
+}
+
+func TestTheModificationOfAVolumeIsNotDecided(t *testing.T) {
+	r := run(t, small+`  steps:
+  - kubectl: [apply -f -, wait --for=condition=Ready pod/p]
+    manifest: |
+      {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: c},
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+      ---
+      {apiVersion: v1, kind: Pod, metadata: {name: p},
+        spec: {containers: [{name: c, image: c}], volumes: [{name: v, persistentVolumeClaim: {claimName: c}}]}}
+  - kubectl: 'patch pvc c -p ''{"spec": {"volumeAttributesClassName": "missing"}}'''
+`, scenarios.Options{Seed: 1, NoExperiments: true})
+	wantUndecided(t, r, "the run", "--accept-inactive VolumeAttributesClass")
 }

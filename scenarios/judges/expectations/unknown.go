@@ -51,7 +51,7 @@ func (v *calmView) noteDisturbed(disturbed bool) {
 	}
 }
 
-// eval evaluates the expression. It returns an expressions.UnknownError if the result depends on unknown losses.
+// eval evaluates the expression. It returns an expressions.UnknownError if the result depends on what is not known.
 func (w *watch) eval() (bool, error) {
 	w.metrics.unknown = ""
 	ok, err := w.program.Eval(w.view)
