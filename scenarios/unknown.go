@@ -27,7 +27,8 @@ func (r *run) watchUnknownInputs() {
 		r.unknown.Twin = r.plan.Imported.Model
 		notes = slices.Concat(notes, r.plan.Imported.Notes)
 	}
-	r.unknown.PodsConnect = len(foreign.Images()) > 0 || slices.ContainsFunc(r.plan.Scenario.Spec.Cluster.Applications, topology.ConnectsUnasked)
+	applications := r.plan.Scenario.Spec.Cluster.Applications
+	r.unknown.PodsConnect = len(foreign.Images()) > 0 || slices.ContainsFunc(applications, topology.ConnectsUnasked)
 	r.unknown.Begin(notes, r.hooks)
 }
 

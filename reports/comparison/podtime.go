@@ -9,7 +9,7 @@ import (
 
 // PodTime has the sums of the times that the pods of a run have spent without a node and on one.
 type PodTime struct {
-	// Pending leaves out the pods of replayed jobs. Postponed has the waits of the pods that have completed, and Pending those of the others.
+	// Postponed has the waits of the pods that have completed, and Pending those of the others. Both leave out replayed jobs.
 	Pending   float64 `json:"pending_seconds"`
 	Postponed float64 `json:"postponed_seconds,omitempty"`
 	Placed    float64 `json:"placed_seconds"`

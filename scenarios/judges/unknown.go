@@ -114,7 +114,8 @@ func (j *UnknownJudge) Begin(notes []reports.Note, hooks *HooksJudge) {
 	}
 	for _, u := range j.Twin.Custom {
 		kind := u.GroupVersionKind()
-		j.readAddOn(reports.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}, &api.Custom{Fields: u.Object})
+		ref := reports.Ref{Group: kind.Group, Kind: kind.Kind, Namespace: u.GetNamespace(), Name: u.GetName()}
+		j.readAddOn(ref, &api.Custom{Fields: u.Object})
 	}
 }
 

@@ -36,8 +36,9 @@ func UnknownTo(inputs []UnknownInput, e *format.Expectation, p *expressions.Prog
 // metrics that wait for one.
 func UnknownToMeasure(inputs []UnknownInput, m *format.Measure, result *reports.Measure) []UnknownInput {
 	value := api.Deref(result.Value, 0)
-	awaitsEnds := m.Max.Set && value > 0 && slices.Contains(
-		[]string{catalogue.Convergence, catalogue.RepairConvergence, catalogue.StepTime, catalogue.Unavailability, catalogue.Shortfall}, m.Metric)
+	awaitsEnds := m.Max.Set && value > 0 && slices.Contains([]string{
+		catalogue.Convergence, catalogue.RepairConvergence, catalogue.StepTime, catalogue.Unavailability, catalogue.Shortfall,
+	}, m.Metric)
 	return withDelays(inputs, func(in *UnknownInput) bool {
 		return (in.AtMost == 0 || awaitsEnds) && selects(m.Labels["namespace"], m.Selector, in)
 	}, known.Exactly(m.Max.Value-value))

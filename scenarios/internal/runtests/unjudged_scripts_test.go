@@ -21,7 +21,8 @@ func TestProbesThatPassOnlyByAssumptionAreNamed(t *testing.T) {
   - kubectl: apply -f -
     manifest: '{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: c, image: a, `+container+`}]}}'
 `, scenarios.Options{Seed: 1})
-		if note, warns := noteOf(r, "script-not-judged"); r.Held() == (container == sleeps) || warns != (want != "") || !strings.Contains(note.Message, want) {
+		note, warns := noteOf(r, "script-not-judged")
+		if r.Held() == (container == sleeps) || warns != (want != "") || !strings.Contains(note.Message, want) {
 			t.Errorf("%s: found %q and noted %q, want %q", container, messages(r), note.Message, want)
 		}
 	}

@@ -115,17 +115,20 @@ func TestWhatATwinLeavesOutCountsOnlyIfItWouldAct(t *testing.T) {
 			"spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}}"
 		scale = "scale deployment web --replicas=2"
 		drain = "drain node-a"
+
+		scaleGated = "scale deployment gated --replicas=2"
 	)
+	addOn := objectOfKind("kyverno.io/v1", "ClusterPolicy")
 	gated := dumpedApp("gated", "readinessGates: [{conditionType: example.com/lb}], "+needing("10m"), "node-b")
 	for name, c := range map[string]struct{ object, step, accepted, want, supply string }{
-		"gate":                  {object: gated, step: "scale deployment gated --replicas=2", want: ofTimes, supply: "twin-readiness-gates"},
-		"accepted gate":         {object: gated, step: "scale deployment gated --replicas=2", accepted: "twin-readiness-gates"},
+		"gate":                  {object: gated, step: scaleGated, want: ofTimes, supply: "twin-readiness-gates"},
+		"accepted gate":         {object: gated, step: scaleGated, accepted: "twin-readiness-gates"},
 		"gate of another":       {object: gated, step: scale},
-		"policy":                {object: fmt.Sprintf(policy, "pods", "Deny"), step: scale, want: ofAll, supply: "ValidatingAdmissionPolicy"},
+		"policy":                {object: fmt.Sprintf(policy, "pods", "Deny"), step: scale, want: ofAll, supply: "AdmissionPolicy"},
 		"policy that warns":     {object: fmt.Sprintf(policy, "pods", "Warn"), step: scale},
 		"policy for other kind": {object: fmt.Sprintf(policy, "services", "Deny"), step: scale},
-		"add-on":                {object: objectOfKind("kyverno.io/v1", "ClusterPolicy"), step: scale, want: ofAll, supply: "ClusterPolicy"},
-		"accepted add-on":       {object: objectOfKind("kyverno.io/v1", "ClusterPolicy"), step: scale, accepted: "ClusterPolicy"},
+		"add-on":                {object: addOn, step: scale, want: ofAll, supply: "ClusterPolicy"},
+		"accepted add-on":       {object: addOn, step: scale, accepted: "ClusterPolicy"},
 		"policy for others":     {object: fmt.Sprintf(policy, "deployments", "Deny"), step: scale},
 		"policy for deletions": {
 			object: fmt.Sprintf(policy, "deployments", "Deny") + "\n---\n" + gated, step: "delete deployment gated",
