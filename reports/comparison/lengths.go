@@ -47,6 +47,9 @@ func (d *Document) handicap(scenario string, m *Metric, s string, passing []stri
 		return slices.IndexFunc(passing, func(b string) bool { return d.placesLess(scenario, m, a, b) })
 	}
 	if i := placingMore(s); i >= 0 {
+		if d.takesLonger(scenario, m, s, passing[i]) && !d.leavesMoreUndone(scenario, m, s, passing[i]) {
+			return CodeTakesLonger, passing[i] // That is what the waits have led to.
+		}
 		return CodePlacesLess, passing[i]
 	}
 	for _, other := range passing {

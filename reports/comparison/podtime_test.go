@@ -45,10 +45,12 @@ func TestPostponedWorkLowersNoMeanButMayLowerATotal(t *testing.T) {
 		run := func(name string, value, postponed float64) Run {
 			return Run{
 				Scheduler: name, Scenario: "jobs", Seed: 1, PodTime: &PodTime{Postponed: postponed, Placed: 540},
-				Measures: []catalogue.Measure{{Metric: metric, Value: value}},
+				Measures: []catalogue.Measure{{Metric: metric, Value: value}, {Metric: pendingPods.Name}},
 			}
 		}
-		if got := New(h, []Metric{MetricOf(metric)}, []Run{run("slow", 1, 550), run("fast", 3, 0)}).Winner("jobs"); got != want {
+		m := MetricOf(metric)
+		m.Guard = pendingPods.Name
+		if got := New(h, []Metric{m, pendingPods}, []Run{run("slow", 1, 550), run("fast", 3, 0)}).Winner("jobs"); got != want {
 			t.Errorf("%s: %q wins, want %q", metric, got, want)
 		}
 	}
