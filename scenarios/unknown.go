@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format/refs"
 	"github.com/fauxkube/fauxkube/scenarios/judges"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change"
+	"github.com/fauxkube/fauxkube/scenarios/steps"
 	"github.com/fauxkube/fauxkube/scenarios/steps/topology"
 	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/workloads/requests"
@@ -24,7 +25,11 @@ func (r *run) watchUnknownInputs() {
 	}
 	notes := r.plan.Scenario.AllNotes()
 	if r.plan.Imported != nil {
-		r.unknown.Twin = r.plan.Imported.Model
+		placesAnew := slices.ContainsFunc(r.plan.Scenario.Spec.Steps, func(s format.Step) bool {
+			_, is := s.Do.(steps.ReplacePods) // It asks where pods go, and leaves out those that it may not evict.
+			return is
+		})
+		r.unknown.Twin, r.unknown.LacksBudgets = r.plan.Imported.Model, !r.plan.Imported.AllBudgets && !placesAnew
 		notes = slices.Concat(notes, r.plan.Imported.Notes)
 	}
 	applications := r.plan.Scenario.Spec.Cluster.Applications

@@ -84,14 +84,14 @@ func (j *ScriptsJudge) readProbe(pod *corev1.PodSpec, c *corev1.Container, p *co
 		} else if seeksUnknownFile(pod, probe) {
 			j.probedByFile = with(j.probedByFile, c.Image)
 		}
-	case isSilent(pod, c, j.Cluster.Image(c.Image)):
+	case isSilent(j.Cluster, pod, c):
 		j.silent = with(j.silent, c.Image)
 	}
 }
 
 // isSilent reports whether nothing in a pod listens at a port, because its container runs only plain commands.
-func isSilent(pod *corev1.PodSpec, c *corev1.Container, image *runtime.Image) bool {
-	return image.Program == nil && isAlone(pod) && isPlain(slices.Concat(c.Command, c.Args)) && runtime.CommandOf(pod, c) != nil
+func isSilent(in *cluster.Cluster, pod *corev1.PodSpec, c *corev1.Container) bool {
+	return isAlone(pod) && isPlain(slices.Concat(c.Command, c.Args)) && runtime.CommandOf(pod, c) != nil && in.Image(c.Image).Program == nil
 }
 
 // fileReaders are programs that fail if a file in their arguments is missing.

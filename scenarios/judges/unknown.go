@@ -51,6 +51,7 @@ type UnknownInput struct {
 const (
 	codeRolloutAssumed reports.Code = "rollout-assumed"
 	codeScriptAssumed  reports.Code = "script-not-judged"
+	codeKindLeftOut    reports.Code = "kind-not-simulated"
 	codeNoBudgets      reports.Code = "twin-without-budgets"
 )
 
@@ -59,7 +60,7 @@ func reachOfNote(code reports.Code) (_ Reach, isUnknown bool) {
 	switch code {
 	case "twin-readiness-gates", "twin-scheduling-gates", "twin-other-scheduler":
 		return OnTimes, true
-	case "twin-devices", "field-not-simulated", "kind-not-simulated":
+	case "twin-devices", "field-not-simulated", codeKindLeftOut:
 		return OnAll, true
 	}
 	return 0, false
@@ -77,6 +78,8 @@ type UnknownJudge struct {
 	Inactive *Inactive
 	// Twin is nil unless the cluster is imported.
 	Twin *twin.Model
+	// LacksBudgets is true if it is not known whether budgets would forbid an eviction.
+	LacksBudgets bool
 	// PodsConnect is true if pods make calls of their own, so that everything may depend on the network.
 	PodsConnect bool
 
@@ -86,6 +89,8 @@ type UnknownJudge struct {
 	// ofPods are the inputs that act when a workload gets a pod. ofWrites act when the user writes an object with pods.
 	ofPods   map[reports.Ref][]UnknownInput
 	ofWrites []UnknownInput
+	// ofClaims are objects of newer kinds. They can act only on pods that claim devices.
+	ofClaims []UnknownInput
 	// written are the user's kinds of writes, and namespaces are those in which the user has written objects with pods.
 	written    []twin.Write
 	namespaces map[string]bool
@@ -101,8 +106,10 @@ func (j *UnknownJudge) Begin(notes []reports.Note, hooks *HooksJudge) {
 		if !isUnknown {
 			continue
 		}
-		if len(n.Objects) == 0 {
-			j.add(UnknownInput{Reach: reach, Text: n.Message, Name: string(n.Code)})
+		if in := (UnknownInput{Reach: reach, Text: n.Message, Name: string(n.Code)}); n.Code == codeKindLeftOut {
+			j.ofClaims = append(j.ofClaims, in)
+		} else if len(n.Objects) == 0 {
+			j.add(in)
 		}
 		text, _, _ := strings.Cut(n.Message, ": ")
 		for _, ref := range n.Objects {
@@ -168,6 +175,11 @@ func attributesOf(claim *corev1.PersistentVolumeClaim) string {
 }
 
 func (j *UnknownJudge) readNewPod(pod *corev1.Pod) {
+	if len(pod.Spec.ResourceClaims) > 0 {
+		for _, in := range j.ofClaims {
+			j.add(in)
+		}
+	}
 	if len(j.ofPods) > 0 {
 		for _, in := range j.ofPods[refs.Of(health.TopOf(j.Cluster.Store(), pod))] {
 			in.Pod = pod
@@ -189,7 +201,7 @@ func (j *UnknownJudge) readContainer(pod *corev1.Pod, c *corev1.Container) {
 	}
 	callsPort := func(p *corev1.Probe) bool { return p != nil && p.Exec == nil }
 	if len(c.Command) > 0 && (callsPort(c.StartupProbe) || callsPort(c.ReadinessProbe) || callsPort(c.LivenessProbe)) &&
-		isSilent(&pod.Spec, c, j.Cluster.Image(c.Image)) {
+		isSilent(j.Cluster, &pod.Spec, c) {
 		text := "a probe of " + c.Image + " is assumed to be answered, although the container's command listens at no port"
 		j.add(UnknownInput{Reach: OnAll, Text: text, Name: string(codeScriptAssumed)})
 	}
@@ -233,7 +245,7 @@ func (j *UnknownJudge) readAddOn(ref reports.Ref, o *api.Custom) {
 func (j *UnknownJudge) readWrite(c *cluster.Change, by *api.Author) {
 	switch {
 	case by == nil || by.User == nil:
-	case by.Subresource == "eviction" && j.Twin != nil && !j.Twin.AllBudgets:
+	case by.Subresource == "eviction" && j.LacksBudgets:
 		text := "pods were evicted, but the dump may lack PodDisruptionBudgets that forbid it"
 		j.add(UnknownInput{Reach: OnAll, Text: text, Name: string(codeNoBudgets)})
 	case !health.IsSystem(by.User):
