@@ -29,7 +29,8 @@ func (r *run) watchUnknownInputs() {
 			_, is := s.Do.(steps.ReplacePods) // It asks where pods go, and leaves out those that it may not evict.
 			return is
 		})
-		r.unknown.Twin, r.unknown.LacksBudgets = r.plan.Imported.Model, !r.plan.Imported.AllBudgets && !placesAnew
+		m := r.plan.Imported.Model // The evictions of a history have happened.
+		r.unknown.Twin, r.unknown.LacksBudgets = m, !m.AllBudgets && !placesAnew && m.Replay == nil
 		notes = slices.Concat(notes, r.plan.Imported.Notes)
 	}
 	applications := r.plan.Scenario.Spec.Cluster.Applications

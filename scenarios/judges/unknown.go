@@ -111,7 +111,7 @@ func (j *UnknownJudge) Begin(notes []reports.Note, hooks *HooksJudge) {
 		} else if len(n.Objects) == 0 {
 			j.add(in)
 		}
-		text, _, _ := strings.Cut(n.Message, ": ")
+		text, _, _ := strings.Cut(n.Message, ": ") //wording:allow The list of objects is only left out for display.
 		for _, ref := range n.Objects {
 			j.ofPods[ref] = append(j.ofPods[ref], UnknownInput{Reach: reach, Object: ref, Text: text, Name: string(n.Code)})
 		}

@@ -122,6 +122,7 @@ func TestARunOfADumpIsJudgedByWhatItMakesWorse(t *testing.T) {
 	karpenter := func(limit int, app string) []string {
 		return []string{dumpedNode("node-a", ofKarpenter), dumpedNode("node-b", ofKarpenter), fmt.Sprintf(importedNodePool, limit), app}
 	}
+	const noBudgets = "  acceptInactive: [twin-without-budgets]\n"
 	const grow = "  steps: [{kubectl: scale deployment web --replicas 3}]\n"
 	for name, c := range map[string]struct {
 		cluster, rest string
@@ -140,11 +141,11 @@ func TestARunOfADumpIsJudgedByWhatItMakesWorse(t *testing.T) {
 		"each node in turn": {
 			objects: twoNodesAnd(), rest: "  steps: [{forEach: {pool: main}, steps: [{kubectl: cordon $node}]}]\n" + `  expect: [{finally: "list('Node', '').all(n, n.spec.unschedulable)"}]` + "\n",
 		},
-		"an operator's pod is lost":  {rest: evictA, objects: twoNodesAnd(operated), note: "unmanaged-pod-lost"},
+		"an operator's pod is lost":  {rest: noBudgets + evictA, objects: twoNodesAnd(operated), note: "unmanaged-pod-lost"},
 		"the control plane is lost":  {rest: "  steps: [{nodes: {crash: [m-a]}}]\n", objects: planes, finding: "etcd"},
 		"an external one is not":     {rest: "  steps: [{chaos: {kind: NodeChaos, spec: {action: zone-outage, zone: a, duration: 1m}}}]\n", objects: twoNodesAnd()},
 		"Karpenter leaves it alone":  {rest: withNodes(2), objects: karpenter(100, light), note: "imported-autoscaler"},
-		"Karpenter, if asked":        {cluster: "autoscaler: karpenter", rest: withNodes(1), objects: karpenter(100, light)},
+		"Karpenter, if asked":        {cluster: "autoscaler: karpenter", rest: noBudgets + withNodes(1), objects: karpenter(100, light)},
 		"Karpenter adds a node":      {rest: grow + withNodes(3), objects: karpenter(6, full), note: "instance-types-seen"},
 		"imported nodes use a limit": {rest: grow, objects: karpenter(4, full), finding: "deployment default/web"},
 		"bounds in the status": {rest: grow + withNodes(3), objects: twoNodesAnd(full,

@@ -108,7 +108,9 @@ func TestAddOnsShareOneWarning(t *testing.T) {
 		objectOfKind("networking.istio.io/v1", "VirtualService"), objectOfKind("networking.istio.io/v1alpha3", "Gateway"),
 		objectOfKind("autoscaling.k8s.io/v1", "VerticalPodAutoscaler"), objectOfKind("projectcalico.org/v3", "NetworkPolicy"),
 		objectOfKind("constraints.gatekeeper.sh/v1beta1", "K8sRequiredLabels"), objectOfKind("monitoring.coreos.com/v1", "Prometheus"))
-	wantFindingOrHeld(t, "add-ons", r, "")
+	if all := r.Findings(); r.Verdict() != reports.NotSeen || !strings.Contains(all[0].Message, "VerticalPodAutoscaler,K8sRequiredLabels") {
+		t.Errorf("found %q, want the kinds that could change the pod", messages(r))
+	}
 	notes := slices.DeleteFunc(r.AllNotes(), func(n reports.Note) bool { return n.Code != "add-on-not-simulated" })
 	if len(notes) != 1 || len(notes[0].Objects) != 6 || !strings.Contains(notes[0].Message, "Prometheus Operator would start pods") {
 		t.Errorf("the notes are %v", notes)

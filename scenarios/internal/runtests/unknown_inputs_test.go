@@ -131,7 +131,7 @@ func TestWhatATwinLeavesOutCountsOnlyIfItWouldAct(t *testing.T) {
 		"accepted add-on":       {object: addOn, step: scale, accepted: "ClusterPolicy"},
 		"policy for others":     {object: fmt.Sprintf(policy, "deployments", "Deny"), step: scale},
 		"policy for deletions": {
-			object: fmt.Sprintf(policy, "deployments", "Deny") + "\n---\n" + gated, step: "delete deployment gated",
+			object: fmt.Sprintf(policy, "deployments", "Deny") + "\n---\n" + gated, step: "[delete deployment gated, " + scale + "]",
 			want: ofAll, supply: "ValidatingAdmissionPolicy",
 		},
 		"no budgets": {step: drain, want: ofAll, supply: "twin-without-budgets"},
