@@ -54,8 +54,8 @@ func runsAt(path string, scenario []byte) bool {
 	return err == nil && planning.Check(all[0]) == nil
 }
 
-// readsSecret matches a call with which an expression reads Secrets, and an admission policy beside a rule for them.
-var readsSecret = regexp.MustCompile(`(?is)(get|list)\(\s*[\\'"]+secrets?[\\'"]|AdmissionPolicy.*\bsecrets\b`)
+// readsSecret matches a call with which an expression reads Secrets, and an admission policy beside a rule that may match them.
+var readsSecret = regexp.MustCompile(`(?is)(get|list)\(\s*[\\'"]+secrets?[\\'"]|AdmissionPolicy.*(\bsecrets\b|\*)`)
 
 // canReadSecrets reports whether a real program or an expression can tell the value of a Secret from its stand-in.
 func (o *Outcome) canReadSecrets(t *trials.Trial) bool {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/kubectl"
@@ -59,8 +58,10 @@ func removeComments(n *yaml.Node) {
 func (s StandIns) walk(n *yaml.Node) (changed bool) {
 	if field(n, "kind").Value == "Secret" {
 		changed = s.replaceEntries(entriesOf(n))
-		if applied := field(field(field(n, "metadata"), "annotations"), corev1.LastAppliedConfigAnnotation); applied.Value != "" {
-			applied.Value, changed = s.of(applied.Value), true
+		for _, e := range entriesIn("", field(field(n, "metadata"), "annotations")) {
+			if strings.Contains(e.value.Value, "{") { // Tools such as kubectl keep a copy of the object there.
+				e.value.Value, changed = s.of(e.value.Value), true
+			}
 		}
 	}
 	edit := func(scalar *yaml.Node, replace func(string) string) {

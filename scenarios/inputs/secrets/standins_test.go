@@ -18,7 +18,7 @@ func TestStandInsHaveTheLengthOfTheirValues(t *testing.T) {
 		{"kind: Secret\ndata:\n  a: RHVtbXk= # Dummy\n", `a: "eHh4eDA="`},
 		{"{kind: Secret, stringData: {<<: {a: Dummy}}}", `{a: "xxxx0"}`},
 		{`{"kind": "Secret", "stringData": {"a": "Dummy\/"}}`, `"xxxxx0"`},
-		{`{kind: Secret, metadata: {annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"a":"Dummy"}'}}}`, "{           }"},
+		{`{kind: Secret, metadata: {annotations: {kapp.k14s.io/original: '{"a":"Dummy"}'}}}`, "{           }"},
 		{other, other},
 	} {
 		got := StandIns{}.Replace(c.text)
