@@ -1,8 +1,10 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fauxkube/fauxkube/cluster/foreign"
 	"github.com/fauxkube/fauxkube/reports"
@@ -74,8 +76,8 @@ func (r *run) withholdIfUnknown(report *reports.Report) {
 	}
 	for i := range report.Timeline {
 		row := &report.Timeline[i]
-		if s := r.byID[row.ID]; s != nil && s.Within > 0 && change.VersionsOf(r.plan.Scenario) == nil { // Those of -f are defaults.
-			slack := s.Within.Duration() - s.Ended.Sub(s.Began)
+		if s := r.byID[row.ID]; s != nil && s.deadline() > 0 && change.VersionsOf(r.plan.Scenario) == nil { // Those of -f are defaults.
+			slack := s.deadline() - s.Ended.Sub(s.Began)
 			withhold(judges.UnknownToStep(inputs, slack), &row.Verdict, &row.Problem, &row.Error)
 		}
 	}
@@ -100,6 +102,13 @@ func (r *run) withholdIfUnknown(report *reports.Report) {
 	for _, n := range judges.UnknownTimes(inputs) {
 		report.AddNote(n)
 	}
+}
+
+// deadline returns the shorter of a step's within and the timeout of its commands, or 0 if it has neither.
+func (s *step) deadline() time.Duration {
+	commands, _ := s.Operation.(steps.Commands)
+	within, timeout := s.Within.Duration(), commands.Timeout()
+	return min(cmp.Or(within, timeout), cmp.Or(timeout, within))
 }
 
 func objectsOf(inputs []judges.UnknownInput) (objects []reports.Ref) {

@@ -248,7 +248,7 @@ func (j *UnknownJudge) readWrite(c *cluster.Change, by *api.Author) {
 	case by.Subresource == "eviction" && j.LacksBudgets:
 		text := "pods were evicted, but the dump may lack PodDisruptionBudgets that forbid it"
 		j.add(UnknownInput{Reach: OnAll, Text: text, Name: string(codeNoBudgets)})
-	case !health.IsSystem(by.User):
+	case !health.IsSystem(by.User), c.Resource == api.Pods && c.New == nil:
 		r, write := c.Resource, twin.Write{Resource: c.Resource, Operation: admissionv1.Update}
 		if c.Old == nil {
 			write.Operation = admissionv1.Create

@@ -54,9 +54,10 @@ type Twin struct {
 	from     *imported
 }
 
-// UnknownPolicy says why the admission of new pods is not known, or returns "".
-func (t *Twin) UnknownPolicy() string {
-	policy := t.from.PolicyFor(twin.Write{Resource: api.Pods, Operation: admissionv1.Create})
+// UnknownPolicy says why it is not known whether a workload of a resource may get more pods, or returns "".
+func (t *Twin) UnknownPolicy(r *api.Resource) string {
+	policy := t.from.PolicyFor(twin.Write{Resource: api.Pods, Operation: admissionv1.Create},
+		twin.Write{Resource: r, Operation: admissionv1.Create}, twin.Write{Resource: r, Operation: admissionv1.Update})
 	if policy == nil || manifests.AcceptsInactive(t.scenario, api.ResourceOf(policy)) {
 		return ""
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -121,6 +122,16 @@ func (p *Preparation) CommandProblem(step *Planned, err error) error {
 
 // Commands are the parsed command lines of a step.
 type Commands []*kubectl.Command
+
+// Timeout returns the shortest time for which one of the commands waits, or 0 if none has a limit.
+func (all Commands) Timeout() (least time.Duration) {
+	for _, c := range all {
+		if t := c.Timeout(); t > 0 && (least == 0 || t < least) {
+			least = t
+		}
+	}
+	return least
+}
 
 func (all Commands) String() string {
 	lines := make([]string, 0, len(all))

@@ -77,7 +77,7 @@ func Replicas(ctx context.Context, s *scenarios.Scenario, workload string, o Opt
 		room := f.room(twin, u)
 		room.Notes = slices.Concat(run.Saturated(), f.notes(room, twin), notesOf(s, twin))
 		if twin != nil {
-			f.markUnknown(room, slices.Contains(c.applied, room.Workload), twin.UnknownPolicy())
+			f.markUnknown(room, slices.Contains(c.applied, room.Workload), twin.UnknownPolicy(api.ResourceOf(f.Object)))
 		}
 		return room, nil
 	})

@@ -302,6 +302,9 @@ func (c *Command) surplus(before int) []string {
 	return c.args[min(takes, before):before]
 }
 
+// Timeout returns the value of --timeout, or its default. It is 0 without a limit.
+func (c *Command) Timeout() time.Duration { return c.options.timeout }
+
 // argumentsOfCreate returns how many arguments create takes for a resource: its kind, a type for some, and a name.
 func argumentsOfCreate(r *api.Resource) int {
 	if r == api.Secrets || r == api.Services {

@@ -154,6 +154,7 @@ func TestADelayMattersOnlyToChecksThatItCanBreak(t *testing.T) {
         metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: web, lifecycle: {%s: {exec: {command: [/bin/hook]}}}}]}}}}
   - {name: down, after: up+40s, kubectl: scale deployment web --replicas=1}
   - {name: gone, wait: "list('Pod', 'default', 'app=web').size() == 1", within: 20s}
+  - {name: status, kubectl: rollout status deployment/web --timeout=20s}
   measure: [{metric: convergence_seconds, fault: down, max: %s}]
   expect:
   - {name: soon, eventually: "list('Pod', 'default', 'app=web').size() == 1", after: down, within: 20s}
@@ -162,9 +163,9 @@ func TestADelayMattersOnlyToChecksThatItCanBreak(t *testing.T) {
   - {name: other, eventually: "ready(get('Deployment', 'default/other'))", after: up, within: 20s}
 `
 	for _, c := range []struct{ hook, most, want string }{
-		{hook: "preStop", most: "20s", want: "gone soon measure"},
-		{hook: "preStop", most: "1m", want: "gone soon"},
-		{hook: "postStart", most: "1m", want: "gone soon late always measure"},
+		{hook: "preStop", most: "20s", want: "gone status soon measure"},
+		{hook: "preStop", most: "1m", want: "gone status soon"},
+		{hook: "postStart", most: "1m", want: "gone status soon late always measure"},
 	} {
 		r := run(t, fmt.Sprintf(spec, c.hook, c.most), scenarios.Options{Seed: 1, NoExperiments: true})
 		wantUndecided(t, r, c.want, "images.web."+c.hook+".takes")
