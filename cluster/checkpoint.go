@@ -15,6 +15,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/kubelet"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/volume"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Checkpoint is the state of a simulated cluster at rest: its objects except Events, its disks, and the images on its nodes. It has no
@@ -28,6 +29,7 @@ type Checkpoint struct {
 	nodes    []*corev1.Node
 	leaders  leaders
 	unserved []servedPort
+	attempts sim.Attempts
 }
 
 // leaders says who leads each part of the control plane.
@@ -45,6 +47,7 @@ func CheckpointOf(c *Cluster) (*Checkpoint, error) {
 		nodes:      api.Items[*corev1.Node](c.store.List(api.Nodes, "", nil)),
 		leaders:    leadersOf(c),
 		unserved:   slices.Clone(c.webhooks.existing.unserved),
+		attempts:   c.simulation.Attempts(),
 	}
 	if err := checkResumable(c, p.nodes, p.pods); err != nil {
 		return nil, fmt.Errorf("cluster: no checkpoint: %w", err)

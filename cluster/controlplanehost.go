@@ -73,7 +73,7 @@ func (h *controlPlaneHost) startAPIServer() network.Address {
 			Network: c.network, Address: at, Etcd: h.etcdEndpoints(), AdvertiseIP: h.ip(), Gates: c.topology.Gates,
 			Metrics: registry, Audit: c.topology.Audit, Detector: c.detector, WatchChecker: c.store.watchChecker, Settings: c.topology.APIServer,
 			MetricsAPI: c.metricsAddress(), Webhooks: &c.webhooks,
-			ImportedAt: c.importedAt(), Runs: h.runs, OnRefusal: c.refused,
+			ImportedAt: c.importedAt(), Origin: c.origin(), Runs: h.runs, OnRefusal: c.refused,
 			OnPolicy: c.observePolicy, OnObjectCondition: c.noteJudged,
 			OnResponse: c.topology.OnResponse, OnSkippedWatch: func() { c.steady.total.Watches++ },
 			OnChange: func(_ *apiserver.Server, r *api.Resource, key string) { view.changed(r, key) },

@@ -16,6 +16,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/etcd/backup"
 	"github.com/fauxkube/fauxkube/cluster/etcd/mvcc"
 	"github.com/fauxkube/fauxkube/cluster/internal/existing"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Existing is the state of a cluster that ran before the simulation begins. It is immutable, and any number of simulations can share it.
@@ -130,6 +131,7 @@ func (c *Cluster) beginWith(t *Topology) (err error) {
 		s.World().After(0, func() { c.store.replace(t.Restore, s.Now()) })
 	}
 	if t.Checkpoint != nil {
+		s.ContinueAttempts(t.Checkpoint.attempts)
 		if c.resuming, err = t.Checkpoint.state(); err != nil {
 			return err
 		}
@@ -169,4 +171,13 @@ func (c *Cluster) importedAt() time.Time {
 		return time.Time{}
 	}
 	return c.simulation.Start()
+}
+
+// origin keeps new UIDs apart from those in a dump or a backup, which a simulation with the same seed may have written.
+func (c *Cluster) origin() sim.Key {
+	key := sim.NewKey("uid").Number(uint64(c.importedAt().Unix()))
+	if b := c.topology.Restore; b != nil {
+		return key.Number(uint64(b.Revision()))
+	}
+	return key
 }

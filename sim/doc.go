@@ -31,9 +31,14 @@
 //
 // # Randomness
 //
-// A random number is a hash of the epoch, the stream's name, a purpose, the virtual time, and a counter within the
-// instant. There is no generator state, so adding a component or removing a fault does not change anybody else's random
-// numbers.
+// There is no generator state, so adding a component or removing a fault does not change anybody else's random numbers. Each number is a
+// hash of the epoch, which the seed and a fork determine, and of one of two things:
+//
+//   - A Key, which says what the draw is about: its kind, its subject, and the attempt. Use it for every draw that can move a figure
+//     visibly, so that what did not change gets the same numbers after a change. A key contains neither the time of the draw nor a name
+//     that an unrelated change alters, such as that of a Deployment's pod. The UID of an object is itself a keyed draw, and identifies it.
+//   - The name of a Stream, a purpose, the virtual time, and a counter within the instant. This is for small and frequent draws, such as
+//     the latency of a packet. Any change that shifts the time draws them again. A load counts the time from its own start.
 //
 // # Steady periods
 //

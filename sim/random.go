@@ -20,10 +20,11 @@ const (
 
 // Stream is a source of random numbers without generator state. A draw is a hash of the epoch, the stream's name, the
 // purpose, the virtual time, and the number of earlier draws for that purpose at the same instant. Removing a stream,
-// or a draw at another instant, therefore changes no other draw.
+// or a draw at another instant, therefore changes no other draw. A draw that can move a figure visibly needs a Key instead.
 type Stream struct {
 	simulation *Simulation
 	id         uint64
+	began      Time // draws depend on the time since then
 	at         Time
 	ordinals   [maxPurposes]uint32
 }
@@ -32,6 +33,12 @@ type Stream struct {
 // name count draws separately and so return the same numbers: each name must have only one user.
 func (s *Simulation) Stream(name string) *Stream {
 	return &Stream{simulation: s, id: HashString(name), at: -1}
+}
+
+// StreamFromNow is like Stream, but its draws depend on its age instead of the time. It is for a load, which so has the same arrivals
+// whenever it begins. Each call returns other numbers, also with the same name.
+func (s *Simulation) StreamFromNow(name string) *Stream {
+	return &Stream{simulation: s, id: uint64(s.DrawNext(NewKey(name))), began: s.now, at: -1}
 }
 
 // Uint64 returns 64 uniformly distributed bits.
@@ -50,40 +57,8 @@ func (r *Stream) advance() {
 	}
 }
 
-// Draws are the next draws of a stream for one purpose at one instant. They can be made later, for work that is put off until somebody
-// needs its result. They must be made before the stream's next draw for that purpose.
-type Draws struct {
-	stream  *Stream
-	at      Time
-	seed    uint64
-	ordinal uint32
-	purpose Purpose
-}
-
-// Draws returns the draws that the stream would make now.
-func (r *Stream) Draws(p Purpose) Draws {
-	r.advance()
-	return Draws{stream: r, at: r.at, seed: r.seedAt(r.at), ordinal: r.ordinals[p], purpose: p}
-}
-
-// Duration returns the next sample of a distribution.
-func (d *Draws) Duration(from Distribution) time.Duration {
-	random := drawFrom(d.seed, d.purpose, d.ordinal)
-	d.ordinal++
-	if d.stream.at == d.at {
-		d.stream.ordinals[d.purpose] = d.ordinal
-	}
-	return from.Sample(random)
-}
-
 func (r *Stream) draw(p Purpose, at Time, ordinal uint32) uint64 {
-	return drawFrom(r.seedAt(at), p, ordinal)
-}
-
-func (r *Stream) seedAt(at Time) uint64 { return Mix(r.simulation.epoch^r.id, uint64(at)) }
-
-func drawFrom(seed uint64, p Purpose, ordinal uint32) uint64 {
-	return Mix(seed, uint64(p)<<32|uint64(ordinal))
+	return Mix(Mix(r.simulation.epoch^r.id, uint64(at-r.began)), uint64(p)<<32|uint64(ordinal))
 }
 
 // Int63n returns a number in [0, n). It panics if n <= 0.

@@ -66,6 +66,7 @@ type Simulation struct {
 	now        Time
 	stepAt     Time // Time of the last step; Run may have advanced now since.
 	epoch      uint64
+	attempts   Attempts
 
 	queue     queue
 	slots     []event
@@ -122,7 +123,7 @@ func New(c Config) *Simulation {
 		c.StepsPerInstant = defaultStepsPerInstant
 	}
 	s := &Simulation{
-		config: c, startNanos: c.Start.UnixNano(), epoch: Mix(c.Seed, seedSalt),
+		config: c, startNanos: c.Start.UnixNano(), epoch: Mix(c.Seed, seedSalt), attempts: Attempts{},
 		kindByName: map[string]Kind{}, attached: map[string]any{}, digest: newDigest(c.Seed, c.Mode), nextBlock: c.BlockSteps,
 	}
 	if c.Log != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/apiserver/storage"
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/watchcheck"
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
 
@@ -60,6 +61,8 @@ type Config struct {
 	// ImportedAt is when the store began with the objects of a real cluster; zero if it did not. Default objects among them stay as
 	// they are.
 	ImportedAt time.Time
+	// Origin is part of the key of each new UID. It must differ from that of a simulation whose objects the store began with.
+	Origin sim.Key
 	// Bare disables everything that the server does on its own: creating namespaces, priority classes and the
 	// kubernetes service.
 	Bare bool

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"encoding/binary"
 	"errors"
 	"slices"
 	"time"
@@ -11,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/dynamic"
@@ -210,7 +208,7 @@ func (o *operation) decideNow() {
 		Now: s.process.Wall().Time(), UID: s.uids, Random: s.suffixes, User: o.request.User, Lookup: o, DryRun: o.request.DryRun, FieldValidation: o.request.FieldValidation,
 		FieldManager: o.request.FieldManager, UserAgent: o.request.UserAgent, Bounded: o.request.Bounded,
 		Without: s.without, NodeTolerations: s.tolerations, PodSecurity: s.settings.PodSecurity, Gates: s.config.Gates, Minor: s.resources.Minor(), Bugs: s.bugs.registry,
-		Labels: &s.labels, RecentPatches: &s.patches,
+		Identify: s.identities, Labels: &s.labels, RecentPatches: &s.patches,
 		Authorizer: s.authorizer, Dynamic: o.dynamic(), WantsWarnings: o.request.WantsWarnings, Patches: o.request.Verb == api.VerbPatch,
 	}
 	if o.context.Dynamic != nil || o.entry.Converter != nil {
@@ -404,29 +402,6 @@ func (o *operation) explain(err error) error {
 		return apierrors.NewAlreadyExists(o.entry.Resource.GroupResource(), api.Meta(o.outcome.Object).Name)
 	}
 	return err
-}
-
-const hexDigits = "0123456789abcdef"
-
-// newUID returns a random UUID (version 4, RFC 9562).
-func (s *Server) newUID() types.UID {
-	high, low := s.draws.Uint64(purposeUID), s.draws.Uint64(purposeUID)
-	high = high&^0xf000 | 0x4000
-	low = low&^(3<<62) | 2<<62
-	var raw [16]byte
-	binary.BigEndian.PutUint64(raw[:8], high)
-	binary.BigEndian.PutUint64(raw[8:], low)
-	var text [36]byte
-	at := 0
-	for i, b := range raw {
-		if i == 4 || i == 6 || i == 8 || i == 10 {
-			text[at] = '-'
-			at++
-		}
-		text[at], text[at+1] = hexDigits[b>>4], hexDigits[b&15]
-		at += 2
-	}
-	return types.UID(text[:])
 }
 
 func (s *Server) random() uint64 { return s.draws.Uint64(purposeSuffix) }

@@ -68,9 +68,10 @@ type Server struct {
 	freeWrites   []*writeCall
 	// mutatingHooks and validatingHooks are the admission webhooks as the last write found them.
 	mutatingHooks, validatingHooks dispatch.Hooks
-	// uids and suffixes generate random UIDs and name suffixes for the registry.
-	uids     func() types.UID
-	suffixes func() uint64
+	// uids, identities and suffixes generate random UIDs and name suffixes for the registry.
+	uids       func() types.UID
+	identities func(*api.Resource, api.Object) types.UID
+	suffixes   func() uint64
 }
 
 // Purposes of the server's random stream.
@@ -150,7 +151,7 @@ func start(p *host.Process, c Config, etcd backend) *Server {
 		lateEvent: lateEvent.At(p, ""), expiredWatch: expiredWatch.At(p, ""), smallBuffer: smallBuffer.At(p, ""), lostWrite: lostWrite.At(p, ""),
 		beforeAnswer: beforeAnswer.In(p),
 	}
-	s.uids, s.suffixes = s.newUID, s.random
+	s.uids, s.identities, s.suffixes = s.newUID, s.identify, s.random
 	if c.Metrics == nil {
 		s.config.Metrics = metrics.NewRegistry()
 	}

@@ -11,7 +11,6 @@ import (
 const (
 	purposeBackoff sim.Purpose = iota
 	purposeWatchTimeout
-	purposeElection
 	purposeEventRetry
 	purposeEventName
 )

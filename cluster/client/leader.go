@@ -53,7 +53,7 @@ type LeaderElection struct {
 	config  LeaderConfig
 	process *host.Process
 	lock    leaseLock
-	draws   *sim.Stream
+	key     sim.Key
 	task    *sim.Task
 	stop    sim.Signal
 	leading *metrics.Gauge
@@ -75,9 +75,9 @@ type LeaderElection struct {
 func RunLeaderElection(p *host.Process, c *Client, config LeaderConfig) *LeaderElection {
 	e := &LeaderElection{
 		config: config.withDefaults(), process: p,
-		lock:  leaseLock{client: c, namespace: config.Namespace, name: config.Name},
-		draws: streamOf(p, "election/"+config.Namespace+"/"+config.Name),
-		bugs:  plantedIn(p),
+		lock: leaseLock{client: c, namespace: config.Namespace, name: config.Name},
+		key:  sim.NewKey("election").Text(p.Name()).Text(config.Namespace).Text(config.Name),
+		bugs: plantedIn(p),
 
 		expiryWait: sim.TimerWait("the lease of the former leader", config.setting("leader-elect-lease-duration")),
 		pauseWait:  sim.PollWait("the pause between two attempts to lead", config.setting("leader-elect-retry-period")),

@@ -31,11 +31,12 @@ func (e *LeaderElection) awaitNextTry(t *sim.Task) {
 	t.For(e.pauseWait).Wait(pause, &e.stop)
 }
 
-// drawPause returns the pause after an attempt that ended some time ago. Draws depend on their time, and a candidate must get the same
-// pauses whether it sleeps or not.
+// drawPause returns the pause after an attempt that ended some time ago. A candidate must get the same pauses whether it sleeps or not, so
+// they are keyed by the number of the retry period, not by a count of attempts.
 func (e *LeaderElection) drawPause(ago time.Duration) time.Duration {
 	span := max(int64(e.config.RetryPeriod)/1000*electionJitterMilli, 1)
-	return e.config.RetryPeriod + time.Duration(e.draws.Int63nAgo(purposeElection, span, ago))
+	period := (time.Duration(e.process.Monotonic()) - ago) / max(e.config.RetryPeriod, 1)
+	return e.config.RetryPeriod + e.process.Draw(e.key.Number(uint64(period))).Within(time.Duration(span))
 }
 
 // newStandby returns nil unless both the candidate's reads and the leader's renewals are being left out.

@@ -11,7 +11,6 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/metrics"
 	"github.com/fauxkube/fauxkube/cluster/runtime"
 	"github.com/fauxkube/fauxkube/cluster/volume"
-	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/host"
 	"github.com/fauxkube/fauxkube/sim/network"
 )
@@ -96,15 +95,6 @@ const (
 const (
 	heartbeatJitterPart = 25 // .04 of the lease and the node status
 	workerJitterPart    = 2  // workerResyncIntervalJitterFactor, workerBackOffPeriodJitterFactor: .5
-)
-
-// Purposes of the kubelet's random stream.
-const (
-	purposeHeartbeat sim.Purpose = iota
-	purposeReport
-	purposeWorker
-	purposeProbe
-	purposeToken
 )
 
 // Node is a machine that runs a kubelet and its container runtime.

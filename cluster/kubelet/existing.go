@@ -2,7 +2,6 @@ package kubelet
 
 import (
 	"cmp"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -103,7 +102,7 @@ func (k *Kubelet) resume(pod *corev1.Pod) {
 	if pod.ResourceVersion != was.ResourceVersion {
 		k.statuses.compare(pod.UID)
 	}
-	w.requeue(resyncWait, time.Duration(k.draws.Int63n(purposeWorker, int64(k.settings.SyncFrequency))))
+	w.requeue(resyncWait, k.process.Draw(w.key("first sync")).Within(k.settings.SyncFrequency))
 	if w.keepsFiles && !k.machine.stuck[pod.UID] && pod.ResourceVersion == was.ResourceVersion && api.IsPodReady(was) {
 		w.synced = w.inputs()
 		w.didNothing()

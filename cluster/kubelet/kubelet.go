@@ -33,7 +33,7 @@ type Kubelet struct {
 	recorder  *client.Recorder
 	lastEvent sim.Monotonic
 	informers informers
-	draws     *sim.Stream
+	key       sim.Key // for draws about this run of the kubelet
 	ops       operations
 	kinds     kinds
 	metrics   instruments
@@ -89,12 +89,13 @@ type instruments struct {
 func start(p *host.Process, c Config, n *Node) *Kubelet {
 	c.fillDefaults()
 	k := &Kubelet{
-		process: p, config: c, settings: c.Settings, machine: n, runtime: n.Runtime, draws: p.Stream("kubelet/" + c.NodeName),
+		process: p, config: c, settings: c.Settings, machine: n, runtime: n.Runtime,
+		key:      sim.NewKey("kubelet").Text(c.NodeName).Number(uint64(p.Incarnation())),
 		launched: afterContainerStart.In(p),
 		bugs:     plantedIn(p), started: p.Monotonic(), workers: map[types.UID]*worker{}, crashes: newCrashBackoff(c.Settings.MaxContainerRestartPeriod),
 		nodeRef: &corev1.ObjectReference{Kind: "Node", Name: c.NodeName, UID: types.UID(c.NodeName)},
 	}
-	k.base = k.started.Add(-time.Duration(k.draws.Int63n(purposeHeartbeat, int64(c.Settings.NodeStatusUpdateFrequency))))
+	k.base = k.started.Add(-p.Draw(k.key.Text("phase")).Within(c.Settings.NodeStatusUpdateFrequency))
 	k.resting = p.Attach(restingKey, newRestingAllowed).(*restingAllowed)
 	k.resting.running[k] = true
 	k.register()
@@ -180,11 +181,11 @@ func (k *Kubelet) lastTick(period time.Duration) sim.Monotonic {
 }
 
 // jittered returns d plus a random duration of up to d/part.
-func (k *Kubelet) jittered(purpose sim.Purpose, d time.Duration, part int64) time.Duration {
-	if int64(d) < part {
+func (k *Kubelet) jittered(key sim.Key, d, part time.Duration) time.Duration {
+	if d < part {
 		return d
 	}
-	return d + time.Duration(k.draws.Int63n(purpose, int64(d)/part))
+	return d + k.process.Draw(key).Within(d/part)
 }
 
 // listen registers for changes in the runtime. An empty UID means that the network has changed.

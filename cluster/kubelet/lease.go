@@ -55,7 +55,7 @@ func (l *leaseKeeper) sync() {
 
 // rest schedules the next renewal.
 func (l *leaseKeeper) rest() {
-	l.RenewIn(l.kubelet.jittered(purposeHeartbeat, l.kubelet.settings.LeaseRenewal(), heartbeatJitterPart))
+	l.RenewIn(l.Pause(0))
 }
 
 // RenewIn implements client.Renewer.
@@ -66,7 +66,7 @@ func (l *leaseKeeper) RenewIn(d time.Duration) {
 
 // Pause implements client.Renewer.
 func (l *leaseKeeper) Pause(ago time.Duration) time.Duration {
-	return l.kubelet.jitteredAgo(l.kubelet.settings.LeaseRenewal(), ago)
+	return l.kubelet.heartbeatPause(leaseKey, l.kubelet.settings.LeaseRenewal(), ago)
 }
 
 // LongestPause implements client.Renewer.

@@ -354,7 +354,8 @@ func (n *nodeKeeper) update(node *corev1.Node, done func(error)) {
 	k.nodeEvents(events)
 	n.delay = 0
 	if changed || n.reported == 0 {
-		n.delay = time.Duration(k.draws.Int63n(purposeReport, int64(k.settings.NodeStatusReportFrequency))) - k.settings.NodeStatusReportFrequency/2
+		every := k.settings.NodeStatusReportFrequency
+		n.delay = k.process.DrawNext(k.key.Text("report")).Within(every) - every/2
 	}
 	r := &api.Request{Verb: api.VerbPatch, Resource: api.Nodes, Subresource: "status", Name: node.Name, Patch: nodePatch(&node.Status, next)}
 	sent := k.now()

@@ -22,7 +22,7 @@ type statusRest struct {
 func (n *nodeKeeper) rest() {
 	k := n.kubelet
 	if !k.process.Steady() || n.dirty || n.due() {
-		n.syncIn(k.jittered(purposeHeartbeat, k.settings.NodeStatusUpdateFrequency, heartbeatJitterPart))
+		n.syncIn(k.heartbeatPause(statusKey, k.settings.NodeStatusUpdateFrequency, 0))
 		return
 	}
 	r := &n.resting
@@ -41,7 +41,7 @@ func (r *statusRest) untilCheck(from sim.Monotonic) time.Duration {
 	k := r.keeper.kubelet
 	now, check := k.now(), r.since
 	for check == r.since || check < from {
-		check = check.Add(k.jitteredAgo(k.settings.NodeStatusUpdateFrequency, now.Sub(check)))
+		check = check.Add(k.heartbeatPause(statusKey, k.settings.NodeStatusUpdateFrequency, now.Sub(check)))
 	}
 	return check.Sub(now)
 }
@@ -63,12 +63,14 @@ func (r *statusRest) expire() {
 	r.End()
 }
 
-// jitteredAgo is what jittered would have returned for a heartbeat some time ago. A negative time is in the future.
-func (k *Kubelet) jitteredAgo(d, ago time.Duration) time.Duration {
-	if d < heartbeatJitterPart {
-		return d
-	}
-	return d + time.Duration(k.draws.Int63nAgo(purposeHeartbeat, int64(d)/heartbeatJitterPart, ago))
+// The kinds of heartbeats.
+var leaseKey, statusKey = sim.NewKey("lease"), sim.NewKey("node status")
+
+// heartbeatPause returns the pause after a heartbeat that ended some time ago. A negative time is in the future. The jitter is keyed by the
+// number of whole periods since the kubelet's start, which is known even if earlier heartbeats were left out.
+func (k *Kubelet) heartbeatPause(kind sim.Key, period, ago time.Duration) time.Duration {
+	periods := (k.now().Sub(k.started) - ago) / max(period, 1)
+	return k.jittered(k.key.Number(uint64(kind)).Number(uint64(periods)), period, heartbeatJitterPart)
 }
 
 // skipReport leaves out the report of a status that has not changed, if the simulation is steady. It calls finish when the answer

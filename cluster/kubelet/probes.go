@@ -107,7 +107,7 @@ func (n *probeWorker) start() {
 	k := n.kubelet
 	wait := time.Duration(0)
 	if n.period() > k.now().Sub(k.started) {
-		wait = time.Duration(k.draws.Int63n(purposeProbe, int64(n.period())))
+		wait = k.process.Draw(n.pod.key("probe").Text(n.container.Name).Number(uint64(n.key.kind))).Within(n.period())
 	}
 	n.arm(wait)
 }

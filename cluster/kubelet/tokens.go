@@ -170,7 +170,7 @@ func isMissingAccount(err error) bool {
 func (w *worker) keepToken(key tokenKey, r *authenticationv1.TokenRequest) {
 	k := w.kubelet
 	life := r.Status.ExpirationTimestamp.Sub(r.CreationTimestamp.Time)
-	age := min(life*4/5, tokenMaxAge) - time.Duration(k.draws.Int63n(purposeToken, int64(tokenJitter)))
+	age := min(life*4/5, tokenMaxAge) - k.process.DrawNext(k.key.Text("token")).Within(tokenJitter)
 	if w.volumes.tokens == nil {
 		w.volumes.tokens = map[tokenKey]token{}
 	}

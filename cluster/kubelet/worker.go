@@ -32,7 +32,8 @@ type worker struct {
 	created sim.Monotonic
 	ip      string // the pod's last address; as upstream, a restarted kubelet does not know those of stopped pods
 
-	pending bool // whether an update is waiting
+	retries uint64 // the number of failed syncs
+	pending bool   // whether an update is waiting
 	cause   sim.Cause
 	path    sim.Path // of the last update, or of a sync that waits for PLEG
 	working bool     // whether a sync is in progress
@@ -221,14 +222,14 @@ func (w *worker) done(err error, phaseChange bool) {
 		w.requeueAt(resyncWait, w.nextSync(k.now()))
 		w.restIfIdle()
 	case errors.Is(err, errNetworkNotReady):
-		w.requeue(networkRetry, k.jittered(purposeWorker, transientBackoff, workerJitterPart))
+		w.requeue(networkRetry, w.retryPause(transientBackoff))
 	default:
 		d, why := syncBackoff, k.process.AboutError(retryOf(err), err)
 		var b *backoffError
 		if errors.As(err, &b) {
 			d, why = min(max(b.until.Sub(k.now()), 0), k.settings.SyncFrequency), crashWait
 		}
-		w.requeue(why, k.jittered(purposeWorker, d, workerJitterPart))
+		w.requeue(why, w.retryPause(d))
 	}
 	if w.pending {
 		w.wake()
@@ -285,4 +286,15 @@ func (k *Kubelet) resync(w *worker) {
 	if !w.finished {
 		k.update(w.pod, updateSync)
 	}
+}
+
+// key returns the key for a kind of draw about the pod. It does not depend on the node.
+func (w *worker) key(kind string) sim.Key {
+	return sim.NewKey(kind).Text(string(w.uid)).Number(uint64(w.kubelet.process.Incarnation()))
+}
+
+// retryPause counts a failed sync, and returns the pause until the next one.
+func (w *worker) retryPause(least time.Duration) time.Duration {
+	w.retries++
+	return w.kubelet.jittered(w.key("sync retry").Number(w.retries), least, workerJitterPart)
 }

@@ -20,6 +20,7 @@ type container struct {
 	ContainerStatus
 	runtime *Runtime
 	uid     types.UID
+	key     sim.Key // for draws about this run of the container
 	image   *Image
 	// described is the image without stress; nil if there was none.
 	described     *Image
@@ -130,6 +131,7 @@ func (r *Runtime) record(p *pod, spec Container, id string) *container {
 		RestartCount: spec.RestartCount, SpecHash: spec.SpecHash, State: Created, CreatedAt: r.daemon.Wall(),
 		Image: spec.Image, ImageRef: r.config.Catalogue.Reference(spec.Image), Resources: spec.Resources,
 	}}
+	n.key = sim.NewKey("container").Text(string(spec.Pod)).Text(spec.Name).Number(uint64(spec.RestartCount))
 	n.failingProbes = spec.FailingProbes
 	if n.startError = image.StartError; tooLittleMemory(memoryLimit(spec.Resources)) {
 		n.startError = memoryTooLow

@@ -84,7 +84,8 @@ func (r *Runtime) RunSandbox(caller *host.Process, s Sandbox, done func(id strin
 			r.sandboxed(c, s, done)
 			return
 		}
-		r.daemon.For(sandboxNetwork).After(r.draws.Duration(purposeSandbox, sandboxWait), func() { r.sandboxed(c, s, done) })
+		luck := r.daemon.Draw(sim.NewKey("sandbox").Text(string(s.UID)).Number(uint64(s.Attempt)))
+		r.daemon.For(sandboxNetwork).After(luck.Duration(sandboxWait), func() { r.sandboxed(c, s, done) })
 	})
 }
 

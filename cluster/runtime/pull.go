@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fauxkube/fauxkube/sim"
 	"github.com/fauxkube/fauxkube/sim/content"
 	"github.com/fauxkube/fauxkube/sim/host"
 )
@@ -65,7 +66,8 @@ func (r *Runtime) Pull(caller *host.Process, name string, done func(ref string, 
 	}
 	image := r.lookup(name, Workload{}, nil, Pulling)
 	r.config.Catalogue.use(name).Pulls++
-	manifest := r.draws.Duration(purposeManifest, manifestWait)
+	// The key has no tag, so that a new version of an image gets the same wait.
+	manifest := r.daemon.DrawNext(sim.NewKey("pull").Text(r.machine.Name()).Text(Repository(name))).Duration(manifestWait)
 	wait := manifest + image.PullDelay
 	if image.PullError != "" {
 		r.daemon.For(registryWait).After(wait, func() {

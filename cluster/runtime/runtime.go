@@ -57,13 +57,8 @@ var (
 	manifestWait = sim.LogNormal(200*time.Millisecond, 800*time.Millisecond)
 )
 
-// Purposes of the runtime's random stream.
-const (
-	purposeSandbox sim.Purpose = iota
-	purposeManifest
-	purposeHousekeeping
-	purposeIO
-)
+// purposeIO is the only purpose of the runtime's random stream. Its other draws are keyed.
+const purposeIO sim.Purpose = 0
 
 // Runtime is containerd on one machine.
 type Runtime struct {

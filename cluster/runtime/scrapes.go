@@ -88,7 +88,7 @@ func (n *container) skipSamples(scrapes []numberedScrape) {
 	for i := range scrapes {
 		for s := &scrapes[i]; n.sample.next <= n.ageAt(s.at); {
 			last = n.sample.next
-			n.sample.next += s.draws.Duration(housekeeping)
+			n.planSample(s.luck)
 		}
 	}
 	if last < n.sample.next {

@@ -32,6 +32,8 @@ type Stats struct {
 // defaultHousekeepingInterval in pkg/kubelet/cadvisor).
 var housekeeping = sim.Uniform(10*time.Second, longestHousekeeping)
 
+var housekeepingKey = sim.NewKey("housekeeping")
+
 const longestHousekeeping = 20 * time.Second
 
 // sample is cAdvisor's state for a container. Times are ages of the container.
@@ -56,13 +58,13 @@ func (r *Runtime) AppendStats(all []Stats) []Stats {
 
 // scrape is a moment at which samples are asked for.
 type scrape struct {
-	wall  sim.Wall
-	at    sim.Monotonic
-	draws sim.Draws
+	wall sim.Wall
+	at   sim.Monotonic
+	luck sim.Luck
 }
 
 func (r *Runtime) scrapeNow() scrape {
-	return scrape{wall: r.shims.Wall(), at: r.shims.Monotonic(), draws: r.draws.Draws(purposeHousekeeping)}
+	return scrape{wall: r.shims.Wall(), at: r.shims.Monotonic(), luck: r.shims.Draw(housekeepingKey)}
 }
 
 func (r *Runtime) appendStats(all []Stats, s *scrape, demand Demand) []Stats {
@@ -72,7 +74,7 @@ func (r *Runtime) appendStats(all []Stats, s *scrape, demand Demand) []Stats {
 				continue
 			}
 			age := c.ageAt(s.at)
-			c.sampleUntil(age, &s.draws, demand)
+			c.sampleUntil(age, s.luck, demand)
 			all = append(all, Stats{
 				Pod: p.key, Name: c.Name, StartedAt: s.wall - sim.Wall(age), SampledAt: s.wall - sim.Wall(age-c.sample.age),
 				CPUTime: time.Duration(c.sample.used), MemoryBytes: c.sample.memory,
@@ -98,16 +100,20 @@ func (r *Runtime) sampledPods() (pods []*pod) {
 func (n *container) takeSamples(age time.Duration) {
 	r := n.runtime
 	r.AnswerScrapes()
-	draws := r.draws.Draws(purposeHousekeeping)
-	n.sampleUntil(age, &draws, r.config.Demand)
+	n.sampleUntil(age, r.shims.Draw(housekeepingKey), r.config.Demand)
 }
 
-func (n *container) sampleUntil(age time.Duration, draws *sim.Draws, demand Demand) {
+func (n *container) sampleUntil(age time.Duration, luck sim.Luck, demand Demand) {
 	for n.sample.next <= age {
 		shared, _ := demand.Use(n.uid, n.Name, age-n.sample.next)
 		n.takeSample(n.sample.next, shared)
-		n.sample.next += draws.Duration(housekeeping)
+		n.planSample(luck)
 	}
+}
+
+// planSample draws the container's age at its next sample.
+func (n *container) planSample(luck sim.Luck) {
+	n.sample.next += luck.Of(n.key.Number(uint64(n.sample.next))).Duration(housekeeping)
 }
 
 // takeSample computes a sample of the past, until which shared loads took some CPU time. A container that demands more CPU time than its

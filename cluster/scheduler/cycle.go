@@ -104,6 +104,7 @@ func (a *attempt) publish(t *sim.Task) {
 // compute is the part of decide that takes no simulated time. It has no visible side effects.
 func (a *attempt) compute() (*framework.Status, *framework.NominatingInfo, runtime.Work) {
 	s := a.s
+	s.draws = sim.NewKey("scheduler").Text(string(a.pod.Pod.UID)).Number(uint64(a.pod.Attempts))
 	found := s.algorithm.Schedule(a.fw, a.cycle)
 	if found.Diagnosis == nil && found.Err == nil && s.config.Decided != nil {
 		s.config.Decided(Decision{a.fw.ProfileName(), a.pod.PodInfo, found.Result, s.algorithm.Scores()})

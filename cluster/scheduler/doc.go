@@ -46,7 +46,7 @@
 // messages and retries. The nested module oracle compares them with upstream's code. The differences are:
 //
 //   - Where upstream's result depends on the iteration order of Go maps, such as the choice among equal preemption
-//     candidates, the order is fixed here or drawn from the simulation's random stream.
+//     candidates, the order is fixed here or drawn with a key of the pod and its attempt.
 //   - Opportunistic batching (framework/runtime/batch.go) uses the virtual clock. It does not affect the default
 //     profile, because its default topology constraints prevent pods from being signed.
 //   - Extenders are services on simulated machines (package extender).

@@ -40,7 +40,8 @@ type Scheduler struct {
 	// algorithm is shared by all attempts, because it contains the rotating start index.
 	algorithm runtime.Algorithm
 	metrics   *metrics.Metrics
-	draws     *sim.Stream
+	// draws is the key of the next random number of the current attempt.
+	draws     sim.Key
 	extenders *extender.Poster
 	waiting   map[uid]*waitingPod
 	// preBinding has a function for each pod in PreBind, which ends that phase.
@@ -67,9 +68,6 @@ type Scheduler struct {
 	boundTo string
 }
 
-// purposeDraw is for random numbers that upstream gets from math/rand.
-const purposeDraw sim.Purpose = 0
-
 // Start starts a scheduler in the current incarnation of p. It starts its informers immediately, and schedules pods
 // while it is the leader.
 func Start(p *host.Process, c Config) *Scheduler {
@@ -91,7 +89,6 @@ func newScheduler(p *host.Process, c Config) *Scheduler {
 		process: p, config: c,
 		symbols: framework.NewSymbols(), names: framework.NewPluginNames(),
 		snapshot:   framework.NewSnapshot(),
-		draws:      p.Stream("scheduler/" + p.Name()),
 		waiting:    map[uid]*waitingPod{},
 		preBinding: map[uid]func(*framework.Status){},
 		flushKind:  p.Kind("scheduler.flush", flushQueue),
@@ -155,7 +152,7 @@ func (s *Scheduler) buildProfiles() {
 		h.Monotonic = func() time.Duration { return time.Duration(s.process.Monotonic()) }
 		h.Noticed = func(o api.Object, pause *sim.Wait) { client.Noticed(s.process, o, pause) }
 		h.After = func(d time.Duration, then func()) { s.process.For(pluginWait).After(d, then) }
-		h.Draw = func(n int) int { return int(s.draws.Int63n(purposeDraw, int64(n))) }
+		h.Draw = s.draw
 		h.Waiting, h.Attach = (*waitingPods)(s), s.process.Attach
 		h.Nominator = (*nominator)(s)
 		h.Observe = s.metrics
@@ -296,4 +293,10 @@ func (s *Scheduler) lead(t *sim.Task) {
 		OnStoppedLeading: func() { s.process.Restart(restartDelay) },
 	})
 	t.Wait(sim.Forever, &leading)
+}
+
+// draw returns a number in [0, n), where upstream uses math/rand.
+func (s *Scheduler) draw(n int) int {
+	s.draws = s.draws.Number(1)
+	return int(s.process.Draw(s.draws).Below(int64(n)))
 }

@@ -73,15 +73,6 @@ var (
 	expandTime = sim.LogNormal(2*time.Second, 10*time.Second)
 )
 
-// The purposes of the draws.
-const (
-	purposeCreate sim.Purpose = iota
-	purposeDelete
-	purposeAttach
-	purposeDetach
-	purposeExpand
-)
-
 // idPrefix begins the IDs of the disks that Create makes.
 const idPrefix = "disk-"
 
@@ -91,7 +82,7 @@ const gibibyte = 1 << 30
 // Create creates a disk of at least the given size in a zone. A second call with the same name returns the same disk, so that a
 // provisioner that was restarted can call again.
 func (d *Disks) Create(t *sim.Task, p *host.Process, name string, bytes int64, zone string) (*Disk, error) {
-	wait(t, p, purposeCreate, createTime)
+	wait(t, p, "create", name, createTime)
 	disk := d.byName[name]
 	if disk == nil {
 		disk = &Disk{ID: fmt.Sprintf(idPrefix+"%016x", sim.HashString(d.Driver+name)), Files: map[string]string{}, Bytes: whole(bytes), Zone: zone}
@@ -135,7 +126,7 @@ func (d *Disks) find(id string) *Disk {
 
 // Delete deletes a disk; one that is gone already is no error.
 func (d *Disks) Delete(t *sim.Task, p *host.Process, name, id string) error {
-	wait(t, p, purposeDelete, deleteTime)
+	wait(t, p, "delete", id, deleteTime)
 	delete(d.byName, name)
 	delete(d.byID, id)
 	return nil
@@ -143,7 +134,7 @@ func (d *Disks) Delete(t *sim.Task, p *host.Process, name, id string) error {
 
 // Attach attaches a disk to a node and returns its device there. A disk that another node has is refused, unless shared is set.
 func (d *Disks) Attach(t *sim.Task, p *host.Process, id, node string, shared bool) (device string, err error) {
-	wait(t, p, purposeAttach, attachTime)
+	wait(t, p, "attach", id, attachTime)
 	if err := d.disturb(t, node, func(f *Fault) Trouble { return f.Attach }); err != nil {
 		return "", err
 	}
@@ -165,7 +156,7 @@ func (d *Disks) Attach(t *sim.Task, p *host.Process, id, node string, shared boo
 
 // Detach detaches a disk from a node; one that is not attached there is no error.
 func (d *Disks) Detach(t *sim.Task, p *host.Process, id, node string) error {
-	wait(t, p, purposeDetach, detachTime)
+	wait(t, p, "detach", id, detachTime)
 	if err := d.disturb(t, node, func(f *Fault) Trouble { return f.Detach }); err != nil {
 		return err
 	}
@@ -177,7 +168,7 @@ func (d *Disks) Detach(t *sim.Task, p *host.Process, id, node string) error {
 
 // Expand makes a disk at least as large as the given size, and returns the new size. It never shrinks.
 func (d *Disks) Expand(t *sim.Task, p *host.Process, id string, bytes int64) (int64, error) {
-	wait(t, p, purposeExpand, expandTime)
+	wait(t, p, "expand", id, expandTime)
 	disk := d.find(id)
 	if disk == nil {
 		return 0, fmt.Errorf("rpc error: code = NotFound desc = disk %s does not exist", id)
@@ -214,7 +205,7 @@ func (d *Disks) FilesOf(id string) map[string]string {
 	return nil
 }
 
-// wait lets the time of a call pass.
-func wait(t *sim.Task, p *host.Process, purpose sim.Purpose, d sim.Distribution) {
-	t.For(cloudWait).Sleep(p.Stream("csi/"+p.Name()).Duration(purpose, d))
+// wait lets the time of a call pass. The name and the ID of a provisioned disk follow from the UID of its claim.
+func wait(t *sim.Task, p *host.Process, call, disk string, d sim.Distribution) {
+	t.For(cloudWait).Sleep(p.DrawNext(sim.NewKey("csi").Text(call).Text(disk)).Duration(d))
 }

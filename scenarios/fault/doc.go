@@ -20,7 +20,8 @@
 // A selector matches objects in the committed state of the store. The mode then picks one, all, or some of the matches; percentages are
 // rounded up. The choice depends only on the seed, the ID of the step and the names of the candidates: every candidate gets a random rank, and
 // those with the lowest ranks are picked. Other steps and the time of the injection therefore don't affect it, and adding or
-// removing a candidate changes at most one victim.
+// removing a candidate changes at most one victim. A pod with a generated name is ranked by its UID, which a change of its template
+// does not alter.
 //
 // # Duration
 //

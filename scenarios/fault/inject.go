@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/fauxkube/fauxkube/cluster"
@@ -207,26 +208,39 @@ func (i *injection) choose(c choice, what string, s *Selector, names []string) (
 	return chosen, nil
 }
 
+// choosePods picks the victims among pods, and sorts them by name. A generated name may contain the hash of a template, which any
+// change alters, so such a pod is ranked by its UID.
+func (i *injection) choosePods(c choice, what string, s *Selector, pods []*corev1.Pod) ([]*corev1.Pod, error) {
+	names := make([]string, len(pods))
+	for n, pod := range pods {
+		if names[n] = api.KeyOf(pod); pod.GenerateName != "" && pod.Labels[appsv1.StatefulSetPodNameLabel] == "" {
+			names[n] = string(pod.UID)
+		}
+	}
+	chosen, err := i.choose(c, what, s, names)
+	var victims []*corev1.Pod
+	for n, pod := range pods {
+		if _, isChosen := slices.BinarySearch(chosen, names[n]); isChosen {
+			victims = append(victims, pod)
+		}
+	}
+	slices.SortFunc(victims, func(a, b *corev1.Pod) int { return cmp.Compare(api.KeyOf(a), api.KeyOf(b)) })
+	return victims, err
+}
+
 // pods returns the pods that a selector and a mode pick.
 func (i *injection) pods(s *Selector, c choice) ([]*corev1.Pod, error) {
 	if err := s.checkNodes(i.World); err != nil {
 		return nil, err
 	}
-	byKey := map[string]*corev1.Pod{}
-	var keys []string
-	for _, pod := range s.pods(i.World, i.namespace) {
-		keys = append(keys, api.KeyOf(pod))
-		byKey[api.KeyOf(pod)] = pod
-	}
-	chosen, err := i.choose(c, "running pod", s, keys)
+	pods, err := i.choosePods(c, "running pod", s, s.pods(i.World, i.namespace))
 	if err != nil {
 		return nil, err
 	}
-	var pods []*corev1.Pod
-	for _, key := range chosen {
-		pods = append(pods, byKey[key])
+	for _, pod := range pods {
+		key := api.KeyOf(pod)
 		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, key))
-		if !api.IsPodActive(byKey[key]) {
+		if !api.IsPodActive(pod) {
 			i.done.notes.add(codeWeakened, "ended-pod", "pod %s was selected although it has ended or is terminating, as in Chaos Mesh", key)
 		}
 	}

@@ -108,19 +108,21 @@ func (c *ProgramChaos) choose(i *injection) (containers.ProgramSelection, error)
 	isMeant := func(n corev1.Container) bool {
 		return i.Cluster.Containers().HasProgram(n.Image) && (len(c.ContainerNames) == 0 || slices.Contains(c.ContainerNames, n.Name))
 	}
-	var keys []string
+	var pods []*corev1.Pod
 	for _, pod := range c.Selector.pods(i.World, i.namespace) {
 		if slices.ContainsFunc(slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers), isMeant) {
-			keys = append(keys, api.KeyOf(pod))
+			pods = append(pods, pod)
 		}
 	}
 	what := "pod with a program from fauxkube build"
 	if len(c.ContainerNames) > 0 {
 		what += " in one of the containerNames"
 	}
-	chosen, err := i.choose(c.choice, what, &c.Selector, keys)
-	for _, key := range chosen {
-		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, key))
+	victims, err := i.choosePods(c.choice, what, &c.Selector, pods)
+	var chosen []string
+	for _, pod := range victims {
+		chosen = append(chosen, api.KeyOf(pod))
+		i.done.Objects = append(i.done.Objects, refs.To(api.Pods, api.KeyOf(pod)))
 	}
 	return containers.ProgramSelection{Pods: chosen, Containers: c.ContainerNames}, err
 }

@@ -103,7 +103,8 @@ const (
 // Start starts a load. done is called when the last object has been created or has failed.
 func Start(c *Config, by *client.Client, s *sim.Simulation, names *Names, done func()) *Load {
 	l := &Load{
-		config: c, client: by, simulation: s, draws: s.Stream("workload/" + c.Name), process: c.Arrival(), began: s.Now(), done: done,
+		config: c, client: by, simulation: s, draws: s.StreamFromNow("workload/" + c.Name),
+		process: c.Arrival(), began: s.Now(), done: done,
 		ages: map[string]time.Duration{}, names: names,
 	}
 	p := by.Process()

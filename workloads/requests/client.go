@@ -105,7 +105,7 @@ type request struct {
 func (t *Traffic) Send(config *Config, changed, done func()) *Client {
 	s := t.simulation
 	c := &Client{
-		config: config, traffic: t, draws: s.Stream("requests/" + config.Name), began: s.Now(), stale: true,
+		config: config, traffic: t, draws: s.StreamFromNow("requests/" + config.Name), began: s.Now(), stale: true,
 		changed: changed, done: done, tallies: []*tally{{}},
 	}
 	t.Disturb()

@@ -95,7 +95,7 @@ func (e *Entry) mutateNew(ctx *Context, req *attributes, name string) error {
 	case name == "" && m.GenerateName == stamped.GenerateName:
 		m.Name = stamped.Name
 	default:
-		m.Name = api.GenerateName(m.GenerateName, api.Suffix(ctx.Random()))
+		m.Name = api.GenerateName(m.GenerateName, ctx.suffixOf(m.UID))
 	}
 	return e.placeInNamespace(m, req.namespace)
 }

@@ -29,9 +29,11 @@ type Context struct {
 	Now    time.Time        // the server's wall clock
 	UID    func() types.UID // returns a new UID on each call
 	Random func() uint64    // for name suffixes, cluster IPs and node ports
-	User   *api.User
-	Lookup Lookup
-	DryRun bool
+	// Identify returns the UID of a new object, from which the suffix of its name follows. If it is nil, UID and Random are used.
+	Identify func(*api.Resource, api.Object) types.UID
+	User     *api.User
+	Lookup   Lookup
+	DryRun   bool
 	// Refusal has the obstacle and the inputs if admission has refused the request because of another object.
 	Refusal *decision.Decision
 	// Patches is true if the verb of the request is patch.

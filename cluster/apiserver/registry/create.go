@@ -41,7 +41,7 @@ func (e *Entry) create(ctx *Context, namespace string, obj api.Object, how manag
 	}
 	m.ManagedFields = e.managedFieldsOnce(ctx, "", obj, nil, how)
 	name := m.Name
-	nameAndStamp(ctx, m)
+	e.nameAndStamp(ctx, obj)
 	req := &attributes{entry: e, namespace: namespace, obj: obj}
 	if err := run(ctx, e.admit, req); err != nil {
 		return Outcome{}, err
@@ -111,13 +111,14 @@ func (e *Entry) placeInNamespace(m *metav1.ObjectMeta, namespace string) error {
 }
 
 // nameAndStamp sets the fields that the server determines: a generated name, the UID and the creation time.
-func nameAndStamp(ctx *Context, m *metav1.ObjectMeta) {
+func (e *Entry) nameAndStamp(ctx *Context, obj api.Object) {
+	m := api.Meta(obj)
 	m.DeletionTimestamp, m.DeletionGracePeriodSeconds = nil, nil
 	m.SelfLink = ""
 	m.CreationTimestamp = ctx.time()
-	m.UID = ctx.UID()
+	m.UID = ctx.uidOf(e.Resource, obj)
 	if m.Name == "" && m.GenerateName != "" {
-		m.Name = api.GenerateName(m.GenerateName, api.Suffix(ctx.Random()))
+		m.Name = api.GenerateName(m.GenerateName, ctx.suffixOf(m.UID))
 	}
 }
 

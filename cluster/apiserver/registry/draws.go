@@ -10,6 +10,7 @@ import (
 	"github.com/fauxkube/fauxkube/cluster/api"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/internal/trees"
 	"github.com/fauxkube/fauxkube/cluster/apiserver/ownership"
+	"github.com/fauxkube/fauxkube/sim"
 )
 
 // Draws remembers the time and the random values of a decision. A decision that is repeated with a webhook's answer must
@@ -19,6 +20,8 @@ type Draws struct {
 	now     time.Time
 	uids    []types.UID
 	randoms []uint64
+	// identity is the result of Context.Identify.
+	identity types.UID
 
 	patched step[api.Object]
 	bounded step[struct{}]
@@ -96,6 +99,27 @@ func (d *Draws) Repeat(ctx *Context) {
 	}
 	ctx.draws = d
 	ctx.Now, ctx.UID, ctx.Random = d.now, replaying(&d.uids, ctx.UID), replaying(&d.randoms, ctx.Random)
+}
+
+// uidOf returns the UID of a new object. A repeated decision gets the same one.
+func (ctx *Context) uidOf(r *api.Resource, obj api.Object) types.UID {
+	switch {
+	case ctx.Identify == nil:
+		return ctx.UID()
+	case ctx.draws == nil:
+		return ctx.Identify(r, obj)
+	case ctx.draws.identity == "":
+		ctx.draws.identity = ctx.Identify(r, obj)
+	}
+	return ctx.draws.identity
+}
+
+// suffixOf returns the suffix for the generated name of a new object.
+func (ctx *Context) suffixOf(uid types.UID) string {
+	if ctx.Identify == nil {
+		return api.Suffix(ctx.Random())
+	}
+	return api.Suffix(sim.HashString(string(uid)))
 }
 
 // replaying returns the recorded values, and records new ones when they are used up.

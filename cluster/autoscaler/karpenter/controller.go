@@ -88,7 +88,7 @@ func Start(state *autoscaler.State, s Settings) *Controller {
 		State: state, settings: s, classes: map[classRef]*nodeClass{}, offerings: map[*fleet.Group]*offering{}, asked: map[string][]string{}, used: map[string]bool{},
 		referenced:  map[classRef]bool{},
 		unplaced:    map[types.UID]string{},
-		nameKey:     state.Process.Stream("nodeclaim-names").Uint64(0),
+		nameKey:     uint64(state.Process.DrawNext(sim.NewKey("nodeclaim-names"))),
 		unavailable: map[market]time.Time{}, podEvent: map[string]time.Time{}, nominated: map[string]time.Time{}, driftedAt: map[string]time.Time{}, terminating: map[string]bool{},
 	}
 	if len(c.Fleet.Groups) > 0 {

@@ -40,11 +40,6 @@ const (
 	FailedLaunches = "node_launch_failures_total"
 )
 
-const (
-	purposeProvisioning sim.Purpose = iota
-	purposeLifetime
-)
-
 // Scaling describes how a pool grows and shrinks.
 type Scaling struct {
 	// Min and Max bound the number of instances in all zones together.
@@ -238,7 +233,7 @@ func (f *Fleet) LaunchAs(g *Group, name string, start func(name, zone string)) (
 	if takes == nil {
 		takes, launch = defaultProvisioning, assumedLaunch
 	}
-	f.after(i, launch, f.draw(i, purposeProvisioning, takes), func() { start(i.Name, g.Zone) })
+	f.after(i, launch, f.draw(i, "provisioning", takes), func() { start(i.Name, g.Zone) })
 	return i, nil
 }
 
@@ -251,13 +246,14 @@ func (f *Fleet) add(name string, g *Group) *Instance {
 	f.version++
 	f.Bill.open(name, g.Pool.Name, g.Pool.Price)
 	if mean := g.Pool.MeanLifetime; mean > 0 {
-		f.after(i, spotWait, f.draw(i, purposeLifetime, sim.Exponential(mean)), func() { f.Interrupt(i) })
+		f.after(i, spotWait, f.draw(i, "lifetime", sim.Exponential(mean)), func() { f.Interrupt(i) })
 	}
 	return i
 }
 
-func (f *Fleet) draw(i *Instance, p sim.Purpose, d sim.Distribution) time.Duration {
-	return f.simulation.Stream("fleet/"+i.Name).Duration(p, d)
+// draw returns one of the times of an instance. Its name is never used twice, and does not depend on the time.
+func (f *Fleet) draw(i *Instance, what string, d sim.Distribution) time.Duration {
+	return f.simulation.Draw(sim.NewKey("fleet").Text(what).Text(i.Name)).Duration(d)
 }
 
 // after calls do later, if the instance still exists.

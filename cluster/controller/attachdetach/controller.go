@@ -44,7 +44,6 @@ type Controller struct {
 
 	pods, nodes, claims, volumes, drivers, attachments *client.Informer
 
-	draws      *sim.Stream
 	world      map[string][]*attachment // by volume
 	operations map[string]*operation    // those under way, and those that failed last
 	conflicts  map[string][]string      // by volume: nodes whose pods were told that another node has it
@@ -77,7 +76,6 @@ func (c *Controller) Start(env *controller.Env) {
 	c.recorder = env.Recorder(c.client, "attachdetach-controller")
 	c.queue = client.NewWorkQueue[string](env.Process, "attachdetach", client.QueueConfig{})
 	c.cost = env.Process.Op("kcm.attachdetach.sync")
-	c.draws = env.Process.Stream("attachdetach")
 	c.pods = env.Informers.For(api.Pods, client.Options{})
 	c.nodes = env.Informers.For(api.Nodes, client.Options{})
 	c.claims = env.Informers.For(api.PersistentVolumeClaims, client.Options{})
@@ -226,7 +224,7 @@ func (c *Controller) sync(t *sim.Task, name string) error {
 			return err
 		}
 	}
-	c.shuffle(needed)
+	c.shuffle(volume, needed)
 	for _, need := range needed {
 		c.attach(volume, need)
 	}
@@ -234,9 +232,9 @@ func (c *Controller) sync(t *sim.Task, name string) error {
 }
 
 // shuffle puts nodes in a random order, as upstream's maps do: after a failure on one node, another one may get the volume.
-func (c *Controller) shuffle(n needs) {
+func (c *Controller) shuffle(volume *corev1.PersistentVolume, n needs) {
 	for i := len(n) - 1; i > 0; i-- {
-		j := c.draws.Int63n(purposeOrder, int64(i+1))
+		j := c.env.Process.DrawNext(sim.NewKey("attachment order").Text(volume.Name)).Below(int64(i + 1))
 		n[i], n[j] = n[j], n[i]
 	}
 }

@@ -20,12 +20,6 @@ const (
 	firstPause, longestPause = 500 * time.Millisecond, 2*time.Minute + 2*time.Second
 )
 
-// purposeLook draws the jitter of the looks, purposeOrder which of several nodes comes first.
-const (
-	purposeLook sim.Purpose = iota
-	purposeOrder
-)
-
 // kind is what an operation does, as its messages call it.
 type kind string
 
@@ -97,8 +91,9 @@ func (c *Controller) begin(volume *corev1.PersistentVolume, node string, k kind,
 // await looks at a VolumeAttachment again and again until the driver has done its work, or has failed.
 func (c *Controller) await(t *sim.Task, volume *corev1.PersistentVolume, k kind, look func() (done bool, err error)) error {
 	end := c.env.Process.Monotonic().Add(driverTimeout)
-	for pause := firstLook; ; pause = min(pause*105/100, longestLook) {
-		next := pause + time.Duration(c.draws.Int63n(purposeLook, int64(pause/10)))
+	luck := c.env.Process.DrawNext(sim.NewKey("attachment checks").Text(volume.Name))
+	for looks, pause := 0, firstLook; ; looks, pause = looks+1, min(pause*105/100, longestLook) {
+		next := pause + luck.Of(sim.Key(looks)).Within(pause/10)
 		left := end.Sub(c.env.Process.Monotonic())
 		t.For(attachmentCheck).Sleep(min(next, left))
 		if next >= left {

@@ -28,7 +28,7 @@ func in(t *testing.T, run func(*sim.Task, *Controller)) {
 	done := false
 	host.NewMachine(s, host.Config{Name: "m", Cores: 1}).Spawn("controller", func(p *host.Process) {
 		c := New().(*Controller)
-		c.env, c.draws = &controller.Env{Process: p}, p.Stream("attachdetach")
+		c.env = &controller.Env{Process: p}
 		c.queue = client.NewWorkQueue[string](p, "attachdetach", client.QueueConfig{})
 		p.Go("test", func(t *sim.Task) {
 			run(t, c)
