@@ -14,6 +14,7 @@ import (
 // Sheet returns the comparison for people. Its harms are the regressions, and those of the later runs.
 func (r *Result) Sheet() *sheet.Sheet {
 	s := r.sheet()
+	s.OneScreen = true
 	r.omitWorst(s)
 	own := r.harms
 	if r.broke() { // The reason names a run that has failed.

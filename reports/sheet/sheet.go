@@ -4,7 +4,7 @@
 // Every sheet has the same order: the verdict with its reason, the findings by harm, the defects, further sections, the other
 // warnings, and what to do next.
 // Builders pass whole texts and all rows. The terminal shortens them until they fit one screen, and leaves out the least harmful
-// first. The other formats keep everything.
+// first. Markdown is shortened if it would not fit a comment, or one screen if the sheet asks for that. HTML and CSV are never shortened.
 // All strings are plain text, which each rendering escapes.
 package sheet
 
@@ -35,6 +35,8 @@ type Sheet struct {
 	Next []Fact
 	// Extent says how much was tried. Digest is the last line in a terminal.
 	Extent, Digest string
+	// OneScreen limits Markdown to Height lines, apart from what is folded, and leaves the tables to the page.
+	OneScreen bool
 
 	// Page has sections that no other rendering has.
 	Page Page

@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
 
 	"github.com/fauxkube/fauxkube/reports/sheet"
-	"github.com/fauxkube/fauxkube/reports/units"
 	"github.com/fauxkube/fauxkube/scenarios/batch/outfile"
 )
 
@@ -23,15 +21,11 @@ func writeStepSummary(a *app, s *sheet.Sheet) error {
 	if path == "" {
 		return nil
 	}
-	var summary bytes.Buffer
-	if err := s.WriteMarkdown(&summary); err != nil {
-		return err
-	}
-	return a.appendStepSummary(path, summary.Bytes())
+	return a.appendStepSummary(path, s)
 }
 
-// appendStepSummary appends as much of a Markdown text as GitHub accepts together with what the file already holds.
-func (a *app) appendStepSummary(path string, markdown []byte) error {
+// appendStepSummary appends as much of a sheet as GitHub accepts together with what the file already holds.
+func (a *app) appendStepSummary(path string, s *sheet.Sheet) error {
 	if err := outfile.CheckPath(path); err != nil {
 		return fmt.Errorf("%s: %w", stepSummaryVariable, err)
 	}
@@ -41,43 +35,11 @@ func (a *app) appendStepSummary(path string, markdown []byte) error {
 	}
 	info, err := file.Stat()
 	if err == nil {
-		kept, omission := fitMarkdown(markdown, maxStepSummary-1-int(min(info.Size(), maxStepSummary)))
-		if omission != "" {
-			fmt.Fprintln(a.err, "note: "+omission)
+		if text, fits := s.Markdown(maxStepSummary - 1 - int(min(info.Size(), maxStepSummary))); fits {
+			_, err = file.WriteString(text)
+		} else {
+			fmt.Fprintln(a.err, "note: the step summary has no room for this result, because GitHub limits it to 1 MiB")
 		}
-		_, err = file.Write(kept)
 	}
 	return errors.Join(err, file.Close())
-}
-
-// fitMarkdown returns at most room bytes: the first lines of a text, followed by a sentence that says what is left out. It also returns
-// that sentence, or "" if the whole text fits.
-func fitMarkdown(markdown []byte, room int) (kept []byte, omission string) {
-	if len(markdown) <= room {
-		return markdown, ""
-	}
-	const roomForOmission = 256
-	var open, closing []byte // the fence of the current code block, and of the one in which kept ends
-	size, lines, sections := 0, 0, 0
-	for line := range bytes.Lines(markdown) {
-		switch {
-		case open == nil && bytes.HasPrefix(line, []byte("```")):
-			open = line
-		case bytes.Equal(line, open):
-			open = nil
-		}
-		if lines == 0 && size+len(line)+len(open)+roomForOmission <= room {
-			size, closing = size+len(line), open
-			continue
-		}
-		if lines++; open == nil && bytes.HasPrefix(line, []byte("### ")) {
-			sections++
-		}
-	}
-	omission = fmt.Sprintf("GitHub limits a step summary to 1 MiB, so its last %s were left out, including %s. --markdown FILE writes all of it.",
-		units.Count(lines, "line"), units.Count(sections, "whole section"))
-	if room < roomForOmission {
-		return nil, omission
-	}
-	return fmt.Appendf(nil, "%s%s\n**%s**\n", markdown[:size], closing, omission), omission
 }

@@ -3,20 +3,23 @@ package cli
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fauxkube/fauxkube/reports/sheet"
 )
 
 func TestStepSummaryStaysUnderTheLimit(t *testing.T) {
-	failure := "\n### a failure\n\n````\n```\n" + strings.Repeat("seed 1: it failed\n", 1000) + "````\n"
+	failure := sheet.Finding{Text: "a failure", Details: []string{"```\n" + strings.Repeat("seed 1: it failed\n", 1000)}}
 	for _, c := range []struct {
 		before, failures int
 		want, note       string
 	}{
 		{0, 2, "it failed\n````\n", ""},
-		{0, 100, "it failed\n````\n\n**GitHub limits", "41 whole sections"},
-		{maxStepSummary - 20_000, 3, "it failed\n````\n\n**GitHub limits", "1 whole section"},
-		{maxStepSummary - 10, 3, "", "3 whole sections"},
+		{0, 100, "This summary is shortened", ""},
+		{maxStepSummary - 20_000, 3, "This summary is shortened", ""},
+		{maxStepSummary - 10, 3, "", "no room for this result"},
 	} {
 		path, earlier := filepath.Join(t.TempDir(), "summary"), strings.Repeat("\n", c.before)
 		if err := os.WriteFile(path, []byte(earlier), 0o600); err != nil {
@@ -26,7 +29,8 @@ func TestStepSummaryStaysUnderTheLimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := newApp(nil, nil, notes).appendStepSummary(path, []byte(strings.Repeat(failure, c.failures))); err != nil {
+		s := &sheet.Sheet{Status: sheet.Failed, Reason: "it failed", Findings: slices.Repeat([]sheet.Finding{failure}, c.failures)}
+		if err := newApp(nil, nil, notes).appendStepSummary(path, s); err != nil {
 			t.Fatal(err)
 		}
 		if err := notes.Close(); err != nil {

@@ -171,6 +171,7 @@ func (s *suite) all() (all []*reports.Report) {
 // sheet returns the result of the suite. compared may be nil.
 func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.Sheet {
 	shown := wording.SuiteSheet(runs)
+	shown.OneScreen = true
 	if errors.Is(s.stopped, errOutOfTime) && len(shown.Findings) > 0 {
 		shown.Findings[0].Facts = append(shown.Findings[0].Facts, sheet.Fact{Label: "to run all", Text: "give a longer --timeout, or spread the runs with --shard"})
 	}
