@@ -61,8 +61,8 @@ func TestRegressions(t *testing.T) {
 		{"the same", runs(8, nil), runs(8, nil), nil},
 		{"another digest", runs(8, nil), runs(8, func(r *reports.Report) { r.Digest = "b" }), nil},
 		{"a latency, since a step", runs(8, nil), runs(8, slower(1.5)), []string{
-			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %), since step “rollout”",
-			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %), " +
+			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds), since step “rollout”",
+			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds), " +
 				"since step “rollout”",
 		}},
 		{"a latency within the threshold", runs(8, nil), runs(8, slower(1.09)), nil},
@@ -95,9 +95,9 @@ func TestRegressions(t *testing.T) {
 				"and so is 1 other metric" + moreSeeds,
 		}},
 		{"milliseconds with one seed in the baseline", runs(1, nil), runs(8, slower(5)), []string{
-			"shop: scheduling p50 is 500 % worse than in the baseline: 30 ms, was 5 ms (8 seeds, from 400 % to 600 %), " +
+			"shop: scheduling p50 is 500 % worse than in the baseline: 30 ms, was 5 ms (8 seeds), " +
 				"since step “rollout”",
-			"shop: scheduling p99 is 450 % worse than in the baseline: 55 ms, was 10 ms (8 seeds, from 400 % to 500 %), " +
+			"shop: scheduling p99 is 450 % worse than in the baseline: 55 ms, was 10 ms (8 seeds), " +
 				"since step “rollout”",
 		}},
 		{"a client", runs(8, nil), runs(8, func(r *reports.Report) {
@@ -151,8 +151,8 @@ func TestRegressions(t *testing.T) {
 		}},
 		{"more throughput", runs(8, bounded("at least 10", 50)), runs(8, bounded("at least 10", 70)), nil},
 		{"an older baseline", runs(8, func(r *reports.Report) { r.StepTotals = nil }), runs(8, slower(1.5)), []string{
-			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds, from 42 % to 58 %)",
-			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds, from 45 % to 55 %)",
+			"shop: scheduling p50 is 50 % worse than in the baseline: 9 ms, was 6 ms (8 seeds)",
+			"shop: scheduling p99 is 50 % worse than in the baseline: 16.5 ms, was 11 ms (8 seeds)",
 		}},
 		{"a failure", runs(3, nil), runs(3, func(r *reports.Report) {
 			if r.Seed > 1 {
@@ -248,7 +248,7 @@ func TestMarkdownBeginsWithTheRegressions(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(text.String()), "\n")
 	const heading = "## failed: baseline: for a, scheduling p50 rose from 6 ms to 12 ms (100 % more)"
 	if lines[0] != heading || lines[2] != "- this is the worst of 22 regressions" ||
-		!strings.HasPrefix(lines[4], "### 1. a: the result is worse than in the baseline (8 seeds, from 83 % to 117 %)") {
+		!strings.HasPrefix(lines[4], "### 1. a: the result is worse than in the baseline (8 seeds)") {
 		t.Errorf("the summary has %d lines:\n%s", len(lines), text.String())
 	}
 }

@@ -46,6 +46,8 @@ type Scenario struct {
 	// Changes are the metrics that differ, the worst first, and Equal are the names of those that do not.
 	Changes []*Change
 	Equal   []string
+	// source is the scenario of the later runs, or nil if there are none.
+	source *reports.Scenario
 	// candidate and group are set for comparisons. They name the candidate and the scenario in which it ran.
 	candidate, group string
 	// unchanged has the values of Equal. ofFailed are the clear changes in the seeds of which a run failed.
@@ -103,6 +105,9 @@ type Change struct {
 	sinceTitle string
 	// Parts is nil unless the change is clear, and both reports split the metric.
 	Parts *PartChanges
+	// least and most are the extreme changes of a seed, each as a share of that seed's earlier value. They are positive in the direction
+	// of Difference, and zero if the baseline lacks a seed.
+	least, most float64
 	// bound is the value from which on the change counts.
 	bound float64
 	// excuse says why a clear worsening is no regression. moreWork names the additional work that explains some or all of it.
@@ -154,7 +159,7 @@ func Compare(before, after []*reports.Report, threshold float64) *Result {
 	earlier.rename(later)
 	var compared []pair
 	for _, name := range later.names {
-		s := &Scenario{Name: name}
+		s := &Scenario{Name: name, source: &later.runs[name][0].Scenario}
 		result.Scenarios = append(result.Scenarios, s)
 		result.addHarms(name, later)
 		if earlier.runs[name] == nil {

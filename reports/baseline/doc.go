@@ -22,6 +22,9 @@
 // The median hides a regression in a minority of seeds, so a significant number of outliers also fails (outliers.go). A
 // worsening that is not significant gets a note.
 //
+// The range in "8 seeds, from 42 % to 58 %" has the least and the greatest change of one seed, each relative to the baseline's value for
+// that seed. There is no range if the baseline lacks a seed.
+//
 // Success rates are compared by their error rates. A stage of a pod's start may get slower if the whole start gets faster.
 //
 // # Fewer than 8 seeds

@@ -34,6 +34,9 @@ func figuresOf(r *reports.Report) figureSet {
 	set := figureSet{series: map[figureID][]figures.Number{}, tables: map[string]bool{}}
 	for _, f := range figures.Raw(r) {
 		id := figureID{f.Table, f.Name, f.Labels}
+		if f.Table == "events" { // The count is that of a kind. The object is only an example, and its name may be generated.
+			id.labels, _, _ = strings.Cut(f.Labels, "/")
+		}
 		if set.series[id] == nil {
 			set.ids = append(set.ids, id)
 		}

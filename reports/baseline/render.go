@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -116,11 +117,27 @@ func (r *Result) shown() []string {
 	return all
 }
 
-// Checks returns the result as a single test case. There is none without a baseline.
-func (r *Result) Checks() []wording.Check {
+// Checks returns a test case for each scenario of the later runs, and one more if nothing could be compared. There are none without a
+// baseline.
+func (r *Result) Checks() (all []wording.Check) {
 	if r == nil {
 		return nil
 	}
-	check := wording.Check{Suite: "baseline", Name: "nothing is worse than in the baseline", Failures: r.withOtherCosts(r.Regressions())}
-	return []wording.Check{check}
+	const name = "nothing is worse than in the baseline"
+	for _, s := range r.Scenarios {
+		if s.source == nil {
+			continue
+		}
+		alone := *r
+		alone.Scenarios, alone.Problems = []*Scenario{s}, nil
+		check := wording.Check{Suite: s.source.Name, File: s.source.File, Name: name, Failures: r.withOtherCosts(alone.Regressions())}
+		if len(s.Seeds) == 0 {
+			check.Skipped = cmp.Or(strings.Join(s.Notes, "; "), "no seed was compared")
+		}
+		all = append(all, check)
+	}
+	if len(r.Problems) > 0 {
+		all = append(all, wording.Check{Suite: "baseline", Name: name, Failures: r.withOtherCosts(r.Problems)})
+	}
+	return all
 }

@@ -151,9 +151,9 @@ func (t *table) addUnpaired(against *table) {
 	}
 }
 
-// withUnpaired returns the values of all seeds.
+// withUnpaired returns the values of all seeds. Its seeds list only those of the pairs.
 func (v *values) withUnpaired() *values {
-	all := &values{Metric: v.Metric, before: slices.Clone(v.before), after: slices.Clone(v.after)}
+	all := &values{Metric: v.Metric, seeds: v.seeds, before: slices.Clone(v.before), after: slices.Clone(v.after)}
 	for _, u := range v.unpaired {
 		all.before, all.after = append(all.before, u.before), append(all.after, u.after)
 	}

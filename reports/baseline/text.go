@@ -128,17 +128,14 @@ func between(a, b float64) []float64 {
 	return []float64{(a + b) / 2}
 }
 
-// evidence formats the number of seeds and the confidence interval.
+// evidence formats the number of seeds and the range of their own changes.
 func (c *Change) evidence() string {
 	if c.Some != nil {
 		return fmt.Sprintf("with %d of %s: %s", len(c.Some), units.Count(c.Seeds, "seed"), units.Numbers(c.Some))
 	}
 	text := units.Count(c.Seeds, "seed")
-	low, high := math.Abs(c.share(c.Low)), math.Abs(c.share(c.High))
-	if low > high {
-		low, high = high, low
-	}
-	if c.Seeds == 1 || high >= manyTimes || math.IsNaN(high) || math.IsNaN(low) || units.RoundedPercent(low) == units.RoundedPercent(high) {
+	low, high := c.least, c.most
+	if math.IsNaN(low) || max(-low, high) >= manyTimes || units.RoundedPercent(low) == units.RoundedPercent(high) {
 		return text
 	}
 	return fmt.Sprintf("%s, from %s to %s", text, units.RoundedPercent(low), units.RoundedPercent(high))

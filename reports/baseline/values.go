@@ -251,7 +251,7 @@ func (v *values) judge(threshold float64) *Change {
 	return c
 }
 
-// describe returns the medians. If their change is beyond the threshold, it adds the interval and the bound.
+// describe returns the medians. If their change is beyond the threshold, it adds the interval, the range and the bound.
 func (v *values) describe(threshold float64) *Change {
 	c := &Change{Metric: v.Metric, Before: statistics.Median(v.before), After: statistics.Median(v.after), Seeds: len(v.before)}
 	differences := v.differences()
@@ -259,8 +259,22 @@ func (v *values) describe(threshold float64) *Change {
 	if limit := v.limit(c.Before, threshold); math.Abs(c.Difference) > limit {
 		c.bound = c.Before + math.Copysign(limit, c.Difference)
 		c.Low, c.High = statistics.Interval(differences)
+		if len(v.seeds) == len(v.before) && !c.successRate {
+			c.least, c.most = v.shareRange(math.Copysign(1, c.Difference))
+		}
 	}
 	return c
+}
+
+// shareRange returns the least and the greatest change of a seed in a direction, as shares of that seed's earlier value.
+func (v *values) shareRange(sign float64) (least, most float64) {
+	shares := v.differences()
+	for i, difference := range shares {
+		if difference != 0 {
+			shares[i] = sign * difference / math.Abs(v.before[i])
+		}
+	}
+	return slices.Min(shares), slices.Max(shares)
 }
 
 // countBeyond counts the seeds whose own change is beyond the threshold, and has a direction.

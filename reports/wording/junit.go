@@ -16,7 +16,7 @@ import (
 
 // WriteJUnit writes runs as JUnit XML. There is a test suite for each scenario, and a test case for each expectation,
 // measure and other property, covering all seeds. A failure contains the failing seeds and the command for repeating
-// the first one. Checks that do not belong to a single scenario follow in suites of their own.
+// the first one. A check is a case in the suite of its scenario. Those that belong to none follow in suites of their own.
 func WriteJUnit(w io.Writer, runs []*reports.Report, checks ...Check) error {
 	var suites []junitSuite
 	for _, group := range groups(runs) {
@@ -36,7 +36,7 @@ func WriteJUnit(w io.Writer, runs []*reports.Report, checks ...Check) error {
 		}
 		suites = append(suites, suite)
 	}
-	return writeSuites(w, append(suites, suitesOf(checks)...))
+	return writeSuites(w, withChecks(suites, checks))
 }
 
 // junitSuite is a test suite before it has a unique name.
@@ -105,14 +105,16 @@ func uniqueNames[T any](items []T, nameOf func(T) (name, file string)) []string 
 
 // Check is something that was checked about several runs together. It succeeded if there are no failures.
 type Check struct {
-	Suite, Name string
+	// Suite and File are the name and the file of a scenario. Any other Suite is one of its own.
+	Suite, File string
+	Name        string
 	Failures    []string
 	// Skipped says why a check without failures has no verdict.
 	Skipped string
 }
 
-// suitesOf returns the test suites for checks.
-func suitesOf(checks []Check) (suites []junitSuite) {
+// withChecks adds each check to its suite, which may be a new one.
+func withChecks(suites []junitSuite, checks []Check) []junitSuite {
 	for _, c := range checks {
 		test := junit.Testcase{Name: c.Name}
 		if len(c.Failures) > 0 {
@@ -120,9 +122,9 @@ func suitesOf(checks []Check) (suites []junitSuite) {
 		} else if c.Skipped != "" {
 			test.Skipped = &junit.Result{Message: layout.OneLine(c.Skipped)}
 		}
-		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.name == c.Suite })
+		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.name == c.Suite && s.file == c.File })
 		if i < 0 {
-			i, suites = len(suites), append(suites, junitSuite{name: c.Suite})
+			i, suites = len(suites), append(suites, junitSuite{name: c.Suite, file: c.File})
 		}
 		suites[i].cases = append(suites[i].cases, test)
 	}
