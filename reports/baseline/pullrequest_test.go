@@ -16,12 +16,12 @@ import (
 
 func TestTheRangeIsThatOfTheChangesOnTheSameSeed(t *testing.T) {
 	for want, factors := range map[string][]float64{
-		"(12 seeds)":                       {2},
-		"(12 seeds, from 50 % to 200 %)":   {1.5, 2, 3, 2},
-		"(12 seeds, from -0.5 % to 100 %)": {2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, .995},
+		"(20 seeds)":                       {2},
+		"(20 seeds, from 50 % to 200 %)":   {1.5, 2, 3, 2},
+		"(20 seeds, from -0.5 % to 100 %)": {2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, .995},
 	} {
-		after := runs(12, func(r *reports.Report) { slower(factors[int(r.Seed)%len(factors)])(r) })
-		if got := Compare(runs(12, nil), after, DefaultThreshold).Regressions(); len(got) == 0 || !strings.Contains(got[0], want) {
+		after := runs(20, func(r *reports.Report) { slower(factors[int(r.Seed)%len(factors)])(r) })
+		if got := Compare(runs(20, nil), after, DefaultThreshold).Regressions(); len(got) == 0 || !strings.Contains(got[0], want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

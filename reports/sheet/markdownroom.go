@@ -43,6 +43,7 @@ func (s *Sheet) Markdown(size int) (string, bool) {
 		return m.String(), true
 	}
 	r := room{findings: 1, warnings: 1, items: 1, rows: 1, folded: 1, letters: 300}
+	height = max(height, s.markdown(r).height) // What is folded may grow even if the shortest form is too high.
 	raise := func(to int, limits ...*int) {
 		for _, limit := range limits {
 			before := *limit
