@@ -112,10 +112,7 @@ func (c *Cluster) AdvanceAction(longest time.Duration) func(*rapid.T) {
 // perform adds a step to the scenario, and runs the cluster until the step has ended.
 func (c *Cluster) perform(text string, step format.Step) reports.Step {
 	c.t.Helper()
-	c.requireStart()
-	if c.checking {
-		c.t.Fatalf("hunttest: a check must not act on the cluster: read it with Get or List")
-	}
+	c.requireTurn()
 	step.Name = c.freeName(step.Name)
 	step.GoTest = cmp.Or(step.GoTest, format.GoTestAction)
 	alone := &scenarios.Scenario{File: c.scenario.File, Read: c.scenario.Read, Folders: c.scenario.Folders}

@@ -86,6 +86,15 @@ func (c *Cluster) requireStart() {
 	}
 }
 
+// requireTurn fails the case unless the test may make a move.
+func (c *Cluster) requireTurn() {
+	c.t.Helper()
+	c.requireStart()
+	if c.checking {
+		c.t.Fatalf("hunttest: a check must not act on the cluster: read it with Get or List")
+	}
+}
+
 // freeName returns a name that no step has yet.
 func (c *Cluster) freeName(wanted string) string {
 	name := wanted
@@ -107,7 +116,9 @@ func (c *Cluster) move(m move) *outcome {
 		}
 	}
 	c.moves, c.source = moves, source
-	if m.step != nil {
+	if m.start != nil {
+		c.scenario = *m.start
+	} else if m.step != nil {
 		c.scenario.Spec.Steps = append(c.scenario.Spec.Steps, *m.step)
 	}
 	o := source.outcomes[len(moves)-1]

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/fault"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/hunttest"
 	"github.com/fauxkube/fauxkube/scenarios/internal/testkit/faketest"
 )
@@ -51,16 +52,11 @@ func guide(t testing.TB) {
 	rapid.Check(t, hunttest.Property(t, func(t *rapid.T, c *hunttest.Cluster) {
 		c.Start(s)
 		c.Kubectl("create deployment web --image=web:1")
+		c.Expect(format.Expectation{Name: "one pod is left", Finally: "get('Deployment', 'default/web').status.replicas == 1"})
 		releases := 1
 		c.Always("one ReplicaSet for each release", func() error {
 			if n := len(hunttest.List[appsv1.ReplicaSet](c, "replicasets", "default")); n > releases {
 				return fmt.Errorf("%d for %d", n, releases)
-			}
-			return nil
-		})
-		c.AfterRecovery("one pod is left", func() error {
-			if n := hunttest.Get[appsv1.Deployment](c, "deployments", "default/web").Status.Replicas; n != 1 {
-				return fmt.Errorf("%d pods", n)
 			}
 			return nil
 		})

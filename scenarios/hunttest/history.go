@@ -2,6 +2,7 @@ package hunttest
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -15,7 +16,8 @@ import (
 type move struct {
 	// key is equal for equal moves.
 	key string
-	// start is set for the first move, step for the following ones, and neither for the last.
+	// start is set for the first move, step for the following ones, and neither for the last. A later move can have start too: the run
+	// then begins anew with a scenario that has all steps so far, and more expectations.
 	start *scenarios.Scenario
 	step  *format.Step
 	// text describes the step.
@@ -50,9 +52,10 @@ type history struct {
 
 // simulate makes a move. The error says that the move is invalid.
 func (h *history) simulate(ctx context.Context, m move) (err error) {
+	previous := h.run
 	switch {
 	case m.start != nil:
-		h.run, err = scenarios.Drive(m.start, scenarios.Options{Seed: m.start.Spec.Seeds[0]})
+		err = h.start(m.start)
 	case m.step != nil:
 		err = h.run.Add(*m.step)
 	}
@@ -66,6 +69,9 @@ func (h *history) simulate(ctx context.Context, m move) (err error) {
 	}
 	h.reached = positionOf(h.run.Simulation())
 	if m.start != nil {
+		if previous.Execution != nil && !isAtSameWrite(previous, h.run) {
+			return errors.New("with these expectations, the earlier actions take another course: put them into the scenario of Start")
+		}
 		h.followStore()
 	}
 	if m.step != nil {
@@ -78,6 +84,21 @@ func (h *history) simulate(ctx context.Context, m move) (err error) {
 	}
 	h.outcomes = append(h.outcomes, o)
 	return nil
+}
+
+// start replaces the run by a new one. After an error, the old one stays.
+func (h *history) start(s *scenarios.Scenario) error {
+	run, err := scenarios.Drive(s, scenarios.Options{Seed: s.Spec.Seeds[0]})
+	if err == nil {
+		h.close()
+		h.run = run
+	}
+	return err
+}
+
+// isAtSameWrite compares two runs without their digests, which also cover the timers of expectations.
+func isAtSameWrite(a, b scenarios.Driver) bool {
+	return a.Now() == b.Now() && a.Cluster().Store().Revision() == b.Cluster().Store().Revision()
 }
 
 // followStore records the present objects as one write, and then all commits.

@@ -50,6 +50,9 @@ const (
 // add counts the faults of a case that has ended.
 func (all tally) add(c *Cluster) {
 	for _, m := range c.moves[1 : len(c.moves)-1] {
+		if m.step == nil {
+			continue
+		}
 		if chaos, isFault := m.step.Do.(steps.Chaos); isFault {
 			row, idle := c.source.run.Outcome(m.step.Name)
 			all.count(format.Chaos(chaos), row.Tolerated, strings.Join(idle, "; "))
