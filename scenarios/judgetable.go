@@ -38,6 +38,7 @@ func (r *run) judgeTable(p *panel) []judgeRow {
 		{judge: judges.Later(r.work.SchedulesJudge)},
 		{judge: judges.Later(r.work.DocumentsJudge)},
 		{judge: judges.AtEnd(r.noteInput)},
+		{judge: judges.AtEnd(r.findMissingCheck)},
 		{judge: judges.AtEnd(r.findBreakdowns), ownTimes: true},
 		{judge: judges.AtEnd(p.controllers.CheckActivity)},
 		{judge: judges.AtEnd(p.controllers.CheckPrograms)},
@@ -93,7 +94,6 @@ func (r *run) neverSettled() bool { return r.endedEarly() || r.writes.Endless() 
 func (r *run) noteInput(found *judges.Found) {
 	found.AddNotes(r.plan.VersionNotes())
 	found.AddNotes(r.plan.Scenario.AllNotes())
-	found.AddNotes(r.script.notes())
 	found.AddNotes(r.moved.Notes(r.started))
 	found.AddNotes(r.plan.Builder.Notes())
 	found.AddNotes(r.plan.Builder.ConnectionNotes(r.cluster, r.sent.TrackedConnections()))

@@ -48,12 +48,28 @@ func (r *run) performScript(t *sim.Task) {
 	r.endIfDone()
 }
 
-func (c *script) notes() []reports.Note {
-	if !c.exists || c.driven {
-		return nil
+// codeGoChecksMissing is the code of a saved scenario that may lack the check with which its test has failed.
+const codeGoChecksMissing reports.Code = "go-checks-missing"
+
+// findMissingCheck keeps a saved scenario from holding, unless it says that it has the check that failed. Earlier releases did not say so.
+func (r *run) findMissingCheck(found *judges.Found) {
+	check := r.plan.Scenario.Spec.FailedCheck
+	if r.script.driven || check.InGo == "" && (check.Saved || !r.script.exists) {
+		return
 	}
-	const message = "this scenario has the actions of a Go test, but lacks its checks in Go: it can hold although the test fails"
-	return []reports.Note{{Kind: reports.Skipped, Code: "go-checks-missing", Message: message}}
+	const lacks = "a test has saved this scenario, which lacks its checks in Go"
+	if o := &r.options; o.AsPart || o.OnlyFailures || o.experiment != nil { // These do not ask whether the test still fails.
+		found.AddNote(reports.Note{Kind: reports.Skipped, Code: codeGoChecksMissing, Message: lacks})
+		return
+	}
+	why := "and does not say which check failed; if that check is in the scenario,"
+	if check.InGo != "" {
+		why = fmt.Sprintf("of which %q failed; run the test, or add the check to spec.expect and", check.InGo)
+	}
+	found.Add(reports.Finding{
+		Code: codeGoChecksMissing, Object: "the run", Undecided: true,
+		Message: fmt.Sprintf("%s, %s set spec.failedCheck to {saved: true}", lacks, why),
+	})
 }
 
 // restartTimeout lets the scenario's timeout count from the end of a step's pause and faults.

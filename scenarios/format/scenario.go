@@ -101,6 +101,14 @@ type Spec struct {
 	AcceptDenied []string      `json:"acceptDenied,omitempty" jsonschema_description:"Resources for which a real controller may lack permissions or send invalid writes, such as secrets or pods/exec."`
 	EndState     []ObjectState `json:"endState,omitempty" jsonschema_description:"How objects must be when the run ends. A hunt writes this from runs without faults. The run waits up to 20 minutes for it."`
 	KeepServing  []string      `json:"keepServing,omitempty" jsonschema_description:"Workloads, as KIND/NAMESPACE/NAME with * for any part, that must not lose all replicas or a needed majority because roll-outs and drains take more than they must. hunt -f writes this."`
+
+	FailedCheck FailedCheck `json:"failedCheck,omitempty" jsonschema_description:"The check whose failure a property test has saved."`
+}
+
+// FailedCheck says whether a scenario can show the failure for which a property test has saved it.
+type FailedCheck struct {
+	InGo  string `json:"inGo,omitempty" jsonschema_description:"Its name, if it is written in Go. The scenario then cannot hold."`
+	Saved bool   `json:"saved,omitempty" jsonschema_description:"The scenario has it. Without this, one with goTest steps cannot hold."`
 }
 
 // ReadyRule says when the objects of a custom kind are ready.

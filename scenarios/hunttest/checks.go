@@ -67,7 +67,8 @@ func (c *Cluster) verify(checks []check) {
 	defer func() { c.checking = false }()
 	for _, one := range checks {
 		if err := one.holds(); err != nil {
-			c.fail(fmt.Sprintf("%q does not hold at %v: %v", one.name, c.now.Round(time.Millisecond), err))
+			text := fmt.Sprintf("%q does not hold at %v: %v", one.name, c.now.Round(time.Millisecond), err)
+			c.fail(format.FailedCheck{InGo: one.name}, text)
 		}
 	}
 }

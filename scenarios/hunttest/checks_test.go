@@ -1,6 +1,8 @@
 package hunttest_test
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -92,4 +94,34 @@ func TestExpectDoesNotChangeWhatTheTestHasSeen(t *testing.T) {
 		c.Advance(10 * time.Minute)
 		c.Expect(format.Expectation{Always: "size(list('Lease')) > 0"}) // It needs the heartbeats that were left out.
 	}).RequireFailure("put them into the scenario of Start", inexact)
+}
+
+func TestFailureInGoLeavesTheSavedScenarioUndecided(t *testing.T) {
+	for name, test := range map[string]func(*rapid.T, *hunttest.Cluster){
+		"own check": func(_ *rapid.T, c *hunttest.Cluster) { c.Always("own check", func() error { return errors.New("no") }) },
+		"TestFake":  func(t *rapid.T, _ *hunttest.Cluster) { t.Errorf("no") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			oneCase(t, nil, test).RequireFailure("written in Go, so it is not decided", inexact)
+			found := requireVerdict(t, loadSaved(t), reports.NotSeen)
+			if len(found) != 1 || found[0].Code != "go-checks-missing" || !strings.Contains(found[0].Message, name) {
+				t.Errorf("the findings are %v", found)
+			}
+		})
+	}
+}
+
+func TestSavedScenarioHoldsOnlyIfItSaysThatItHasTheCheck(t *testing.T) {
+	oneCase(t, nil, func(_ *rapid.T, c *hunttest.Cluster) {
+		c.Always("holds", func() error { return nil })
+		c.Kubectl("delete pod typo")
+	}).RequireFailure("It has the check that failed", inexact)
+	s := loadSaved(t)
+	requireVerdict(t, s, reports.Failed)
+	s.Spec.Steps[1].MayFail = true
+	requireVerdict(t, s, reports.Held)
+	s.Spec.FailedCheck = format.FailedCheck{} // Earlier releases saved this.
+	requireVerdict(t, s, reports.NotSeen)
+	s.Spec.Steps[1].MayFail = false
+	requireVerdict(t, s, reports.Failed)
 }

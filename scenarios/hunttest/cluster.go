@@ -34,7 +34,9 @@ type Cluster struct {
 	checking bool
 
 	failure string
-	held    bool
+	// failed is the zero value if the test's own function has failed the case.
+	failed format.FailedCheck
+	held   bool
 }
 
 // maxSeed is small, because each bit of the seed costs rapid a run when it shrinks.
@@ -133,7 +135,7 @@ func (c *Cluster) move(m move) *outcome {
 		c.t.Logf("%s", line)
 	}
 	if len(o.failures) > 0 {
-		c.fail(strings.Join(o.failures, "\n"))
+		c.fail(format.FailedCheck{Saved: o.hasFindings && !c.t.Failed()}, strings.Join(o.failures, "\n"))
 	}
 	c.verify(c.always)
 	return o
@@ -147,7 +149,7 @@ func (c *Cluster) finish() {
 }
 
 // fail leaves the test's function.
-func (c *Cluster) fail(text string) {
-	c.failure = c.source.run.Redactor()(text)
+func (c *Cluster) fail(which format.FailedCheck, text string) {
+	c.failed, c.failure = which, c.source.run.Redactor()(text)
 	panic(caseFailed{})
 }

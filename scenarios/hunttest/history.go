@@ -32,6 +32,8 @@ type outcome struct {
 	row    reports.Step
 	// failures are the findings and errors with which the run has ended, and details says more about them.
 	failures, details []string
+	// hasFindings is true if the report has some, so that a run of the scenario would not hold either.
+	hasFindings bool
 }
 
 // write is a commit of the store.
@@ -115,6 +117,7 @@ func (h *history) judge(ctx context.Context, o *outcome, isLast bool) {
 		o.failures = append(o.failures, err.Error())
 		return
 	}
+	o.hasFindings = !report.Held()
 	for _, f := range report.Findings() {
 		o.failures = append(o.failures, f.String())
 		o.details = append(o.details, f.Details...)

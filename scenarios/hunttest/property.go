@@ -13,7 +13,8 @@ import (
 // A single fault may have no effect. But t fails at its end if no fault had one, or if a kind of fault had none in 30 or more tries.
 // It also fails if a selector matched nothing in 10 or more tries, or if the test has read a namespace that never existed.
 //
-// A failure lists the shrunk actions. They are saved as a scenario in the folder testdata/fauxkube.
+// A failure lists the shrunk actions. They are saved as a scenario in the folder testdata/fauxkube, with all expectations. Checks in Go
+// cannot be saved. If one of them or the test's own function has failed, a run of that scenario fails or is not decided, but never holds.
 func Property(t testing.TB, test func(t *rapid.T, c *Cluster)) func(*rapid.T) {
 	t.Helper()
 	var last *Cluster // After a failure, rapid runs the shrunk case last.

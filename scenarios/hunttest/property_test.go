@@ -163,13 +163,13 @@ func TestSavedScenarioRepeatsTheCase(t *testing.T) {
 		t.Fatal(err)
 	}
 	report, err := scenarios.Run(t.Context(), all[0], scenarios.Options{Seed: all[0].Spec.Seeds[0]})
-	if err != nil || !report.Held() {
+	if err != nil || report.Verdict() != reports.NotSeen {
 		t.Fatal(err, report)
 	}
 	if ended := *report.Timeline[len(report.Timeline)-1].Ended; ended != settled.Seconds() {
 		t.Errorf("the last step ended at %vs, want %v", ended, settled)
 	}
-	if !slices.ContainsFunc(report.AllNotes(), func(n reports.Note) bool { return n.Code == "go-checks-missing" }) {
-		t.Errorf("the notes are %v", report.AllNotes())
+	if found := report.Findings(); len(found) != 1 || found[0].Code != "go-checks-missing" {
+		t.Errorf("the findings are %v", found)
 	}
 }

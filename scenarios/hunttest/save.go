@@ -21,8 +21,6 @@ import (
 	"github.com/fauxkube/fauxkube/sim"
 )
 
-const savedHeader = "# The actions with which %s failed.\n# This scenario lacks the checks in Go, so it can hold although the test fails.\n"
-
 var unsafeInFileName = regexp.MustCompile(`[^\pL\pN_-]`)
 
 // position identifies all that has happened in a simulation.
@@ -39,6 +37,10 @@ func explain(test string, c *Cluster) string {
 	}
 	if !h.beginsWith(c.moves) {
 		return "The failed case cannot be repeated: its second run ended earlier"
+	}
+	c.scenario.Spec.FailedCheck = c.failed
+	if !c.failed.Saved {
+		c.scenario.Spec.FailedCheck.InGo = cmp.Or(c.failed.InGo, test)
 	}
 	title := fmt.Sprintf("The actions of the failed case, with seed %d:\n", c.scenario.Spec.Seeds[0])
 	return title + h.run.Redactor()(listActions(c.moves, h)+save(test, &c.scenario, h))
@@ -66,7 +68,7 @@ func listActions(moves []move, h *history) string {
 // save writes the scenario of a failed case, and returns what the test's log says about it.
 func save(test string, s *scenarios.Scenario, h *history) string {
 	flags := requirePrograms(s, h)
-	text := append(fmt.Appendf(nil, savedHeader, test), format.Encode(s)...)
+	text := savedText(test, s)
 	name := unsafeInFileName.ReplaceAllString(test, "_") + ".yaml"
 	path := filepath.Join("testdata", "fauxkube", name)
 	differs := replay(path, text, h.reached)
@@ -74,10 +76,14 @@ func save(test string, s *scenarios.Scenario, h *history) string {
 	if differs != nil && replay(beside, text, h.reached) == nil {
 		path, differs = beside, nil // It reads files that cannot be embedded.
 	}
+	if differs != nil { // Another run may hold without showing anything.
+		s.Spec.FailedCheck.Saved = false
+		text = savedText(test, s)
+	}
 	if err := writePrivate(path, text); err != nil {
 		return fmt.Sprintf("They could not be saved: %v", err)
 	}
-	said := "They are saved as a scenario, which lacks the checks in Go:\n  "
+	said := "They are saved as a scenario. " + outlook(s.Spec.FailedCheck) + ":\n  "
 	said += layout.Command(append([]string{"fauxkube", "run", path}, flags...)...)
 	if differs != nil {
 		said += fmt.Sprintf("\nThat does not repeat the case exactly: %v", differs)
@@ -88,6 +94,22 @@ func save(test string, s *scenarios.Scenario, h *history) string {
 		said += "\nThe file contains the values of Secrets."
 	}
 	return said
+}
+
+func savedText(test string, s *scenarios.Scenario) []byte {
+	header := fmt.Appendf(nil, "# The actions with which %s failed, as a scenario.\n# %s.\n", test, outlook(s.Spec.FailedCheck))
+	return append(header, format.Encode(s)...)
+}
+
+// outlook says what a run of a saved scenario can show.
+func outlook(failed format.FailedCheck) string {
+	switch {
+	case failed.Saved:
+		return "It has the check that failed"
+	case failed.InGo != "":
+		return "It lacks the failed check, which is written in Go, so it is not decided unless something else fails"
+	}
+	return "It may not show the failure, so it is not decided unless something fails"
 }
 
 // requirePrograms adds the built programs that have run in a case to its scenario, and returns the flags that name their files.

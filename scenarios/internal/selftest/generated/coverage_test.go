@@ -23,6 +23,9 @@ const drawn = 4000
 // notDrawn are the fields of the format that are never given: they change nothing about a run, or break promises on purpose.
 var notDrawn = []string{"Spec.bugs", "Spec.controllers", "Spec.hunt", "Hunt.ignore", "Hunt.acceptUnready", "Hunt.without", "Hunt.faults", "Hunt.acceptDifferences", "Metadata.labels", "Metadata.annotations", "ChaosMetadata.labels", "ChaosMetadata.annotations"}
 
+// neverHold are the fields with which no run holds. The tests of package hunttest use them.
+var neverHold = []string{"FailedCheck.inGo"}
+
 // needControllers are choices that only work with a real controller, such as one that creates nodes. The tests in
 // scenarios/internal/selftest/controllertests use them.
 var needControllers = []string{"Jobs.kueue", "ClusterSpec.autoscaler external", "ClusterSpec.autoscaler real-karpenter"}
@@ -43,7 +46,7 @@ func TestEverythingIsDrawn(t *testing.T) {
 		missing["Step."+kind.Field()] = true
 		wantFields(missing, reflect.TypeOf(kind), seen)
 	}
-	for _, name := range slices.Concat(notDrawn, needControllers, needHelm, needHistory) {
+	for _, name := range slices.Concat(notDrawn, neverHold, needControllers, needHelm, needHistory) {
 		delete(missing, name)
 	}
 	for _, a := range fault.Actions() {

@@ -299,4 +299,5 @@ func (d *draft) stepOfGoTest() {
 	}
 	role := pick(d, format.GoTestAction, format.GoTestSettle)
 	d.spec.Steps = append(d.spec.Steps, format.Step{Name: d.unique("go-test"), Do: steps.Wait("true"), GoTest: role, MayFail: true})
+	d.spec.FailedCheck.Saved = true
 }
