@@ -34,7 +34,9 @@ type Cluster struct {
 	checking bool
 
 	failure string
-	held    bool
+	// failed is the zero value if the test's own function has failed the case.
+	failed format.FailedCheck
+	held   bool
 }
 
 // maxSeed is small, because each bit of the seed costs rapid a run when it shrinks.
@@ -86,6 +88,15 @@ func (c *Cluster) requireStart() {
 	}
 }
 
+// requireTurn fails the case unless the test may make a move.
+func (c *Cluster) requireTurn() {
+	c.t.Helper()
+	c.requireStart()
+	if c.checking {
+		c.t.Fatalf("hunttest: a check must not act on the cluster: read it with Get or List")
+	}
+}
+
 // freeName returns a name that no step has yet.
 func (c *Cluster) freeName(wanted string) string {
 	name := wanted
@@ -107,7 +118,9 @@ func (c *Cluster) move(m move) *outcome {
 		}
 	}
 	c.moves, c.source = moves, source
-	if m.step != nil {
+	if m.start != nil {
+		c.scenario = *m.start
+	} else if m.step != nil {
 		c.scenario.Spec.Steps = append(c.scenario.Spec.Steps, *m.step)
 	}
 	o := source.outcomes[len(moves)-1]
@@ -122,7 +135,7 @@ func (c *Cluster) move(m move) *outcome {
 		c.t.Logf("%s", line)
 	}
 	if len(o.failures) > 0 {
-		c.fail(strings.Join(o.failures, "\n"))
+		c.fail(format.FailedCheck{Saved: o.hasFindings && !c.t.Failed()}, strings.Join(o.failures, "\n"))
 	}
 	c.verify(c.always)
 	return o
@@ -136,7 +149,7 @@ func (c *Cluster) finish() {
 }
 
 // fail leaves the test's function.
-func (c *Cluster) fail(text string) {
-	c.failure = c.source.run.Redactor()(text)
+func (c *Cluster) fail(which format.FailedCheck, text string) {
+	c.failed, c.failure = which, c.source.run.Redactor()(text)
 	panic(caseFailed{})
 }
