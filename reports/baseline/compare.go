@@ -33,6 +33,8 @@ type Result struct {
 	// harms are those of the later runs, whether or not the earlier ones had them too.
 	harms   []sheet.Harm
 	winners []winners
+	// from is the name of an OldVersion, or empty.
+	from string
 }
 
 // Scenario is the comparison of one scenario.
@@ -61,6 +63,8 @@ type Scenario struct {
 	unsettled string
 	// unknown names the metrics whose lower bounds leave open whether they are worse.
 	unknown []string
+	// removed names the metrics that an edit of the scenario has removed.
+	removed []string
 	// unknownInput describes a new input that is not simulated.
 	unknownInput string
 	// broke describes a run that fails in a way in which it did not in the baseline. It is empty if there is none.
@@ -353,7 +357,7 @@ func (s *Scenario) reportMissing(lost []Metric, edited bool) {
 			gone = append(gone, m.ShownName())
 		}
 	}
-	if len(removed) > 0 {
+	if s.removed = removed; len(removed) > 0 {
 		s.problem(codeOutdated, nil, "needs a new baseline (--json); no longer in the scenario, and not compared: "+strings.Join(removed, ", "))
 	}
 	if len(gone) > 0 {

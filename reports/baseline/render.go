@@ -38,6 +38,8 @@ func (r *Result) overall() []string {
 	switch work := r.moreWork(); {
 	case slices.ContainsFunc(r.Scenarios, (*Scenario).hasRedefined):
 		return []string{"some figures were not compared, because their definitions differ", "no other is worse in " + runs}
+	case r.from != "" && r.runs() == 0:
+		return []string{"nothing is known to be worse, because no run has held in both versions"}
 	case changed == 0 && figures > 0:
 		return []string{
 			"nothing is worse in " + runs,

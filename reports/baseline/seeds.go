@@ -25,7 +25,14 @@ type Runner func([]ExtraRun) ([]*reports.Report, error)
 //
 // No scenario goes on after a run of it has failed, and none after an error.
 func Confirm(before, after []*reports.Report, threshold float64, run Runner) (*Result, []*reports.Report) {
-	first := Compare(before, after, threshold)
+	return confirmWith(func([]*reports.Report) []*reports.Report { return before }, after, threshold, run)
+}
+
+// confirmWith is Confirm with a function that returns the earlier runs for the later ones.
+func confirmWith(
+	before func(later []*reports.Report) []*reports.Report, after []*reports.Report, threshold float64, run Runner,
+) (*Result, []*reports.Report) {
+	first := Compare(before(after), after, threshold)
 	result, all := first, slices.Clone(after)
 	var stopped error
 	for range MinSeeds - 1 {
@@ -41,7 +48,7 @@ func Confirm(before, after []*reports.Report, threshold float64, run Runner) (*R
 				all = insertRun(all, r)
 			}
 		}
-		result = Compare(before, all, threshold)
+		result = Compare(before(all), all, threshold)
 	}
 	for i, s := range result.Scenarios { // Extra runs do not change the list of scenarios.
 		for _, r := range s.later[len(first.Scenarios[i].later):] {

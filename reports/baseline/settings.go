@@ -86,6 +86,9 @@ func (r *Result) settingTable() sheet.Section {
 
 // advice says what to do about a regression.
 func (r *Result) advice() string {
+	if r.from != "" {
+		return "correct what has changed since " + r.from + ", unless the result is intended"
+	}
 	if slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.settings) > 0 && len(s.Problems)+len(s.worse()) > 0 }) {
 		return "check the settings that differ, and other changes of the scenario; if they are intended, write a new baseline with --json"
 	}

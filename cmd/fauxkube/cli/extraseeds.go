@@ -21,6 +21,8 @@ type extraSeeds struct {
 	// level applies the project's levels to a run. It may be nil.
 	level                   func(*reports.Report) *reports.Report
 	failFast, noExperiments bool
+	// old is nil without --from. It takes the place of earlier runs.
+	old *oldSuite
 
 	// stopped is why nothing more may run, or nil. errors are those of extra runs that broke down.
 	stopped error
@@ -33,7 +35,7 @@ func (e *extraSeeds) compare(ctx context.Context, earlier, runs []*reports.Repor
 	if e.app.split != nil {
 		return baseline.Compare(earlier, runs, float64(threshold)), runs
 	}
-	return baseline.Confirm(earlier, runs, float64(threshold), func(wanted []baseline.ExtraRun) ([]*reports.Report, error) {
+	more := func(wanted []baseline.ExtraRun) ([]*reports.Report, error) {
 		var ended []*reports.Report
 		if e.stopped = cmp.Or(e.stopped, context.Cause(ctx)); e.stopped == nil {
 			ended = e.run(ctx, wanted)
@@ -45,7 +47,11 @@ func (e *extraSeeds) compare(ctx context.Context, earlier, runs []*reports.Repor
 			return ended, errInterrupted
 		}
 		return ended, e.stopped
-	})
+	}
+	if e.old != nil {
+		return e.old.confirm(ctx, runs, more)
+	}
+	return baseline.Confirm(earlier, runs, float64(threshold), more)
 }
 
 // run makes one round of runs. It returns nil for those that were cut off, and then sets stopped.

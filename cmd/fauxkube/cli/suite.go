@@ -35,6 +35,8 @@ type suite struct {
 	// levels are those of the project, if the suite is the project's.
 	levels   project.Levels
 	leveling project.Leveling
+	// old is nil without --from.
+	old *oldSuite
 }
 
 // suiteGroup is one scenario with those of its seeds that belong to the shard.
@@ -73,6 +75,7 @@ func (s *suite) compare(ctx context.Context, earlier, runs []*reports.Report) (*
 	f := s.flags
 	extra := &extraSeeds{
 		app: s.app, batch: &f.batch, jobs: s.jobs, newJob: f.job, stopped: s.stopped, failFast: f.failFast, noExperiments: f.noExperiments,
+		old: s.old,
 	}
 	if len(s.levels) > 0 {
 		extra.level = func(r *reports.Report) *reports.Report { return s.leveling.Report(s.levels, r) }

@@ -32,6 +32,7 @@ type testFlags struct {
 	// baseline is a file with the reports of earlier runs.
 	baseline  string
 	threshold share
+	from      fromFlag
 
 	noExperiments bool
 }
@@ -57,12 +58,17 @@ With --baseline, the runs are compared with earlier reports that --json has writ
 the threshold, its scenario runs with more seeds, up to eight. If all of them are worse, the command fails, and says by
 how much and from which step on. See help baselines.
 
+With --from, the baseline is the old version of the same PATHs, which runs with the same seeds, flags and programs. A
+scenario whose inputs are equal in both versions runs once. A warning names each scenario that is new or deleted, and
+each old file that cannot be read.
+
 Exit status: 0 everything held; 1 something did not hold, or did not end in time; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,
 		Example: `  fauxkube test scenarios/...
   fauxkube test quickstart my-scenario.yaml --seeds 1-100
   fauxkube test scenarios --run 'rolling|drain' --junit junit.xml --timeout 10m
-  fauxkube test scenarios/... --seeds 1-10 --baseline main.json`,
+  fauxkube test scenarios/... --seeds 1-10 --baseline main.json
+  fauxkube test scenarios/... --from origin/main`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(c *cobra.Command, args []string) error {
 			f.splits, f.pods = a.showsSplits(c), wantsPods(c)
@@ -77,6 +83,7 @@ Fauxkube; 130 interrupted.`,
 	flags.Var(&f.timeout, "timeout", "limit of real `TIME` for all runs together; if any is unfinished then, the exit status is 1")
 	flags.BoolVar(&f.failFast, "fail-fast", false, "stop at the first failure")
 	flags.StringVar(&f.baseline, "baseline", "", "compare with the earlier reports in `FILE`, and fail if something is worse")
+	flags.StringVar(&f.from.name, "from", "", "also run the old version, a git revision or `FOLDER`, and fail if something is worse")
 	addThreshold(c, &f.threshold)
 	f.addSettings(flags)
 	f.addAccepted(flags)
@@ -89,6 +96,10 @@ Fauxkube; 130 interrupted.`,
 
 // test is the verb: find, prepare, run, render.
 func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
+	if err := f.checkFrom(a); err != nil {
+		return err
+	}
+	defer f.from.close()
 	if a.split.Sharding() {
 		return a.testShard(ctx, f, args)
 	}
@@ -113,7 +124,7 @@ func (a *app) test(ctx context.Context, f *testFlags, args []string) error {
 	}
 	runs := s.leveled(s.all())
 	var compared *baseline.Result
-	if f.baseline != "" {
+	if f.baseline != "" || s.old != nil {
 		compared, runs = s.compare(limited, earlier, runs)
 	}
 	summary := a.summarize(runs, s.notes)
@@ -156,8 +167,8 @@ func (f *testFlags) limit(ctx context.Context) (context.Context, context.CancelF
 // readBaseline reads the reports of earlier runs, if there are to be any.
 func (a *app) readBaseline(path string) ([]*reports.Report, error) {
 	if path == "" {
-		if a.command.Flags().Changed("threshold") {
-			return nil, errors.New("--threshold goes with --baseline")
+		if a.command.Flags().Changed("threshold") && !a.command.Flags().Changed("from") {
+			return nil, errors.New("--threshold goes with --baseline or --from")
 		}
 		return nil, nil
 	}
@@ -194,5 +205,5 @@ func (a *app) prepareSuite(f *testFlags, args []string) (_ *suite, err error) {
 	}
 	s := newSuite(a, f, chosen, append(notes, a.seedWarning(f.seeds)...))
 	s.levels = levels
-	return s, nil
+	return s, s.openOld(args, chosen, wanted)
 }
