@@ -19,6 +19,7 @@ jobs:
       with:
         program: bin/fauxkube
         baseline-branch: "" # Each commit is another build, whose figures may differ.
+        from: "" # The library's scenarios may change their figures on purpose.
         args: |
           scenarios/library
           --timeout=10m

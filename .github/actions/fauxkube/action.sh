@@ -111,11 +111,14 @@ takes_flag() {
 	[[ $("$PROGRAM" "$INPUT_COMMAND" --help) == *" --$1 "* ]]
 }
 
-# first_origin prints the first file, kustomization or chart that args name, or nothing.
+# first_origin prints the first file, kustomization, chart or folder of scenarios that args name, or nothing.
 first_origin() {
 	local word previous=
 	for word in "${args[@]}"; do
-		if [[ $previous =~ ^(-f|-k|--file|--kustomize|--chart)$ ]]; then
+		if [[ $INPUT_COMMAND == test && -n $previous && ($previous != -* || $previous == *=*) && -e ${word%...} ]]; then
+			printf '%s' "${word%...}"
+			return
+		elif [[ $previous =~ ^(-f|-k|--file|--kustomize|--chart)$ ]]; then
 			printf '%s' "$word"
 			return
 		elif [[ $word =~ ^(-[fk]=?|--file=|--kustomize=|--chart=)(.+) ]]; then
@@ -157,18 +160,20 @@ folder_of() {
 	printf '%s' "$folder"
 }
 
-# add_base adds --from with the base of a pull request, unless the drill cannot take it. Other events, such as pull_request_target, do
+# add_base adds --from with the base of a pull request, unless the command cannot take it. Other events, such as pull_request_target, do
 # not check out the change by default.
 add_base() {
 	local origin folder base
 	origin=$(first_origin)
-	[[ $INPUT_COMMAND == drill && $GITHUB_EVENT_NAME =~ ^(pull_request|merge_group)$ ]] || return 0
-	if has_flag 'from|on' || { [[ -z $origin ]] && has_flag cluster; } || ! takes_flag from; then
+	[[ $GITHUB_EVENT_NAME =~ ^(pull_request|merge_group)$ ]] || return 0
+	if has_flag 'from|on' || { [[ $INPUT_COMMAND == drill && -z $origin ]] && has_flag cluster; } || ! takes_flag from; then
 		return 0
 	fi
 	folder=$(folder_of "$origin")
 	if base=$(base_in "$folder") && base=$(commit_in "$folder" "$base"); then
 		args+=("--from=$base")
+	elif [[ $INPUT_COMMAND == test ]]; then
+		warn "Not compared with the base of the pull request: the scenarios are in no checkout that has that commit or can fetch it."
 	else
 		warn "Not deployed over the base of the pull request: the manifests are in no checkout that has that commit or can fetch it."
 	fi
@@ -177,7 +182,6 @@ add_base() {
 # add_from adds --from with the revision or folder that the input names.
 add_from() {
 	local commit
-	[[ $INPUT_COMMAND == drill ]] || refuse "from: only drill deploys a change"
 	! has_flag from || refuse "from: args have --from too"
 	if [[ -e $INPUT_FROM || $INPUT_FROM == *... ]]; then
 		args+=("--from=$INPUT_FROM")
@@ -199,14 +203,20 @@ add_download() {
 	args+=(--download)
 }
 
-# run exits with the status of the command. Only a command that succeeds writes the baseline.
-run() {
-	local line args=("$INPUT_COMMAND" --html "$RESULTS/report.html" --json "$RESULTS/report.json" --junit "$RESULTS/junit.xml")
-	if [[ $BASELINE_MODE == compare && -f $BASELINE ]]; then
+# add_baseline adds the threshold of a test, and the stored baseline unless the test has an old version to run.
+add_baseline() {
+	if [[ $INPUT_COMMAND == test ]] && has_flag from; then
+		args+=(${INPUT_THRESHOLD:+"--threshold=$INPUT_THRESHOLD"})
+	elif [[ $BASELINE_MODE == compare && -f $BASELINE ]]; then
 		args+=(--baseline "$BASELINE" ${INPUT_THRESHOLD:+"--threshold=$INPUT_THRESHOLD"})
 	elif [[ $BASELINE_MODE == compare ]]; then
 		warn "Not compared with a baseline: the baseline branch has not written one with this version of Fauxkube, or it has expired."
 	fi
+}
+
+# run exits with the status of the command. Only a command that succeeds writes the baseline.
+run() {
+	local line args=("$INPUT_COMMAND" --html "$RESULTS/report.html" --json "$RESULTS/report.json" --junit "$RESULTS/junit.xml")
 	while read -r line; do
 		[[ ! $line =~ ^--(html|json|junit|baseline|threshold)(=|$) ]] || refuse "args: the action sets --${BASH_REMATCH[1]} itself"
 		[[ ! $line =~ ^--(shard|part)(=|$) ]] || refuse "args: a shard has no verdict about all runs; see fauxkube help shards"
@@ -222,6 +232,7 @@ run() {
 	auto) add_base ;;
 	*) add_from ;;
 	esac
+	add_baseline
 	case ${INPUT_DOWNLOAD:-false} in
 	false) ;;
 	true) add_download ;;

@@ -9,7 +9,7 @@ inputs:
     description: The arguments of the command, one on each line. No shell reads them. Without an input among them, the command reads fauxkube.yaml.
     default: ""
   from:
-    description: The revision or folder over which a drill deploys the change. auto is the base of the pull request. If it is empty, there is none.
+    description: The revision or folder with the old version. auto is the base of the pull request. If it is empty, there is none.
     default: auto
   download:
     description: If it is true, a drill gets remote charts and git repositories with the runner's helm and git.
@@ -18,7 +18,7 @@ inputs:
     description: Names the artifact and the baseline. Each use of the action in a repository needs a name of its own.
     default: fauxkube
   baseline-branch:
-    description: The branch whose tests write the baseline. If it is empty, there is no baseline.
+    description: The branch whose tests write the baseline for jobs without an old version. If it is empty, there is no baseline.
     default: ${{ github.event.repository.default_branch }}
   threshold:
     description: How much worse than the baseline a metric may be, such as 25%.

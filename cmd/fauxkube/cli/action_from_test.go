@@ -80,6 +80,17 @@ func TestActionDrillsOverTheBase(t *testing.T) {
 	}
 }
 
+func TestActionTestsAgainstTheBase(t *testing.T) {
+	p := newPullRequest(t)
+	inputs := map[string]string{"args": "./...", "threshold": "25%"}
+	p.run("push", "refs/heads/main", inputs).want(t, "on the default branch", 0, 1, "arguments: test")
+	j := p.run("pull_request", "refs/pull/1/merge", inputs)
+	if j.want(t, "in a pull request", 0, 1, "--from="+p.tip+" --threshold=25%"); strings.Contains(j.printed, "baseline") {
+		t.Errorf("a pull request with a base uses the stored baseline:\n%s", j.printed)
+	}
+	p.run("push", "refs/heads/other", inputs).want(t, "on another branch", 0, 1, "--baseline")
+}
+
 func TestActionDownloadsOnlyOverABase(t *testing.T) {
 	p := newPullRequest(t)
 	for _, c := range []struct {

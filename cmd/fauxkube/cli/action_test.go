@@ -171,7 +171,7 @@ func TestActionRefusesBadInputs(t *testing.T) {
 		"args: want one argument on each line": {"args": "quickstart\n--seeds 1-3"},
 		"on each line, such as":                {"args": "quickstart --seeds=1-3"},
 		"a shard has no verdict":               {"args": "quickstart\n--shard=1/4"},
-		"from: only drill deploys a change":    {"args": "quickstart", "from": "main"},
+		"from: want a folder, or a revision":   {"args": "quickstart", "from": "main"},
 		"the command has run nothing":          {"args": "--help"},
 	} {
 		r.run("push", "refs/heads/main", inputs).want(t, message, 2, 0, message)
