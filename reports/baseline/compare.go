@@ -35,6 +35,8 @@ type Result struct {
 	winners []winners
 	// from is the name of an OldVersion, or empty.
 	from string
+	// culprits are the results of Blame.
+	culprits []*culprit
 }
 
 // Scenario is the comparison of one scenario.

@@ -59,6 +59,12 @@
 // A result names the settings that differ (settings.go). If both sides have the splits of a time, it also names the parts that account
 // for most of a clear change (parts.go). Neither decides the verdict.
 //
+// # Which edit is to blame
+//
+// If the command can run both versions (oldversion.go), it can also run those in between. Result.Blame undoes all edits, and then ever
+// fewer, as long as the scenario is not worse than in the old version (blame.go). The edits that remain are a culprit. It has one finding
+// for all regressions and failures that are gone without it, in all scenarios (culprits.go). What has no culprit keeps its own finding.
+//
 // # Pages
 //
 // As in perf-dash (kubernetes/perf-tests) and in k6's report (grafana/xk6-dashboard), the percentiles of a latency share a chart.

@@ -81,7 +81,7 @@ func (r *Result) Tally() *reports.Tally {
 			t.Findings = append(t.Findings, &reports.Tallied{Finding: f, Seeds: slices.Sorted(slices.Values(seeds))})
 		}
 	}
-	t.Findings = append(t.Findings, r.undecided()...)
+	t.Findings = append(r.mergeBlamed(t.Findings), r.undecided()...)
 	for _, text := range r.extraSeeds() {
 		t.Notes = append(t.Notes, reports.Note{Kind: reports.Remark, Code: codeExtraSeeds, Message: text})
 	}

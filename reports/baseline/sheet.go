@@ -30,7 +30,7 @@ func (r *Result) Sheet() *sheet.Sheet {
 
 // sheet returns only what the comparison has found. It leaves out the harms of the later runs.
 func (r *Result) sheet() *sheet.Sheet {
-	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Sections: r.changes()}
+	s := &sheet.Sheet{Status: sheet.Held, Subject: r.subject(), Sections: r.changes(), Findings: r.culpritFindings()}
 	r.summarize(s)
 	if worst, found := r.worst(); found {
 		s.Harms = []sheet.Harm{worst}
@@ -95,7 +95,7 @@ func (r *Result) summarize(s *sheet.Sheet) {
 // omitWorst takes what the first line says out of the first finding, if both are about the worst metric.
 func (r *Result) omitWorst(s *sheet.Sheet) {
 	all := r.collect((*Scenario).worse, worstFirst)
-	if len(all) == 0 || slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Problems) > 0 }) {
+	if len(all) == 0 || len(r.culprits) > 0 || slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Problems) > 0 }) {
 		return
 	}
 	s.Findings[0].Text = all[0].scenario.Name + ": " + all[0].supplement()
@@ -198,6 +198,9 @@ func (r *Result) firstProblem() (sheet.Harm, bool) {
 func (r *Result) regressionsByCause() (all []sheet.Finding) {
 	index, explained := map[[2]string]int{}, map[int]bool{}
 	for _, c := range r.collect((*Scenario).worse, worstFirst) {
+		if r.isBlamed(c.scenario, c.Change) {
+			continue
+		}
 		key, text := [2]string{c.scenario.Name, cmp.Or(c.Since, c.Total, c.Name)}, c.scenario.Name+": "+c.sentence()
 		if c.scenario.candidate != "" {
 			key[1] = ""

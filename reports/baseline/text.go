@@ -14,7 +14,7 @@ import (
 // Regressions lists what makes the comparison fail, in sentences: problems first, then the metrics, the worst first. If
 // nothing was compared because runs fail now, those runs come first.
 func (r *Result) Regressions() []string {
-	var all []string
+	all := r.culpritSentences()
 	for _, s := range r.Scenarios {
 		for _, problem := range s.Problems {
 			all = append(all, s.Name+" "+problem)

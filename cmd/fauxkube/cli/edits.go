@@ -19,9 +19,11 @@ func editsSince(ctx context.Context, old *revision.Version) ([]diff.Edit, error)
 	return edits, err
 }
 
+// editBytes is how much of a file an edit has.
+const editBytes = 1 << 20
+
 // beginningOf returns nil for anything but a plain file. It does not make the file an input, since that may be an earlier output.
 func beginningOf(path string) []byte {
-	const mostBytes = 1 << 20
 	if info, err := os.Lstat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
@@ -30,6 +32,6 @@ func beginningOf(path string) []byte {
 		return nil
 	}
 	defer file.Close()
-	data, _ := io.ReadAll(io.LimitReader(file, mostBytes)) // A target that needs the file reports the error.
+	data, _ := io.ReadAll(io.LimitReader(file, editBytes)) // A target that needs the file reports the error.
 	return data
 }

@@ -82,6 +82,9 @@ func (s *suite) compare(ctx context.Context, earlier, runs []*reports.Report) (*
 	}
 	compared, runs := extra.compare(ctx, earlier, runs, f.threshold)
 	s.errors = append(s.errors, extra.errors...)
+	if s.old != nil {
+		s.old.blame(ctx, compared)
+	}
 	return compared, runs
 }
 
@@ -178,7 +181,7 @@ func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.
 		shown.Findings[0].Facts = append(shown.Findings[0].Facts, sheet.Fact{Label: "to run all", Text: "give a longer --timeout, or spread the runs with --shard"})
 	}
 	if compared != nil {
-		compared.AddTo(shown)
+		compared.AddToSuite(shown, runs)
 	}
 	wording.AddNotes(shown, s.notes...)
 	extent := units.Moment(time.Since(s.began).Seconds())

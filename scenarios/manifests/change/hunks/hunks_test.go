@@ -1,0 +1,64 @@
+package hunks
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const scenario = `kind: Scenario
+spec:
+  cluster: {images: {web: {startup: 1s, size: 1Gi}}}
+  steps:
+  - name: up
+    manifest: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: web}
+      spec:
+        replicas: 2
+        minReadySeconds: 1
+        template:
+          spec:
+            containers:
+            - name: web
+              env: [{name: PIN, value: "1234"}]
+              readinessProbe: {periodSeconds: 5, tcpSocket: {port: 80}}
+`
+
+func TestHunksNameTheirFields(t *testing.T) {
+	const probe = "              readinessProbe: {periodSeconds: 5, tcpSocket: {port: 80}}\n"
+	for _, c := range []struct{ edits, want []string }{
+		{[]string{"1s", "20s"}, []string{"3: spec.cluster.images.web.startup changed from 1s to 20s"}},
+		{[]string{"1s", "20s", "1Gi", "2Gi"}, []string{"3: spec.cluster.images.web changed"}},
+		{[]string{"1234", "4321"}, []string{"17: containers[web].env[PIN].value of deployment/web changed"}},
+		{[]string{probe, ""}, []string{"17: containers[web].readinessProbe of deployment/web was removed"}},
+		{[]string{"kind: Scenario\n", "# Note\nkind: Scenario\n"}, []string{"1: the text changed"}},
+		{[]string{"replicas: 2\n", "replicas: 3\n        paused: true\n", "Seconds: 1", "Seconds: 9"}, []string{
+			"11: spec.replicas of deployment/web changed from 2 to 3",
+			"12: spec.paused of deployment/web was added",
+			"13: spec.minReadySeconds of deployment/web changed from 1 to 9",
+		}},
+	} {
+		present := strings.NewReplacer(c.edits...).Replace(scenario)
+		f := Compare([]byte(scenario), []byte(present))
+		var got []string
+		for _, h := range f.Hunks {
+			got = append(got, fmt.Sprintf("%d: %s %s", h.Line, h.Field, h.Change))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%q: got %q, want %q", c.edits, got, c.want)
+		}
+		if string(f.Without(func(int) bool { return true })) != scenario || string(f.Without(func(int) bool { return false })) != present {
+			t.Errorf("%q: undoing all hunks or none does not give the two versions", c.edits)
+		}
+	}
+}
+
+func TestNeighbouringLinesAreUndoneSeparately(t *testing.T) {
+	f := Compare([]byte("a: 1\nb: {{ .x }}\n"), []byte("a: 2\nb: {{ .y }}\n"))
+	if got := string(f.Without(func(i int) bool { return i == 1 })); got != "a: 2\nb: {{ .x }}\n" {
+		t.Errorf("got %q", got)
+	}
+}
