@@ -35,6 +35,8 @@ type suite struct {
 	// levels are those of the project, if the suite is the project's.
 	levels   project.Levels
 	leveling project.Leveling
+	// old is nil without --from.
+	old *oldSuite
 }
 
 // suiteGroup is one scenario with those of its seeds that belong to the shard.
@@ -73,12 +75,16 @@ func (s *suite) compare(ctx context.Context, earlier, runs []*reports.Report) (*
 	f := s.flags
 	extra := &extraSeeds{
 		app: s.app, batch: &f.batch, jobs: s.jobs, newJob: f.job, stopped: s.stopped, failFast: f.failFast, noExperiments: f.noExperiments,
+		old: s.old,
 	}
 	if len(s.levels) > 0 {
 		extra.level = func(r *reports.Report) *reports.Report { return s.leveling.Report(s.levels, r) }
 	}
 	compared, runs := extra.compare(ctx, earlier, runs, f.threshold)
 	s.errors = append(s.errors, extra.errors...)
+	if s.old != nil {
+		s.old.blame(ctx, compared)
+	}
 	return compared, runs
 }
 
@@ -176,7 +182,7 @@ func (s *suite) sheet(runs []*reports.Report, compared *baseline.Result) *sheet.
 		shown.Findings[0].Facts = append(shown.Findings[0].Facts, sheet.Fact{Label: "to run all", Text: "give a longer --timeout, or spread the runs with --shard"})
 	}
 	if compared != nil {
-		compared.AddTo(shown)
+		compared.AddToSuite(shown, runs)
 	}
 	wording.AddNotes(shown, s.notes...)
 	extent := units.Moment(time.Since(s.began).Seconds())
