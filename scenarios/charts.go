@@ -48,7 +48,8 @@ func ExpandCharts(s *Scenario, render manifests.ChartRenderer) error {
 		charts.HasEarlierSteps = len(expanded) > 0
 		own, beside, err := expandChart(charts, step, expanded, background)
 		if err != nil {
-			return &format.Error{File: s.File, Line: step.Line, Field: fmt.Sprintf("spec.steps[%d].helm", i), What: err.Error(), Cause: err}
+			field := fmt.Sprintf("spec.steps[%d].helm", i)
+			return s.Relocate(&format.Error{File: s.File, Line: step.Line, Field: field, What: err.Error(), Cause: err})
 		}
 		expanded, background, lastOf[step.Name] = append(expanded, own...), append(background, beside...), own[len(own)-1].Name
 	}
@@ -85,7 +86,7 @@ func expandChart(charts *manifests.Charts, step format.Step, earlier, background
 		if part.After.Step != "" {
 			part.After.Step = step.Name + ": " + part.After.Step
 		}
-		part.Unit = step.Unit
+		part.Unit, part.Written = step.Unit, step.Written
 		part.Line, part.Retry, part.Within, part.OutsideFaults = step.Line, step.Retry && isKubectl, cmp.Or(step.Within, part.Within), step.OutsideFaults
 	}
 	own[0].At, own[0].HasAt, own[0].After = step.At, step.HasAt, step.After

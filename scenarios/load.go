@@ -17,11 +17,23 @@ import (
 type Scenario = format.Scenario
 
 // Load reads the scenarios of a file. Errors are *format.Error, all that were found joined.
-func Load(file string) ([]*Scenario, error) { return format.Load(file, steps.Kinds()) }
+func Load(file string) ([]*Scenario, error) { return withIncluded(format.Load(file, steps.Kinds())) }
 
 // Decode reads the scenarios of a text; file is its name in messages, and the folder that paths in it start from.
 func Decode(file string, data []byte) ([]*Scenario, error) {
-	return format.Decode(file, data, steps.Kinds())
+	return withIncluded(format.Decode(file, data, steps.Kinds()))
+}
+
+func withIncluded(all []*Scenario, err error) ([]*Scenario, error) {
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range all {
+		if err := compose.Include(s); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }
 
 // Schema is the JSON Schema of a scenario file, for editors.

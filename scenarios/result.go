@@ -20,7 +20,7 @@ func (r *run) report() *reports.Report {
 	s, end := r.plan.Scenario, r.result()
 	report := &reports.Report{
 		Version: reports.Version,
-		Scenario: reports.Scenario{Name: s.Metadata.Name, File: s.File, Hash: hex(hash(s)),
+		Scenario: reports.Scenario{Name: s.Title(), File: s.File, Hash: hex(hash(s)),
 			Inputs:      hex(r.plan.InputsHash(r.options.Bugs, r.options.Restore, r.options.Duration)),
 			Description: s.Metadata.Annotations["description"]},
 		Seed: r.options.Seed, Mode: r.options.Mode.String(), Partial: r.partial, Repeat: r.options.repeat(r.plan.Scenario),

@@ -22,16 +22,24 @@ func (s *Scenario) Change(kinds []Action, change func(spec *yaml.Node) error) er
 		return SyntaxError(s.File, 0, err)
 	}
 	setLines(&document, 0)
+	placed := Scenario{File: s.File} // It has the steps whose places the new ones take.
 	if steps := child(child(document.Content[0], "spec"), "steps"); steps != nil && len(steps.Content) == len(s.Spec.Steps) {
+		placed.Spec.Steps = s.Spec.Steps
 		for i, step := range steps.Content {
 			setLines(step, s.Spec.Steps[i].Line)
 		}
 	}
 	changed, err := decodeOne(s.File, document.Content[0], kinds)
 	if err != nil {
-		return err
+		return placed.Relocate(err)
 	}
 	c := &changed.Spec
+	for i, old := range placed.Spec.Steps {
+		c.Steps[i].Written = old.Written
+		for j := range c.Steps[i].Steps {
+			c.Steps[i].Steps[j].Written = old.Written
+		}
+	}
 	if isWrittenAlike(c.Cluster, s.Spec.Cluster) {
 		c.Cluster = s.Spec.Cluster
 	}

@@ -162,7 +162,9 @@ func decodeOne(file string, n *yaml.Node, kinds []Action) (*Scenario, error) {
 		d.fail(version, "apiVersion", "this is a fault, not a scenario: name it in a step of a scenario, as chaos: {file: %s}", filepath.Base(file))
 	} else if version == nil || version.Value != APIVersion {
 		d.fail(orNode(version, n), "apiVersion", "want %s", APIVersion)
-	} else if kind := child(n, "kind"); kind == nil || kind.Value != Kind {
+	} else if kind := child(n, "kind"); kind != nil && kind.Value == StepsKind {
+		d.fail(kind, "kind", "these are steps, not a scenario: name them in a step of a scenario, as include: %s", filepath.Base(file))
+	} else if kind == nil || kind.Value != Kind {
 		d.fail(orNode(kind, n), "kind", "want %s", Kind)
 	}
 	s := &Scenario{File: file}

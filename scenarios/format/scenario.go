@@ -37,6 +37,8 @@ type Scenario struct {
 	DefaultSeed uint64 `json:"-"`
 	// DefaultNodes marks the node pools as a default that the user did not choose.
 	DefaultNodes bool `json:"-"`
+	// Variant has the settings, as NAME=VALUE, by which this is one of the Variants of a scenario.
+	Variant []string `json:"-"`
 	// Notes are what a reader of the report must know about the scenario.
 	Notes []string `json:"-"`
 	// noteValues has the values of those Notes that AddNote added.
@@ -93,6 +95,11 @@ type Spec struct {
 	Expect        []Expectation `json:"expect,omitempty" jsonschema_description:"Conditions that must hold, written in CEL."`
 	Measure       []Measure     `json:"measure,omitempty" jsonschema_description:"Limits on metrics, which are checked when the run ends."`
 	Hunt          Hunt          `json:"hunt,omitempty" jsonschema_description:"What fauxkube hunt leaves out. Other commands ignore this."`
+
+	// Vary has names that --set takes. Commands other than test and run, and Go programs, run the scenario as it is written.
+	Vary map[string][]string `json:"vary,omitempty" jsonschema_description:"Values by a name of --set. test and run try each combination."`
+	// VaryLine is where Vary stands in the file.
+	VaryLine int `json:"-"`
 
 	// ReadyWhen is the same as the flag --ready-when.
 	ReadyWhen []ReadyRule `json:"readyWhen,omitempty" jsonschema_description:"When the custom objects of a real controller are ready."`

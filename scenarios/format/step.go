@@ -23,6 +23,11 @@ type Step struct {
 	ForEach *Choice `json:"forEach,omitempty" jsonschema_description:"Repeat steps for each of these nodes, one node after another. It is a name, a glob pattern, a list of those, or a mapping."`
 	Steps   []Step  `json:"steps,omitempty" jsonschema_description:"With forEach: the steps to repeat. $node stands for the node's name, which is also appended to their names, as in drain node-0. The name of the outer step refers to all of them."`
 
+	// Include is a file with apiVersion, kind: Steps, values and steps. Scenario.Include replaces the step.
+	Include string `json:"include,omitempty" jsonschema_description:"A file of kind Steps, whose steps take the place of this one."`
+	// With must have exactly the names that the file lists under values.
+	With map[string]string `json:"with,omitempty" jsonschema_description:"With include: the value of each $NAME in the file's values."`
+
 	GoTest string `json:"goTest,omitempty" jsonschema:"enum=action,enum=settle" jsonschema_description:"Marks a step that a property test in Go has saved. It waits for all earlier steps, and spec.timeout begins again with it. With settle, it then waits until the cluster has recovered."`
 
 	// Setup marks a kubectl command or a wait that is done before time 0, and is not in the report. It can only follow others of its kind.
@@ -36,6 +41,8 @@ type Step struct {
 	// Line and Field say where the step stands in the file.
 	Line  int    `json:"-"`
 	Field string `json:"-"`
+	// Written is set by Scenario.Include.
+	Written Written `json:"-"`
 	// BeginsGroup and EndsGroup name the repetition whose first or last step it is.
 	BeginsGroup string `json:"-"`
 	EndsGroup   string `json:"-"`

@@ -32,6 +32,14 @@ func (d *decoder) validate(s *Scenario, n *yaml.Node) {
 	if s.Spec.Store != nil {
 		d.validateStore(s, orNode(child(spec, "store"), spec))
 	}
+	d.validateVary(s.Spec.Vary, orNode(child(spec, "vary"), spec))
+	if !hasIncludes(s.Spec.Steps) {
+		d.validateRun(s)
+	}
+}
+
+// validateRun validates the steps, and what refers to them.
+func (d *decoder) validateRun(s *Scenario) {
 	before := len(d.errors)
 	if d.expand(s); len(d.errors) > before {
 		return
@@ -174,6 +182,10 @@ func (d *decoder) validateSteps(s *Scenario, steps []Step) {
 
 // validateAction validates what a step does.
 func (d *decoder) validateAction(s *Scenario, step *Step, at *yaml.Node) {
+	if step.Include != "" {
+		d.fail(at, step.Field+".include", "only valid in the file of a scenario, which scenarios.Load or scenarios.Decode reads")
+		return
+	}
 	if step.Do == nil || step.actions > 1 {
 		d.fail(at, step.Field, "has %d of %s: want exactly one", step.actions, strings.Join(kindNames(d.kinds), ", "))
 		return

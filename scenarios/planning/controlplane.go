@@ -32,7 +32,8 @@ func (p *Plan) RefuseModelOnly(bugs []string, explains bool) error {
 
 // refuse returns the error for a field. A scenario of the library has no file.
 func (p *Plan) refuse(line int, field string, err error) error {
-	return &format.Error{File: cmp.Or(p.Scenario.File, p.Scenario.Metadata.Name), Line: line, Field: field, What: err.Error(), Cause: err}
+	s := p.Scenario
+	return s.Relocate(&format.Error{File: cmp.Or(s.File, s.Metadata.Name), Line: line, Field: field, What: err.Error(), Cause: err})
 }
 
 func (p *Plan) refuseParts(c foreign.Component, bugs []string, explains bool) error {

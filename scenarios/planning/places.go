@@ -36,19 +36,19 @@ func LocatorOf(p *Plan, hasBegun func(id string) bool) *refs.Locator {
 
 func placesOfParts(p *Plan) map[refs.Part]reports.Place {
 	s, places := p.Scenario, map[refs.Part]reports.Place{}
-	add := func(source reports.Source, id string, line int) {
+	add := func(source reports.Source, id, file string, line int) {
 		if line > 0 {
-			places[refs.Part{Source: source, ID: id}] = reports.Place{File: s.File, Line: line}
+			places[refs.Part{Source: source, ID: id}] = reports.Place{File: file, Line: line}
 		}
 	}
 	for _, step := range p.Steps {
-		add(reports.SourceStep, step.ID, step.Line)
+		add(reports.SourceStep, step.ID, s.FileOf(step.Step), step.Line)
 	}
 	for _, e := range s.Spec.Expect {
-		add(reports.SourceExpectation, e.ID, e.Line)
+		add(reports.SourceExpectation, e.ID, s.File, e.Line)
 	}
 	for _, m := range s.Spec.Measure {
-		add(reports.SourceMeasure, m.ID, m.Line)
+		add(reports.SourceMeasure, m.ID, s.File, m.Line)
 	}
 	return places
 }
@@ -67,7 +67,7 @@ func (f manifestFiles) placeOf(m kubectl.Manifest, step *steps.Planned) reports.
 	case place.File == "-" && step.ManifestLine == 0:
 		return reports.Place{}
 	case place.File == "-":
-		return reports.Place{File: f.scenario.File, Line: step.ManifestLine + place.Line}
+		return reports.Place{File: f.scenario.FileOf(step.Step), Line: step.ManifestLine + place.Line}
 	case place.Line == 0:
 		place = f.originsIn(place.File).Of(refs.Of(m.Object()))
 	}

@@ -127,7 +127,7 @@ func CompileFor(s *format.Scenario, programs foreign.ControlPlane, v variation.V
 			problems = append(problems, p.Problem(m.Line, fmt.Sprintf("spec.measure[%d].fault", i), err))
 		}
 	}
-	return p, p.Redacted(errors.Join(problems...))
+	return p, p.Redacted(s.Relocate(errors.Join(problems...)))
 }
 
 // checkMeasuredStep refuses a time that would always be 0.

@@ -327,7 +327,7 @@ func (p *Preparation) EquipForJobs(t *cluster.Topology) error {
 				err = j.Scheduler.Equip(t)
 			}
 			if err != nil {
-				return p.Problem(s.Line, s.Field+".jobs", err)
+				return p.Scenario.Relocate(p.Problem(s.Line, s.Field+".jobs", err))
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/compare"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/settings"
+	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
 )
 
 // addCompletions registers the values of flags that mean the same in all commands, for a command and those below it.
@@ -104,6 +105,7 @@ func (a *app) completeMoments(c *cobra.Command, _ []string, typed string) ([]cob
 	if in := flagText(c, "in"); in != "" && in != "-" {
 		found, _ := readScenarios(a, in) // The command will say what is wrong with it.
 		for _, s := range found {
+			_ = compose.Include(s) // The same holds here.
 			for _, step := range s.Spec.Steps {
 				if step.Name != "" {
 					all = append(all, cobra.CompletionWithDesc(step.Name, "the end of this step"))

@@ -132,7 +132,7 @@ func (j *job) withReport(report *reports.Report, err error) (*reports.Report, er
 func unfinished(j job, p reports.Problem, why string) *reports.Report {
 	return &reports.Report{
 		Version:  reports.Version,
-		Scenario: reports.Scenario{Name: j.scenario.Metadata.Name, File: j.scenario.File},
+		Scenario: reports.Scenario{Name: j.scenario.Title(), File: j.scenario.File},
 		Seed:     j.options.Seed, Mode: j.options.Mode.String(), Partial: why, PartialProblem: &p, Repeat: j.options.Repeat,
 	}
 }

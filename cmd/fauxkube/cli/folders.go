@@ -1,11 +1,10 @@
 package cli
 
 import (
-	"errors"
-
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/scenarios"
+	"github.com/fauxkube/fauxkube/scenarios/format"
 )
 
 // loadAll is load for many arguments, which may also be folders. It reports everything that is wrong, not only the first.
@@ -25,7 +24,7 @@ func (a *app) loadAll(arguments []string, l changes) ([]source, []reports.Note, 
 		some, err := a.load(file, l)
 		sources, problems = append(sources, some...), append(problems, err)
 	}
-	if err := errors.Join(problems...); err != nil {
+	if err := format.JoinDistinct(problems...); err != nil {
 		return sources, nil, err
 	}
 	var loaded []*scenarios.Scenario

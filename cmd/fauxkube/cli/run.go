@@ -54,6 +54,7 @@ type runFlags struct {
 
 func (a *app) runCommand() *cobra.Command {
 	f := &runFlags{}
+	f.varies = true
 	c := &cobra.Command{
 		Use:   "run (SCENARIO | -f MANIFEST... | -k FOLDER | --chart FOLDER | --cluster FILE)",
 		Short: "Run a scenario, or your manifests on a default cluster",
@@ -76,6 +77,8 @@ settings shows them all. It also takes nodes, replicas, rate, and any field of t
 --vary runs the scenario with each of several values of one such name, e.g. --vary nodes=100,500,1000. It gives curves of
 latency and convergence, and the value at which each expectation and measure breaks. Given twice, it runs every
 combination of the two names, and gives grids. See help sweep.
+
+A scenario with spec.vary runs with each combination of the values there. --set or --vary replaces the values of a name.
 
 An object that is not ready when the run ends fails the run unless --accept-unready names it. So does an object on which
 no simulated component acts, such as an operator's custom object, unless --accept-inactive names its kind.

@@ -155,7 +155,7 @@ func splitInputs(jobs []job) (inputs []batch.Input) {
 		if i > 0 && jobs[i-1].scenario == j.scenario {
 			continue
 		}
-		name := "scenario " + j.scenario.Metadata.Name + withItsFiles
+		name := "scenario " + j.scenario.Title() + withItsFiles
 		if j.isOfManifests() {
 			name = j.origin("")
 		}

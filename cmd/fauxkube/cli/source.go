@@ -12,12 +12,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
+	"github.com/fauxkube/fauxkube/reports/sweep"
 	"github.com/fauxkube/fauxkube/scenarios"
 	"github.com/fauxkube/fauxkube/scenarios/batch"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/scenarios/planning"
 	"github.com/fauxkube/fauxkube/scenarios/planning/compose"
+	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
 // source is a scenario and the words by which a command line names it.
@@ -43,6 +45,8 @@ type changes struct {
 	costTable            string
 	settings             []string
 	allHeartbeats        bool
+	// varies is true if the command runs a scenario with each of the values in its spec.vary.
+	varies bool
 }
 
 // words are the flags that say the same.
@@ -171,42 +175,75 @@ func loadOne(a *app, argument string, l changes) ([]source, error) {
 	}
 	var sources []source
 	var problems []error
+	var variants []*scenarios.Scenario
 	for _, s := range found {
+		s.Folders = a.folders
+		if err := compose.Include(s); err != nil {
+			return nil, format.JoinDistinct(err)
+		}
+		variants = append(variants, s.Variants(l.fixes)...)
+	}
+	for _, s := range variants {
+		varyLine := s.Spec.VaryLine // Settings lose it.
 		if cluster != nil {
 			compose.UseCluster(s, cluster)
 		}
-		s.SkipUnknownKinds, s.Folders = l.skipUnknownKinds, a.folders
+		s.SkipUnknownKinds = l.skipUnknownKinds
 		s.Spec.AcceptInactive = append(s.Spec.AcceptInactive, l.acceptInactive...)
 		s.Spec.AcceptUnready = append(s.Spec.AcceptUnready, l.acceptUnready...)
 		if err := l.apply(s); err != nil {
+			return nil, err
+		}
+		if err := applyVariant(s, varyLine); err != nil {
 			return nil, err
 		}
 		if err := scenarios.ExpandCharts(s, chartRenderer(a)); err != nil {
 			return nil, err
 		}
 		problems = append(problems, planning.Check(s))
-		sources = append(sources, source{s, slices.Concat([]string{argument}, folderFlags(a), l.words())})
+		words := slices.Concat([]string{argument}, folderFlags(a), l.words(), changes{settings: s.Variant}.words())
+		sources = append(sources, source{s, words})
 	}
-	return sources, errors.Join(problems...)
+	return sources, format.JoinDistinct(problems...)
 }
 
+// fixes reports whether the values that spec.vary has for a name are not used.
+func (l changes) fixes(name string) bool {
+	return !l.varies || l.checkVaried(sweep.Plan{{Name: name}}) != nil
+}
+
+// applyVariant gives a scenario the values of its variant. line is that of spec.vary.
+func applyVariant(s *scenarios.Scenario, line int) error {
+	for _, setting := range s.Variant {
+		if err := compose.Set(s, setting); err != nil {
+			what := err.Error()
+			if refused, ok := errors.AsType[*format.Error](err); ok {
+				what = refused.What
+			}
+			return &format.Error{File: s.File, Line: line, Field: "spec.vary", What: setting + ": " + what}
+		}
+	}
+	return nil
+}
+
+// readScenarios leaves it to the caller to include steps, since flags open folders for that.
 func readScenarios(a *app, argument string) ([]*scenarios.Scenario, error) {
 	if argument == "-" {
 		data, err := format.ReadAll("standard input", a.in)
 		if err != nil {
 			return nil, err
 		}
-		return scenarios.Decode("standard input", data)
+		return format.Decode("standard input", data, steps.Kinds())
 	}
 	if listing.IsPath(argument) {
-		return scenarios.Load(argument)
+		return format.Load(argument, steps.Kinds())
 	}
 	if slices.Contains(library.Names(), argument) {
 		s, err := library.Load(argument)
 		return []*scenarios.Scenario{s}, err
 	}
 	if _, err := os.Stat(argument); err == nil || isShipped(argument) {
-		return scenarios.Load(argument)
+		return format.Load(argument, steps.Kinds())
 	}
 	return nil, fmt.Errorf("%s is neither a scenario of the library nor a file; `fauxkube list` shows the library: %s",
 		argument, strings.Join(library.Names(), ", "))

@@ -91,6 +91,9 @@ func prepareSweep(a *app, f *runFlags, args []string) (*sweepRuns, error) {
 		if err != nil {
 			return nil, blameVaried(err, plan.Settings(i))
 		}
+		if variant := sources[0].scenario.Variant; variant != nil {
+			return nil, fmt.Errorf("--vary: %s has spec.vary as well: choose one of its values, as with --set %s", args[0], variant[0])
+		}
 		if len(sources) > 1 {
 			return nil, fmt.Errorf("--vary takes one scenario, and %s has %d", args[0], len(sources))
 		}

@@ -38,6 +38,7 @@ type testFlags struct {
 
 func (a *app) testCommand() *cobra.Command {
 	f := &testFlags{threshold: baseline.DefaultThreshold}
+	f.varies = true
 	c := &cobra.Command{
 		Use:   "test [PATH...]",
 		Short: "Run suites of scenarios, for CI",
@@ -47,6 +48,9 @@ see help project.
 
 The verdict is followed by one finding for each cause, with its seeds and the command that repeats it, and a table of
 the scenarios.
+
+A scenario with spec.vary runs once for each combination of its values, under a name such as "shop nodes=10". A mistake
+that several scenarios have at the same line, as in steps that they include, is one finding.
 
 All files are read before anything runs, and a mistake in any of them ends the command with status 2. A warning names
 the files in a folder that are neither run nor read by a scenario.
@@ -185,7 +189,7 @@ func (a *app) prepareSuite(f *testFlags, args []string) (_ *suite, err error) {
 	if err != nil {
 		return nil, err
 	}
-	chosen := slices.DeleteFunc(slices.Clone(sources), func(s source) bool { return !wanted.MatchString(s.scenario.Metadata.Name) })
+	chosen := slices.DeleteFunc(slices.Clone(sources), func(s source) bool { return !wanted.MatchString(s.scenario.Title()) })
 	if len(chosen) == 0 {
 		return nil, fmt.Errorf("--run: no scenario's name matches %s", f.run)
 	}

@@ -2,6 +2,7 @@ package variation
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -21,8 +22,8 @@ func PlaceOfSetting(s *format.Scenario, field string) reports.Place {
 			return reports.Place{}
 		}
 		// The line of the first step tells the scenarios of a file apart, and the file from a generated text.
-		root := document.Content[0]
-		if line := lineOf(root, ".spec.cluster."+field); line > 0 && lineOf(root, ".spec.steps[0]") == s.Spec.Steps[0].Line {
+		root, first := document.Content[0], cmp.Or(s.Spec.Steps[0].Written.ScenarioLine, s.Spec.Steps[0].Line)
+		if line := lineOf(root, ".spec.cluster."+field); line > 0 && lineOf(root, ".spec.steps[0]") == first {
 			return reports.Place{File: s.File, Line: line}
 		}
 	}

@@ -25,6 +25,7 @@ func Embed(s *format.Scenario) *format.Scenario {
 		s = resolved
 	}
 	embedded := *s
+	embedded.Spec.Vary = nil // What is saved of it must repeat one run.
 	embedded.Spec.Steps = slices.Clone(s.Spec.Steps)
 	for i := range embedded.Spec.Steps {
 		step := &embedded.Spec.Steps[i]

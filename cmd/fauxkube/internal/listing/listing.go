@@ -109,6 +109,7 @@ func (l *Files) addFile(path string, hidden bool) error {
 	case err != nil && runnable:
 		return err
 	case saysProject.Match(data) && filepath.Base(path) == project.FileName:
+	case isSteps(data):
 	case saysCostTable.Match(data), !IsScenario(data):
 		if runnable && !hidden {
 			l.others = append(l.others, path)
@@ -141,6 +142,15 @@ var saysScenario = regexp.MustCompile(`(?m)^(apiVersion:\s*["']?fauxkube\.dev/|k
 
 // saysCostTable matches the files of calibrate, which have the apiVersion of scenarios.
 var saysCostTable = regexp.MustCompile(`(?m)^kind:\s*["']?` + format.CostTableKind + `\b`)
+
+// saysKind matches the kinds of the documents in a file.
+var saysKind = regexp.MustCompile(`(?m)^kind:\s*["']?(\w+)`)
+
+// isSteps reports whether a file has steps for scenarios to include, and no other document.
+func isSteps(data []byte) bool {
+	kinds := saysKind.FindAllSubmatch(data, 2)
+	return len(kinds) == 1 && string(kinds[0][1]) == format.StepsKind
+}
 
 // saysProject matches the project's file, which has that apiVersion too.
 var saysProject = regexp.MustCompile(`\bkind["']?:\s*["']?` + project.Kind + `\b`)
