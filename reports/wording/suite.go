@@ -11,7 +11,8 @@ import (
 	"github.com/fauxkube/fauxkube/reports/units"
 )
 
-// SuiteSheet returns the result of any number of scenarios and seeds for people. A cause that several seeds share is one finding.
+// SuiteSheet returns the result of any number of scenarios and seeds for people. A cause that several seeds share is one finding,
+// and so is one that several scenarios have at the same line.
 func SuiteSheet(runs []*reports.Report) *sheet.Sheet {
 	all := groups(runs)
 	for i, name := range uniqueNames(all, func(g *group) (string, string) { return g.name, g.runs[0].Scenario.File }) {
@@ -162,9 +163,10 @@ func (g *group) causes() (all [][]runCause) {
 // suiteFindings begins with the worst cause of each scenario, so that one scenario does not hide the others. It ends with one finding for
 // all seeds that did not run, unless they go with a run that was stopped. worstOf has the index of each scenario's worst cause.
 func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]int) {
-	worstOf = map[*group]int{}
 	stopped := -1
-	var worst, others, notRun []sheet.Finding
+	var worst, others []*sharedFinding
+	var notRun []sheet.Finding
+	first, byMistake := map[*group]*sharedFinding{}, map[mistake]*sharedFinding{}
 	repeated := map[*reports.Report]bool{}
 	for _, g := range all {
 		for _, same := range g.causes() {
@@ -177,15 +179,23 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 				notRun[0].Affects = append(notRun[0].Affects, fmt.Sprintf("%s of %s", seeds, g.name))
 				continue
 			}
-			f := overSeeds(g.name, same)
+			f, m := &sharedFinding{overSeeds(g.name, same), []*group{g}}, c.mistake()
+			if known := byMistake[m]; known != nil && !slices.Contains(known.groups, g) {
+				known.add(g, f.Finding)
+				first[g] = cmp.Or(first[g], known)
+				continue
+			}
+			if m != (mistake{}) && byMistake[m] == nil {
+				byMistake[m] = f
+			}
 			if !repeated[c.run] {
 				repeated[c.run], f.Facts = true, append(f.Facts, sheet.Repeat(c.run.Repeat))
 			}
-			if _, found := worstOf[g]; !found {
+			if first[g] == nil {
 				if stopped < 0 && c.findings[0].Code == reports.CodeStopped {
 					stopped = len(worst)
 				}
-				worstOf[g], worst = len(worst), append(worst, f)
+				first[g], worst = f, append(worst, f)
 			} else {
 				others = append(others, f)
 			}
@@ -195,7 +205,16 @@ func suiteFindings(all []*group) (findings []sheet.Finding, worstOf map[*group]i
 		left := sheet.Fact{Label: "did not run", Text: strings.Join(notRun[0].Affects, ", ")}
 		worst[stopped].Facts, notRun = slices.Insert(worst[stopped].Facts, 0, left), nil
 	}
-	return slices.Concat(worst, others, notRun), worstOf
+	worstOf = map[*group]int{}
+	for i, f := range slices.Concat(worst, others) {
+		findings = append(findings, f.Finding)
+		for _, g := range f.groups {
+			if first[g] == f {
+				worstOf[g] = i
+			}
+		}
+	}
+	return append(findings, notRun...), worstOf
 }
 
 // overSeeds describes a cause by its first occurrence. The details have all of them.
