@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fauxkube/fauxkube/reports/layout"
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/folders"
 	"github.com/fauxkube/fauxkube/scenarios/inputs/jobs/traces"
@@ -69,7 +68,11 @@ func rebaseCommand(line, folder string) string {
 				paths[i] = folders.From(folder, path)
 			}
 		}
-		line = line[:flag.Start] + flag.Prefix + layout.Command(strings.Join(paths, ",")) + line[flag.End:]
+		value := strings.Join(paths, ",")
+		if strings.ContainsAny(value, " \t\n'\"") {
+			value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+		}
+		line = line[:flag.Start] + flag.Prefix + value + line[flag.End:]
 	}
 	return line
 }

@@ -43,6 +43,7 @@ func TestIncludedStepsAreThoseThatOneCouldWrite(t *testing.T) {
 steps:
 - {name: up $app, kubectl: ["apply -f $app.yaml,../x.yaml", apply -k ., get pod $apple], within: $limit, mayFail: $lax}
 - {include: b.yaml, with: {node: $app-0}}
+- {kubectl: apply -f "my app.yaml"}
 - {chaos: {file: f.yaml}}
 - {helm: {chart: c, values: [v.yaml]}}
 - {etcd: {restore: /s.db}}
@@ -53,6 +54,7 @@ steps:
 	plain, err := parseSpec(`  steps:
   - {name: up web, at: 1m, kubectl: ["apply -f lib/web.yaml,x.yaml", apply -k lib, get pod $apple], within: 5s, mayFail: true}
   - {kubectl: cordon web-0}
+  - {kubectl: apply -f 'lib/my app.yaml'}
   - {chaos: {file: lib/f.yaml}}
   - {helm: {chart: lib/c, values: [lib/v.yaml]}}
   - {etcd: {restore: /s.db}}
