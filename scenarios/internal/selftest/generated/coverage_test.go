@@ -33,6 +33,9 @@ var needHelm = []string{"Step.helm", "Helm.chart", "Helm.values", "Helm.release"
 // needHistory are the fields that need a dump with a history. The tests in scenarios/internal/runtests record some.
 var needHistory = []string{"Step.history", "ClusterSpec.withoutHistory"}
 
+// goneWhenLoaded are the fields that no run sees, because loading turns them into plain steps and settings.
+var goneWhenLoaded = []string{"Step.include", "Step.with", "Spec.vary"}
+
 // Whatever the format, the table of faults or that of kubectl's commands has, some scenario has it too. Where this fails for
 // something new, let the generator draw it.
 func TestEverythingIsDrawn(t *testing.T) {
@@ -43,7 +46,7 @@ func TestEverythingIsDrawn(t *testing.T) {
 		missing["Step."+kind.Field()] = true
 		wantFields(missing, reflect.TypeOf(kind), seen)
 	}
-	for _, name := range slices.Concat(notDrawn, needControllers, needHelm, needHistory) {
+	for _, name := range slices.Concat(notDrawn, needControllers, needHelm, needHistory, goneWhenLoaded) {
 		delete(missing, name)
 	}
 	for _, a := range fault.Actions() {
