@@ -72,7 +72,7 @@ func (s *suite) openOld(args []string, chosen []source, wanted *regexp.Regexp) e
 	}
 	s.old = &oldSuite{OldVersion: baseline.OldVersion{Name: from.name}, suite: s, pairs: map[scenarioKey]*scenarioPair{}}
 	for _, left := range s.old.match(chosen, s.old.loadAll(args, origins)) {
-		if name := left.scenario.Metadata.Name; wanted.MatchString(name) {
+		if name := left.scenario.Title(); wanted.MatchString(name) {
 			s.old.Deleted = append(s.old.Deleted, name)
 		}
 	}
@@ -135,12 +135,12 @@ func (o *oldSuite) load(v *revision.Version, file string) ([]source, error) {
 // match pairs scenarios by their names and files, then by their names, and then by their files. It returns the old ones that are left.
 func (o *oldSuite) match(present, old []source) []source {
 	v := o.suite.flags.from.version
-	sameName := func(a, b *scenarios.Scenario) bool { return a.Metadata.Name == b.Metadata.Name }
+	sameName := func(a, b *scenarios.Scenario) bool { return a.Title() == b.Title() }
 	sameFile := func(a, b *scenarios.Scenario) bool { return v.Path(a.File) == b.File }
 	sameBoth := func(a, b *scenarios.Scenario) bool { return sameName(a, b) && sameFile(a, b) }
 	for _, same := range []func(a, b *scenarios.Scenario) bool{sameBoth, sameName, sameFile} {
 		for _, s := range present {
-			key := scenarioKey{s.scenario.Metadata.Name, s.scenario.File}
+			key := scenarioKey{s.scenario.Title(), s.scenario.File}
 			i := slices.IndexFunc(old, func(other source) bool { return same(s.scenario, other.scenario) })
 			if i < 0 || o.pairs[key] != nil {
 				continue

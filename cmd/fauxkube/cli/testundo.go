@@ -115,8 +115,8 @@ func (u *undoing) load(undone []int) (source, error) {
 	if errors.Is(err, errInterrupted) {
 		return source{}, err
 	}
-	for _, name := range []string{present.Metadata.Name, u.pair.old.scenario.Metadata.Name} {
-		if i := slices.IndexFunc(all, func(s source) bool { return s.scenario.Metadata.Name == name }); i >= 0 && err == nil {
+	for _, name := range []string{present.Title(), u.pair.old.scenario.Title()} {
+		if i := slices.IndexFunc(all, func(s source) bool { return s.scenario.Title() == name }); i >= 0 && err == nil {
 			adoptStepIDs(all[i].scenario.Spec.Steps, present.Spec.Steps)
 			return all[i], nil
 		}
