@@ -19,6 +19,7 @@ import (
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/library"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
+	"github.com/fauxkube/fauxkube/scenarios/steps"
 )
 
 // oldSuite is the version of a suite that --from names.
@@ -149,7 +150,7 @@ func (o *oldSuite) match(present, old []source) []source {
 				present: s, old: old[i], presentInputs: inputsOfSource(s), oldInputs: inputsOfSource(old[i]),
 				oldRuns: map[uint64]*reports.Report{},
 			}
-			adoptStepIDs(old[i].scenario.Spec.Steps, s.scenario.Spec.Steps)
+			adoptStepIDs(old[i].scenario, s.scenario)
 			old = slices.Delete(old, i, i+1)
 		}
 	}
@@ -158,9 +159,14 @@ func (o *oldSuite) match(present, old []source) []source {
 
 // adoptStepIDs gives edited steps without a name their present IDs. An ID is derived from the content, so their figures would seem to
 // be gone. Steps are paired by their order, and only if both versions have equally many that the other lacks.
-func adoptStepIDs(old, present []format.Step) {
-	onlyIn := func(steps, others []format.Step) (found []int) {
-		for i, step := range steps {
+func adoptStepIDs(earlier, later *scenarios.Scenario) {
+	old, _ := earlier.ExpandSteps(steps.Kinds()) // Both were checked when they were loaded.
+	present, _ := later.ExpandSteps(steps.Kinds())
+	if slices.ContainsFunc(earlier.Spec.Steps, func(s format.Step) bool { return s.ForEach != nil }) || len(old) != len(earlier.Spec.Steps) {
+		return // The steps that run are not those of the file.
+	}
+	onlyIn := func(these, others []format.Step) (found []int) {
+		for i, step := range these {
 			if step.Name == "" && !slices.ContainsFunc(others, func(other format.Step) bool { return other.ID == step.ID }) {
 				found = append(found, i)
 			}
@@ -169,7 +175,7 @@ func adoptStepIDs(old, present []format.Step) {
 	}
 	if gone, added := onlyIn(old, present), onlyIn(present, old); len(gone) == len(added) {
 		for n, i := range gone {
-			old[i].ID = present[added[n]].ID
+			earlier.Spec.Steps[i].Name = present[added[n]].ID
 		}
 	}
 }

@@ -117,7 +117,7 @@ func (u *undoing) load(undone []int) (source, error) {
 	}
 	for _, name := range []string{present.Title(), u.pair.old.scenario.Title()} {
 		if i := slices.IndexFunc(all, func(s source) bool { return s.scenario.Title() == name }); i >= 0 && err == nil {
-			adoptStepIDs(all[i].scenario.Spec.Steps, present.Spec.Steps)
+			adoptStepIDs(all[i].scenario, present)
 			return all[i], nil
 		}
 	}
