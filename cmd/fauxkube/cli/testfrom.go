@@ -162,7 +162,8 @@ func (o *oldSuite) match(present, old []source) []source {
 func adoptStepIDs(earlier, later *scenarios.Scenario) {
 	old, _ := earlier.ExpandSteps(steps.Kinds()) // Both were checked when they were loaded.
 	present, _ := later.ExpandSteps(steps.Kinds())
-	if slices.ContainsFunc(earlier.Spec.Steps, func(s format.Step) bool { return s.ForEach != nil }) || len(old) != len(earlier.Spec.Steps) {
+	repeats := func(s format.Step) bool { return s.ForEach != nil }
+	if slices.ContainsFunc(earlier.Spec.Steps, repeats) || len(old) != len(earlier.Spec.Steps) {
 		return // The steps that run are not those of the file.
 	}
 	onlyIn := func(these, others []format.Step) (found []int) {
