@@ -132,7 +132,7 @@ func (r *Result) Checks() (all []wording.Check) {
 		}
 		alone := *r
 		alone.Scenarios, alone.Problems = []*Scenario{s}, nil
-		check := wording.Check{Suite: s.source.Name, File: s.source.File, Name: name, Failures: r.withOtherCosts(alone.Regressions())}
+		check := wording.Check{Scenario: s.source, Name: name, Failures: r.withOtherCosts(alone.Regressions())}
 		if len(s.Seeds) == 0 {
 			check.Skipped = cmp.Or(strings.Join(s.Notes, "; "), "no seed was compared")
 		}

@@ -77,6 +77,9 @@ func (r *Result) summarize(s *sheet.Sheet) {
 	s.Reason, s.Also = all[0], all[1:]
 	if worst, found := r.worst(); found && r.count() > 1 {
 		s.Reason, s.Also = worst.Text, []string{"this is the worst of " + r.headline()}
+		if len(r.culprits) > 0 {
+			s.Also = []string{"the suite has " + r.headline()}
+		}
 	} else if found {
 		s.Reason = worst.Text
 	}
@@ -147,11 +150,17 @@ func (r *Result) tabulateFailures(s *sheet.Sheet) {
 }
 
 // worst returns the worst regression as a harm that is named in the reason. A run that fails now is worse than any metric.
+// Next comes the most important metric whose cause is known.
 func (r *Result) worst() (sheet.Harm, bool) {
 	for _, s := range r.Scenarios {
 		if s.broke != "" {
 			return sheet.Harm{Severity: sheet.FailedRuns, Text: s.broke, InReason: true}, true
 		}
+	}
+	if len(r.culprits) > 0 {
+		lead := r.culprits[0].symptoms[0].changeIn
+		text := fmt.Sprintf("%s, because of the edit at %s", r.describe([]changeIn{lead}), r.culprits[0].edits[0].Place)
+		return sheet.Harm{Severity: lead.severity(), Text: text, InReason: true}, true
 	}
 	all := r.collect((*Scenario).worse, worstFirst)
 	if len(all) == 0 {

@@ -105,9 +105,9 @@ func uniqueNames[T any](items []T, nameOf func(T) (name, file string)) []string 
 
 // Check is something that was checked about several runs together. It succeeded if there are no failures.
 type Check struct {
-	// Suite and File are the name and the file of a scenario. Any other Suite is one of its own.
-	Suite, File string
-	Name        string
+	// Scenario is what the check is about. Without it, the check is in a suite of its own with the name Suite.
+	Scenario    *reports.Scenario
+	Suite, Name string
 	Failures    []string
 	// Skipped says why a check without failures has no verdict.
 	Skipped string
@@ -115,6 +115,7 @@ type Check struct {
 
 // withChecks adds each check to its suite, which may be a new one.
 func withChecks(suites []junitSuite, checks []Check) []junitSuite {
+	scenarios := len(suites)
 	for _, c := range checks {
 		test := junit.Testcase{Name: c.Name}
 		if len(c.Failures) > 0 {
@@ -122,11 +123,16 @@ func withChecks(suites []junitSuite, checks []Check) []junitSuite {
 		} else if c.Skipped != "" {
 			test.Skipped = &junit.Result{Message: layout.OneLine(c.Skipped)}
 		}
-		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.name == c.Suite && s.file == c.File })
-		if i < 0 {
-			i, suites = len(suites), append(suites, junitSuite{name: c.Suite, file: c.File})
+		own, candidates := junitSuite{name: c.Suite}, suites[scenarios:]
+		if c.Scenario != nil {
+			own, candidates = junitSuite{name: c.Scenario.Name, file: c.Scenario.File}, suites
 		}
-		suites[i].cases = append(suites[i].cases, test)
+		if i := slices.IndexFunc(candidates, func(s junitSuite) bool { return s.name == own.name && s.file == own.file }); i >= 0 {
+			candidates[i].cases = append(candidates[i].cases, test)
+		} else {
+			own.cases = []junit.Testcase{test}
+			suites = append(suites, own)
+		}
 	}
 	return suites
 }
