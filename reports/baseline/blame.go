@@ -19,6 +19,9 @@ type Edit struct {
 // no valid scenario. Any other error ends the search in that scenario.
 type Rerun func(later []*reports.Report, undone []int) ([]*reports.Report, error)
 
+// CanUndo reports whether a scenario is still valid with some edits undone. It runs nothing.
+type CanUndo func(later []*reports.Report, undone []int) bool
+
 // ErrInvalid says that some edits cannot be undone without others.
 var ErrInvalid = errors.New("the edits depend on others")
 
@@ -27,7 +30,9 @@ type symptom struct{ changeIn }
 
 // culprit is some edits with the symptoms that go away if they are undone. The most important symptom is the first.
 type culprit struct {
-	edits    []Edit
+	edits []Edit
+	// undone are the indices of edits.
+	undone   []int
 	symptoms []symptom
 }
 
@@ -38,24 +43,26 @@ func (r *Result) HasSymptoms() bool {
 
 // Blame looks for the edits that have made something worse. Each culprit becomes one finding, in place of those of its symptoms.
 // Blame changes no verdict.
-func (r *Result) Blame(edits []Edit, rerun Rerun) {
-	for _, s := range r.Scenarios {
-		for open := s.symptoms(); len(open) > 0; {
-			undone, after := r.narrow(open[0], len(edits), rerun)
+func (r *Result) Blame(edits []Edit, canUndo CanUndo, rerun Rerun) {
+	// The search begins where the evidence is best. The other scenarios then try the culprits that it has found.
+	worse := slices.DeleteFunc(slices.Clone(r.Scenarios), func(s *Scenario) bool { return len(s.symptoms()) == 0 })
+	slices.SortStableFunc(worse, func(a, b *Scenario) int { return importantFirst(a.symptoms()[0], b.symptoms()[0]) })
+	for _, s := range worse {
+		b := &blaming{Result: r, rerun: rerun, scenario: s, open: s.symptoms()}
+		for _, known := range r.culprits {
+			if len(b.open) == 0 {
+				break
+			}
+			if after, _ := b.without(known.undone); after != nil { // After an error, there is no result.
+				b.explain(known, after)
+			}
+		}
+		for len(b.open) > 0 {
+			undone, after := b.narrow(undoable(s, len(edits), canUndo))
 			if after == nil {
 				break
 			}
-			var blamed []Edit
-			for _, i := range undone {
-				blamed = append(blamed, edits[i])
-			}
-			i := slices.IndexFunc(r.culprits, func(c *culprit) bool { return slices.Equal(c.edits, blamed) })
-			if i < 0 {
-				i, r.culprits = len(r.culprits), append(r.culprits, &culprit{edits: blamed})
-			}
-			stays := func(x symptom) bool { return !x.isGoneIn(after) }
-			r.culprits[i].symptoms = append(r.culprits[i].symptoms, slices.DeleteFunc(slices.Clone(open), stays)...)
-			open = slices.DeleteFunc(open, func(x symptom) bool { return x.isGoneIn(after) })
+			b.explain(r.culpritOf(edits, undone), after)
 		}
 	}
 	for _, c := range r.culprits {
@@ -64,36 +71,84 @@ func (r *Result) Blame(edits []Edit, rerun Rerun) {
 	slices.SortStableFunc(r.culprits, func(a, b *culprit) int { return importantFirst(a.symptoms[0], b.symptoms[0]) })
 }
 
-// narrow returns edits that remove a symptom if they are undone, and of which none can be spared. It also returns the comparison of
-// that experiment with the old version, or nil if it has no result.
+// undoable returns all edits if they can be undone together. Otherwise it leaves out those that cannot be undone alone, such as the new
+// name of a file in a kustomization.
+func undoable(s *Scenario, edits int, canUndo CanUndo) []int {
+	all := make([]int, edits)
+	for i := range all {
+		all[i] = i
+	}
+	if canUndo(s.later, all) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(i int) bool { return !canUndo(s.later, []int{i}) })
+}
+
+// culpritOf returns the culprit with some edits, and adds it if it is new.
+func (r *Result) culpritOf(edits []Edit, undone []int) *culprit {
+	if i := slices.IndexFunc(r.culprits, func(c *culprit) bool { return slices.Equal(c.undone, undone) }); i >= 0 {
+		return r.culprits[i]
+	}
+	c := &culprit{undone: undone}
+	for _, i := range undone {
+		c.edits = append(c.edits, edits[i])
+	}
+	r.culprits = append(r.culprits, c)
+	return c
+}
+
+// blaming is the search in one scenario.
+type blaming struct {
+	*Result
+	rerun    Rerun
+	scenario *Scenario
+	// open are the symptoms without a culprit, the most important first.
+	open []symptom
+}
+
+// without compares an experiment with the old version. It returns nil if the edits cannot be undone.
+func (b *blaming) without(undone []int) (*Scenario, error) {
+	runs, err := b.rerun(b.scenario.later, undone)
+	if errors.Is(err, ErrInvalid) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return Compare(b.scenario.earlier, runs, b.Threshold).Scenarios[0], nil
+}
+
+// explain gives a culprit the symptoms that are gone in the experiment without it.
+func (b *blaming) explain(c *culprit, after *Scenario) {
+	var open []symptom
+	for _, x := range b.open {
+		if x.isGoneIn(after) {
+			c.symptoms = append(c.symptoms, x)
+		} else {
+			open = append(open, x)
+		}
+	}
+	b.open = open
+}
+
+// narrow returns edits that remove the first open symptom if they are undone, and of which none can be spared. It also returns the
+// comparison of that experiment with the old version, or nil if it has no result.
 //
-// It begins with all edits, and leaves out ever smaller parts of them, as delta debugging does.
-func (r *Result) narrow(x symptom, edits int, rerun Rerun) (undone []int, after *Scenario) {
-	try := func(some []int) (*Scenario, error) {
-		runs, err := rerun(x.scenario.later, some)
-		if errors.Is(err, ErrInvalid) {
-			return nil, nil
-		} else if err != nil {
-			return nil, err
-		}
-		if compared := Compare(x.scenario.earlier, runs, r.Threshold).Scenarios[0]; x.isGoneIn(compared) {
-			return compared, nil
-		}
+// It begins with all candidates, and leaves out ever smaller parts of them, as delta debugging does.
+func (b *blaming) narrow(candidates []int) (undone []int, after *Scenario) {
+	helps := func(experiment *Scenario) bool { return experiment != nil && b.open[0].isGoneIn(experiment) }
+	undone = candidates
+	if after, _ = b.without(undone); len(undone) == 0 || !helps(after) { // After an error, there is no result.
 		return nil, nil
 	}
-	for i := range edits {
-		undone = append(undone, i)
-	}
-	after, _ = try(undone) // After an error, there is no result.
-	for size := edits; after != nil && size > 1; {
+	for size := len(undone); size > 1; {
 		size = (min(size, len(undone)) + 1) / 2
 		for i := 0; i < len(undone) && len(undone) > size; {
 			fewer := slices.Concat(undone[:i], undone[min(i+size, len(undone)):])
-			compared, err := try(fewer)
+			compared, err := b.without(fewer)
 			switch {
 			case err != nil:
 				return nil, nil
-			case compared != nil:
+			case helps(compared):
 				undone, after = fewer, compared
 			default:
 				i += size

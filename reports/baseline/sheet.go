@@ -117,7 +117,7 @@ func (r *Result) AddTo(s *sheet.Sheet) {
 		own.Reason, own.Also, own.Harms = "the suite has "+r.headline(), nil, nil
 	}
 	s.Harms = append(s.Harms, own.Harms...)
-	if reason := "compared with the baseline, " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
+	if reason := "compared with " + cmp.Or(r.from, "the baseline") + ", " + own.Reason; s.Status == sheet.Held && own.Status != sheet.Held {
 		s.Status, s.Reason, s.Also = own.Status, reason, slices.Concat(own.Also, []string{"apart from that, " + s.Reason}, s.Also)
 		s.HarmFirst = false
 	} else {

@@ -9,6 +9,7 @@ import (
 	"github.com/fauxkube/fauxkube/cmd/fauxkube/internal/listing"
 	"github.com/fauxkube/fauxkube/reports"
 	"github.com/fauxkube/fauxkube/reports/baseline"
+	"github.com/fauxkube/fauxkube/scenarios/manifests/change/diff"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/hunks"
 	"github.com/fauxkube/fauxkube/scenarios/manifests/change/revision"
 )
@@ -55,30 +56,39 @@ func (o *oldSuite) blame(ctx context.Context, compared *baseline.Result) {
 	}
 	u := &undoing{old: o, draft: draft}
 	var edits []baseline.Edit
-	for _, e := range from.edits {
-		if max(len(e.Old), len(e.Present)) >= editBytes {
-			continue
-		}
-		f := &editedFile{File: hunks.Compare(e.Old, e.Present), path: e.Path, first: len(edits), inDraft: e.Old}
+	files := slices.DeleteFunc(slices.Clone(from.edits), func(e diff.Edit) bool { return max(len(e.Old), len(e.Present)) >= editBytes })
+	var versions []hunks.Versions
+	for _, e := range files {
+		versions = append(versions, hunks.Versions{Old: e.Old, Present: e.Present})
+	}
+	for i, old := range hunks.FollowMoves(versions) {
+		e := files[i]
+		f := &editedFile{File: hunks.Compare(old, e.Present), path: e.Path, first: len(edits), inDraft: e.Old}
 		for _, h := range f.Hunks {
 			edits = append(edits, baseline.Edit{Place: reports.Place{File: e.Path, Line: h.Line}, Field: h.Field, Change: h.Change})
 		}
 		u.files = append(u.files, f)
 	}
-	compared.Blame(edits, func(later []*reports.Report, undone []int) ([]*reports.Report, error) {
+	compared.Blame(edits, u.canUndo, func(later []*reports.Report, undone []int) ([]*reports.Report, error) {
 		return u.rerun(ctx, later, undone)
 	})
+}
+
+// canUndo is a baseline.CanUndo.
+func (u *undoing) canUndo(later []*reports.Report, undone []int) bool {
+	_, err := u.load(u.old.pairs[keyOfRun(later[0])], undone)
+	return err == nil
 }
 
 // rerun is a baseline.Rerun. It runs nothing if the inputs are those of one of the two versions, or of an earlier experiment.
 func (u *undoing) rerun(ctx context.Context, later []*reports.Report, undone []int) ([]*reports.Report, error) {
 	if p := u.old.pairs[keyOfRun(later[0])]; p != u.pair {
 		u.pair, u.known = p, map[string][]*reports.Report{p.oldInputs: u.old.counterparts(later), p.presentInputs: later}
-		if whole, err := u.load(nil); err != nil || inputsOfSource(whole) != p.presentInputs {
+		if whole, err := u.load(p, nil); err != nil || inputsOfSource(whole) != p.presentInputs {
 			return nil, errNotRebuilt
 		}
 	}
-	s, err := u.load(undone)
+	s, err := u.load(u.pair, undone)
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +109,7 @@ func (u *undoing) rerun(ctx context.Context, later []*reports.Report, undone []i
 }
 
 // load writes the draft with some edits undone, and loads the scenario from it.
-func (u *undoing) load(undone []int) (source, error) {
+func (u *undoing) load(p *scenarioPair, undone []int) (source, error) {
 	for _, f := range u.files {
 		text := f.Without(func(hunk int) bool { return slices.Contains(undone, f.first+hunk) })
 		if bytes.Equal(text, f.inDraft) {
@@ -110,12 +120,12 @@ func (u *undoing) load(undone []int) (source, error) {
 		}
 		f.inDraft = text
 	}
-	present := u.pair.present.scenario
+	present := p.present.scenario
 	all, err := u.old.load(u.draft, listing.Explicit(u.draft.Path(present.File)))
 	if errors.Is(err, errInterrupted) {
 		return source{}, err
 	}
-	for _, name := range []string{present.Title(), u.pair.old.scenario.Title()} {
+	for _, name := range []string{present.Title(), p.old.scenario.Title()} {
 		if i := slices.IndexFunc(all, func(s source) bool { return s.scenario.Title() == name }); i >= 0 && err == nil {
 			adoptStepIDs(all[i].scenario, present)
 			return all[i], nil

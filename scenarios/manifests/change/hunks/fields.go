@@ -30,12 +30,9 @@ func leavesOf(text []byte) []leaf { return documentLeaves(format.Text(text), 0) 
 // documentLeaves is leavesOf for a text that follows some lines.
 func documentLeaves(text []byte, above int) (all []leaf) {
 	for _, d := range stream.Split(text) {
-		root, err := d.Node()
-		if err != nil || root == nil {
+		root := rootOf(d)
+		if root == nil {
 			continue
-		}
-		if root.Kind == yaml.DocumentNode {
-			root = root.Content[0]
 		}
 		top := leaf{kind: valueOf(root, "kind")}
 		if group, _, hasGroup := strings.Cut(valueOf(root, "apiVersion"), "/"); hasGroup {
@@ -47,6 +44,18 @@ func documentLeaves(text []byte, above int) (all []leaf) {
 		all = top.appendBelow(all, root, above)
 	}
 	return all
+}
+
+// rootOf returns nil for a document that cannot be parsed.
+func rootOf(d stream.Document) *yaml.Node {
+	root, err := d.Node()
+	if err != nil || root == nil {
+		return nil
+	}
+	if root.Kind == yaml.DocumentNode {
+		return root.Content[0]
+	}
+	return root
 }
 
 func valueOf(n *yaml.Node, key string) string {

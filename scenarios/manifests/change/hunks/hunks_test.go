@@ -62,3 +62,31 @@ func TestNeighbouringLinesAreUndoneSeparately(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAMovedObjectHasOnlyItsEdits(t *testing.T) {
+	object := func(name string, replicas int) string {
+		return fmt.Sprintf("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\nspec:\n  replicas: %d\n", name, replicas)
+	}
+	file := func(objects ...string) []byte { return []byte(strings.Join(objects, "---\n")) }
+	old := file(object("a", 1), object("b", 1))
+	const edit = "spec.replicas of deployment/b changed from 1 to 2"
+	for name, c := range map[string]struct {
+		files []Versions
+		want  []string
+	}{
+		"renamed":   {[]Versions{{Old: old}, {Present: file(object("a", 1), object("b", 2))}}, []string{"1:11: " + edit}},
+		"reordered": {[]Versions{{old, file(object("b", 2), object("a", 1))}}, []string{"0:5: " + edit}},
+		"split":     {[]Versions{{old, file(object("a", 1))}, {Present: file(object("b", 2))}}, []string{"1:5: " + edit}},
+		"removed":   {[]Versions{{Old: old}, {Present: file(object("b", 2))}}, []string{"0:1: deployment/a was removed", "1:5: " + edit}},
+	} {
+		var got []string
+		for i, text := range FollowMoves(c.files) {
+			for _, h := range Compare(text, c.files[i].Present).Hunks {
+				got = append(got, fmt.Sprintf("%d:%d: %s %s", i, h.Line, h.Field, h.Change))
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
