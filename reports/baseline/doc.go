@@ -16,6 +16,7 @@
 // A change of the inputs usually also shifts random delays, which adds noise. A metric is then worse only if all of this is true:
 //
 //   - The median change on the same seed exceeds the threshold. Very small absolute changes do not count (figures.Description.Least).
+//     With the same settings, a latency of the control plane must change by more than the time of a write (leastOverlap).
 //   - The 95 % confidence interval of that median does not reach zero.
 //   - Wilcoxon's signed-rank test yields p <= 0.001. With 8 to 10 seeds, which are too few for that, all seeds must agree.
 //
@@ -67,6 +68,7 @@
 // If the command can run both versions (oldversion.go), it can also run those in between. Result.Blame undoes all edits, and then ever
 // fewer, as long as the scenario is not worse than in the old version (blame.go). The edits that remain are a culprit. It has one finding
 // for all regressions and failures that are gone without it, in all scenarios (culprits.go). What has no culprit keeps its own finding.
+// A scenario first tries the culprits of others.
 //
 // # Pages
 //

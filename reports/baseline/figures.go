@@ -54,7 +54,9 @@ func (s *Scenario) compareFigures(pairs []pair) (lacking []string) {
 			was, is := before.series[id], after.series[id]
 			switch {
 			case !before.tables[id.table]:
-				lacking = appendNew(lacking, id.table)
+				if !figures.IsAboutUnfinished(id.table) {
+					lacking = appendNew(lacking, id.table)
+				}
 			case !changed[id] && !slices.EqualFunc(was, is, sameFigure):
 				changed[id] = true
 				i := 0

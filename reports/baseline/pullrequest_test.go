@@ -87,3 +87,24 @@ func TestTheMarkdownOfManyRegressionsIsShort(t *testing.T) {
 		t.Errorf("%d bytes:\n%s", len(got), got)
 	}
 }
+
+func TestAWaitForOneMoreWriteIsNoRegression(t *testing.T) {
+	on := func(apiServers int, factor float64) []*reports.Report {
+		return runs(MinSeeds, func(r *reports.Report) {
+			r.Cluster.APIServers = apiServers
+			slower(factor)(r)
+		})
+	}
+	for name, c := range map[string]struct {
+		after []*reports.Report
+		want  bool
+	}{
+		"5 ms":                     {on(3, 1.5), false},
+		"20 ms":                    {on(3, 3), true},
+		"5 ms with other settings": {on(1, 1.5), true},
+	} {
+		if r := Compare(on(3, 1), c.after, DefaultThreshold); r.Regressed() != c.want {
+			t.Errorf("%s: the regressions are %q", name, r.Regressions())
+		}
+	}
+}

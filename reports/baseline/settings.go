@@ -30,6 +30,13 @@ func (s *Scenario) compareSettings(pairs []pair) {
 	}
 }
 
+// sameControlPlane reports whether both runs have simulated API servers and components with the same settings and costs.
+func (p pair) sameControlPlane() bool {
+	before, after := &p.before.Cluster, &p.after.Cluster
+	return after.APIServers > 0 && len(setup.Differences(before, after)) == 0 && p.before.CostTable.Same(p.after.CostTable) &&
+		p.before.Repeating == nil && p.after.Repeating == nil
+}
+
 func (s *Scenario) compareVersions(before, after string) {
 	if before != after {
 		s.versions = appendNew(appendNew(s.versions, before), after)

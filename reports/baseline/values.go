@@ -82,10 +82,25 @@ func valuesOf(pairs []pair) *table {
 	for _, p := range pairs {
 		before, after := metricsOf(p.before, figures.Baselines), metricsOf(p.after, figures.Baselines)
 		before, after = t.sameMeaning(before, after, p.before.Definitions, p.after.Definitions)
+		if p.sameControlPlane() {
+			allowOverlaps(after)
+		}
 		t.addRun(p.after.Seed, before, after, growthOf(workOf(p.before), workOf(p.after)), p.ownGrowth())
 	}
 	t.finish()
 	return t
+}
+
+// leastOverlap is about the time of a write to etcd, in seconds. Any edit can make a request wait for one more of those, with every seed.
+const leastOverlap = .01
+
+// allowOverlaps keeps such a wait from counting as a regression.
+func allowOverlaps(metrics []Metric) {
+	for i := range metrics {
+		if m := &metrics[i]; m.OfControlPlane {
+			m.Least = max(m.Least, leastOverlap)
+		}
+	}
 }
 
 // sameMeaning leaves out the metrics whose definitions differ between two editions, and records them.

@@ -61,6 +61,8 @@ type Description struct {
 	Optional bool
 	// Declared is true if the figure belongs to a step, measure or expectation, so that an edit of the scenario may remove it.
 	Declared bool
+	// OfControlPlane is true for a latency that includes requests to the API, each of which may wait for others.
+	OfControlPlane bool
 	// Loss is true if the figure counts requests, pods or jobs that were lost.
 	Loss bool
 	// Grows is true for totals that increase with the length of the run. Other figures may grow with their Driver.

@@ -94,6 +94,9 @@ func (c *numbers) steps() {
 	}
 }
 
+// IsAboutUnfinished reports whether a run has a table of Raw only if its end has cut something short.
+func IsAboutUnfinished(table string) bool { return table == "unfinished" || table == "lower bounds" }
+
 // unfinished has the convergences after repairs, and what the end of the run has cut short.
 func (c *numbers) unfinished() {
 	optional := func(table, name, labels string, seconds *float64) {

@@ -39,6 +39,7 @@ func EditionsOf(id string) []int {
 func (m Reading) as(f catalogue.Figure) Reading {
 	row := catalogue.Get(f.Metric)
 	m.Name, m.Title, m.Unit, m.Better, m.Least = f.String(), f.Title(), row.ShortUnit(), row.Better, row.Least
+	m.OfControlPlane = row.Kind == catalogue.Distribution && row.Least == catalogue.LeastLatency
 	return m
 }
 

@@ -17,9 +17,12 @@ var Table = []Figure{
 	},
 	{
 		Name: "stages of a pod's start", Unit: Seconds, Better: lower, Least: catalogue.LeastLatency,
-		Part: true, Driver: WithPods, Editions: []int{1, 2}, In: OfRuns, Read: starts,
+		OfControlPlane: true, Part: true, Driver: WithPods, Editions: []int{1, 2}, In: OfRuns, Read: starts,
 	},
-	{Name: "latencies", Unit: Seconds, Better: lower, Least: catalogue.LeastLatency, Editions: []int{1}, In: OfRuns, Read: latencies},
+	{
+		Name: "latencies", Unit: Seconds, Better: lower, Least: catalogue.LeastLatency,
+		OfControlPlane: true, Editions: []int{1}, In: OfRuns, Read: latencies,
+	},
 	{Name: "API requests of each client", Unit: Requests, Better: lower, Grows: true, Editions: []int{1}, In: OfRuns, Read: requests},
 	{Name: "CPU time of each component", Unit: Seconds, Better: lower, Grows: true, Editions: []int{1}, In: OfRuns, Read: cpu},
 	{Name: "the scenario's measures", Declared: true, Editions: []int{1}, In: OfRuns, Read: measures},
