@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -67,7 +66,7 @@ func valueOf(n *yaml.Node, key string) string {
 
 // appendBelow appends the scalars of the node at the leaf's path. The manifest of a step counts with its own fields.
 func (l leaf) appendBelow(all []leaf, n *yaml.Node, above int) []leaf {
-	if n.Style == yaml.LiteralStyle && strings.HasSuffix(l.path, "].manifest") {
+	if isManifest(n, l.path) {
 		return append(all, documentLeaves([]byte(n.Value), above+n.Line)...)
 	}
 	if len(n.Content) == 0 {
@@ -75,16 +74,11 @@ func (l leaf) appendBelow(all []leaf, n *yaml.Node, above int) []leaf {
 		return append(all, l)
 	}
 	for i, child := range n.Content {
-		below := l
-		switch {
-		case n.Kind == yaml.SequenceNode:
-			below.path += "[" + cmp.Or(valueOf(child, "name"), strconv.Itoa(i)) + "]"
-		case i%2 == 1:
-			below.path = strings.TrimPrefix(l.path+"."+n.Content[i-1].Value, ".")
-		default:
-			continue
+		if n.Kind == yaml.SequenceNode || i%2 == 1 {
+			below := l
+			below.path = strings.TrimPrefix(l.path+stepTo(n, i), ".")
+			all = below.appendBelow(all, child, above)
 		}
-		all = below.appendBelow(all, child, above)
 	}
 	return all
 }

@@ -1,9 +1,11 @@
 // Package hunks divides the change of a file into parts that can be undone separately, and names the fields in them.
 //
 // A hunk is a range of lines, so that it can be undone in any text: a scenario, a manifest inside of one, a patch, or a chart's template.
+// Plain YAML is first rewritten with one scalar on each line, so that its layout neither adds hunks nor joins them.
 package hunks
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -22,24 +24,43 @@ type Hunk struct {
 
 // File is two versions of a text.
 type File struct {
-	Hunks        []Hunk
+	Hunks []Hunk
+	// written are the versions as they were given. old and present are their lines after inOneLayout.
+	written      Versions
 	old, present []string
 }
 
 // Compare returns the hunks of a file. A line that has kept its key is a hunk of its own.
 func Compare(old, present []byte) *File {
-	f := &File{old: slices.Collect(strings.Lines(string(old))), present: slices.Collect(strings.Lines(string(present)))}
+	f := &File{written: Versions{old, present}}
+	old, present = inOneLayout(old, present)
+	f.old, f.present = linesOf(old), linesOf(present)
 	for _, op := range difflib.NewMatcher(f.old, f.present).GetOpCodes() {
 		if op.Tag != 'e' {
 			f.divide(op)
 		}
 	}
 	before, after := leavesOf(old), leavesOf(present)
+	written, isRewritten := leavesOf(f.written.Present), !bytes.Equal(present, f.written.Present)
 	for i := range f.Hunks {
-		f.Hunks[i].describe(before, after)
-		f.Hunks[i].Line = max(1, min(f.Hunks[i].Line, len(f.present)))
+		h := &f.Hunks[i]
+		h.describe(before, after)
+		if isRewritten && len(after) > 0 {
+			h.Line = written[firstFrom(after, h.Line)].line
+		}
+		h.Line = max(1, min(h.Line, len(linesOf(f.written.Present))))
 	}
 	return f
+}
+
+func linesOf(text []byte) []string { return slices.Collect(strings.Lines(string(text))) }
+
+// firstFrom returns the index of the first scalar on or after a line, or else of the last one.
+func firstFrom(all []leaf, line int) int {
+	if i := slices.IndexFunc(all, func(l leaf) bool { return l.line >= line }); i >= 0 {
+		return i
+	}
+	return len(all) - 1
 }
 
 // divide adds the hunks of a range of lines that differ.
@@ -72,12 +93,18 @@ func keysOf(lines []string) (keys []string) {
 // Without returns the present text with some of its hunks undone.
 func (f *File) Without(isUndone func(hunk int) bool) []byte {
 	var lines []string
-	next := 0
+	next, undone := 0, 0
 	for i, h := range f.Hunks {
 		if isUndone(i) {
 			lines = append(append(lines, f.present[next:h.lines.J1]...), f.old[h.lines.I1:h.lines.I2]...)
-			next = h.lines.J2
+			next, undone = h.lines.J2, undone+1
 		}
+	}
+	switch undone {
+	case 0:
+		return f.written.Present
+	case len(f.Hunks):
+		return f.written.Old
 	}
 	return []byte(strings.Join(append(lines, f.present[next:]...), ""))
 }

@@ -31,10 +31,16 @@ func TestHunksNameTheirFields(t *testing.T) {
 	const probe = "              readinessProbe: {periodSeconds: 5, tcpSocket: {port: 80}}\n"
 	for _, c := range []struct{ edits, want []string }{
 		{[]string{"1s", "20s"}, []string{"3: spec.cluster.images.web.startup changed from 1s to 20s"}},
-		{[]string{"1s", "20s", "1Gi", "2Gi"}, []string{"3: spec.cluster.images.web changed"}},
+		{[]string{"1s", "20s", "1Gi", "2Gi"}, []string{
+			"3: spec.cluster.images.web.startup changed from 1s to 20s",
+			"3: spec.cluster.images.web.size changed from 1Gi to 2Gi",
+		}},
+		{
+			[]string{"        replicas: 2\n", "", "        minReadySeconds: 1\n", "        minReadySeconds: 1 # Note\n        replicas:   5\n"},
+			[]string{"12: spec.replicas of deployment/web changed from 2 to 5"},
+		},
 		{[]string{"1234", "4321"}, []string{"17: containers[web].env[PIN].value of deployment/web changed"}},
 		{[]string{probe, ""}, []string{"17: containers[web].readinessProbe of deployment/web was removed"}},
-		{[]string{"kind: Scenario\n", "# Note\nkind: Scenario\n"}, []string{"1: the text changed"}},
 		{[]string{"replicas: 2\n", "replicas: 3\n        paused: true\n", "Seconds: 1", "Seconds: 9"}, []string{
 			"11: spec.replicas of deployment/web changed from 2 to 3",
 			"12: spec.paused of deployment/web was added",
@@ -59,6 +65,13 @@ func TestHunksNameTheirFields(t *testing.T) {
 func TestNeighbouringLinesAreUndoneSeparately(t *testing.T) {
 	f := Compare([]byte("a: 1\nb: {{ .x }}\n"), []byte("a: 2\nb: {{ .y }}\n"))
 	if got := string(f.Without(func(i int) bool { return i == 1 })); got != "a: 2\nb: {{ .x }}\n" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestFieldsOnOneLineAreUndoneSeparately(t *testing.T) {
+	f := Compare([]byte("a: {b: 1, c: on}\n"), []byte("a: {c: off, b: 2}\n"))
+	if got := string(f.Without(func(i int) bool { return i == 0 })); got != "a:\n    c: on\n    b: 2\n" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/fauxkube/fauxkube/scenarios/format"
 	"github.com/fauxkube/fauxkube/scenarios/format/stream"
 )
@@ -13,6 +15,13 @@ type Versions struct{ Old, Present []byte }
 
 // identity is that of an object in a file. It is zero for any other document.
 type identity struct{ kind, namespace, name string }
+
+func identityOf(root *yaml.Node) identity {
+	if _, metadata := stream.Child(root, "metadata"); metadata != nil {
+		return identity{valueOf(root, "kind"), valueOf(metadata, "namespace"), valueOf(metadata, "name")}
+	}
+	return identity{}
+}
 
 // document is a YAML document in one of several files.
 type document struct {
@@ -59,9 +68,7 @@ func documentsOf(text []byte, file int) (all []document) {
 	for _, d := range stream.Split(format.Text(text)) {
 		found := document{text: d.Text, file: file}
 		if root := rootOf(d); root != nil {
-			if _, metadata := stream.Child(root, "metadata"); metadata != nil {
-				found.identity = identity{valueOf(root, "kind"), valueOf(metadata, "namespace"), valueOf(metadata, "name")}
-			}
+			found.identity = identityOf(root)
 		}
 		all = append(all, found)
 	}
