@@ -135,7 +135,7 @@ func (b *blaming) explain(c *culprit, after *Scenario) {
 //
 // It begins with all candidates, and leaves out ever smaller parts of them, as delta debugging does.
 func (b *blaming) narrow(candidates []int) (undone []int, after *Scenario) {
-	helps := func(experiment *Scenario) bool { return experiment != nil && b.open[0].isGoneIn(experiment) }
+	helps := func(experiment *Scenario) bool { return experiment != nil && b.open[0].isHalvedIn(experiment) }
 	undone = candidates
 	if after, _ = b.without(undone); len(undone) == 0 || !helps(after) { // After an error, there is no result.
 		return nil, nil
@@ -178,8 +178,17 @@ func (s *Scenario) findingWith(code reports.Code) *reports.Tallied {
 	return nil
 }
 
-// isGoneIn reports whether an experiment is without the symptom. A metric must also have lost half of its worsening, because any
-// edit can move it from just above the threshold to just below.
+// isHalvedIn reports whether an experiment has removed the symptom, and half of a metric's worsening. It takes that to accuse an edit,
+// because any edit can move a metric from just above the threshold to just below.
+func (x symptom) isHalvedIn(experiment *Scenario) bool {
+	if isGone := x.isGoneIn(experiment); !isGone || x.Change == nil {
+		return isGone
+	}
+	now := experiment.now(x.Change)
+	return now == nil || !now.isWorse(now.Difference) || math.Abs(now.Difference) <= math.Abs(x.Difference)/2
+}
+
+// isGoneIn reports whether an experiment is without the symptom.
 func (x symptom) isGoneIn(experiment *Scenario) bool {
 	if x.Change == nil {
 		return experiment.firstFailed() == nil
@@ -191,7 +200,7 @@ func (x symptom) isGoneIn(experiment *Scenario) bool {
 	if now == nil {
 		return slices.Contains(experiment.Equal, x.Name) || x.Optional
 	}
-	return !now.Regression && !now.Suspect && (!now.isWorse(now.Difference) || math.Abs(now.Difference) <= math.Abs(x.Difference)/2)
+	return !now.Regression && !now.Suspect
 }
 
 // importantFirst orders failures, the scenario's own measures, other figures of its steps and expectations, and then the rest.

@@ -108,3 +108,29 @@ func TestAWaitForOneMoreWriteIsNoRegression(t *testing.T) {
 		}
 	}
 }
+
+// The second scenario is still somewhat worse without the harmful edit, as it can be by chance.
+func TestAHarmlessEditIsNotBlamedBesideAKnownCulprit(t *testing.T) {
+	scenario := func(name string, factor float64) []*reports.Report {
+		return runs(MinSeeds, func(r *reports.Report) {
+			r.Scenario.Name = name
+			slower(factor)(r)
+		})
+	}
+	r := Compare(slices.Concat(scenario("a", 1), scenario("b", 1)), slices.Concat(scenario("a", 5), scenario("b", 1.15)), DefaultThreshold)
+	r.Blame([]Edit{{Field: "label"}, {Field: "probe"}}, func([]*reports.Report, []int) bool { return true },
+		func(later []*reports.Report, undone []int) ([]*reports.Report, error) {
+			switch name := later[0].Scenario.Name; {
+			case !slices.Contains(undone, 1):
+				return later, nil
+			case name == "b" && len(undone) == 1:
+				return scenario(name, 1.09), nil
+			default:
+				return scenario(name, 1), nil
+			}
+		})
+	all := r.Sheet().Findings
+	if len(all) != 1 || !strings.HasPrefix(all[0].Text, "probe") || !slices.Contains(all[0].Affects, "scenario b") {
+		t.Errorf("got the findings %+v, want one about the probe in both scenarios", all)
+	}
+}
