@@ -267,6 +267,7 @@ func (s *Scenario) compare(pairs []pair, threshold float64) {
 	s.addUnpairedRuns(t)
 	s.moreWork = t.moreWork
 	s.reportMissing(t.lost, edited)
+	s.noteChangedChecks(slices.DeleteFunc(slices.Clone(pairs), pair.sameInputs))
 	s.noteRedefined(t.redefined)
 	s.noteUnknown(t, s.compareFigures(pairs), pairs, threshold)
 	s.Changes, s.unchanged, s.Equal = t.changes(threshold)

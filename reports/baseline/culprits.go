@@ -77,7 +77,7 @@ func (r *Result) isBlamed(s *Scenario, c *Change) bool {
 }
 
 // AddToSuite is AddTo for the sheet of a suite with these runs. The findings of culprits come first. The findings of the runs that they
-// have made fail become their details.
+// have made fail become part of them.
 func (r *Result) AddToSuite(s *sheet.Sheet, runs []*reports.Report) {
 	own := len(s.Findings)
 	r.AddTo(s)
@@ -90,7 +90,12 @@ func (r *Result) AddToSuite(s *sheet.Sheet, runs []*reports.Report) {
 			}
 			rest = slices.DeleteFunc(rest, func(run *reports.Report) bool { return slices.Contains(x.scenario.later, run) })
 			for _, f := range wording.SuiteSheet(x.scenario.later).Findings {
-				culprits[i].Details = slices.Concat(culprits[i].Details, []string{f.Text}, f.Chain, f.Details)
+				if culprits[i].Chain == nil { // The first one says how the edit has made the run fail.
+					culprits[i].Chain = slices.Concat([]string{f.Text}, f.Chain)
+				} else {
+					culprits[i].Details = slices.Concat(culprits[i].Details, []string{f.Text}, f.Chain)
+				}
+				culprits[i].Details = append(culprits[i].Details, f.Details...)
 				for _, fact := range f.Facts {
 					culprits[i].Details = append(culprits[i].Details, fact.Label+": "+fact.Text)
 				}

@@ -40,7 +40,7 @@ func (v *OldVersion) Confirm(after []*reports.Report, threshold float64, run Run
 		s.dropAdviceAboutFiles()
 		if s.later == nil && len(s.Problems) == 0 {
 			if s.Notes, s.notes = nil, nil; stopped == nil {
-				s.note(reports.Skipped, codeScenarioNotCompared, "not compared, because "+v.Name+" has no readable version of it")
+				s.note(reports.Skipped, codeScenarioNotCompared, "not compared, because it is new, or cannot be read in "+v.Name)
 			}
 		}
 	}

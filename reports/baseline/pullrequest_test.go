@@ -134,3 +134,18 @@ func TestAHarmlessEditIsNotBlamedBesideAKnownCulprit(t *testing.T) {
 		t.Errorf("got the findings %+v, want one about the probe in both scenarios", all)
 	}
 }
+
+func TestRemovedAndEditedChecksAreNamed(t *testing.T) {
+	checking := func(texts ...string) []*reports.Report {
+		return runs(1, func(r *reports.Report) {
+			for _, text := range texts {
+				e := reports.Expectation{ID: text[:1], Kind: "always", Text: text, Verdict: reports.Held}
+				r.Expectations = append(r.Expectations, e)
+			}
+		})
+	}
+	text := strings.Join(Compare(checking("a > 1", "b > 1", "c > 1"), checking("a > 1", "b > 0"), DefaultThreshold).Lines(), "\n")
+	if want := "removes or edits these checks: “b”, “c”"; !strings.Contains(text, want) {
+		t.Errorf("got %q, want %q", text, want)
+	}
+}

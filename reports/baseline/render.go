@@ -42,10 +42,7 @@ func (r *Result) overall() []string {
 	case r.from != "" && r.runs() == 0:
 		return []string{"nothing is known to be worse, because no run has held in both versions"}
 	case changed == 0 && figures > 0:
-		return []string{
-			"nothing is worse in " + runs,
-			units.Count(figures, "figure") + " changed, which `fauxkube report diff --verbose` shows",
-		}
+		return []string{"nothing is worse in " + runs, units.Count(figures, "figure") + " changed, which " + r.howToSeeAll() + " shows"}
 	case changed == 0:
 		return []string{"all simulated metrics of " + runs + " are equal"}
 	case len(r.collect((*Scenario).cleared, largestFirst)) > 0:
@@ -57,6 +54,13 @@ func (r *Result) overall() []string {
 		fmt.Sprintf("nothing is worse by more than %s in %s", units.RoundedPercent(r.Threshold), runs),
 		fmt.Sprintf("%d of %d metrics changed, %d of them for the better", changed, changed+equal, r.improvements()),
 	}
+}
+
+func (r *Result) howToSeeAll() string {
+	if r.from != "" {
+		return "--verbose"
+	}
+	return "`fauxkube report diff --verbose`"
 }
 
 func (r *Result) improvements() (n int) {
@@ -114,7 +118,7 @@ func (r *Result) Lines() []string {
 func (r *Result) shown() []string {
 	all := r.Regressions()
 	if more := len(all) - shownRegressions; more > 0 {
-		return append(all[:shownRegressions], fmt.Sprintf("and %d more; `fauxkube report diff --verbose` shows all", more))
+		return append(all[:shownRegressions], fmt.Sprintf("and %d more; %s shows all", more, r.howToSeeAll()))
 	}
 	return all
 }
@@ -128,6 +132,9 @@ func (r *Result) Checks() (all []wording.Check) {
 	const name = "nothing is worse than in the baseline"
 	for _, s := range r.Scenarios {
 		if s.source == nil {
+			if r.from != "" { // A baseline of a whole suite also has the scenarios that were not asked for.
+				all = append(all, wording.Check{Suite: "baseline", Name: s.Name, Skipped: strings.Join(s.Notes, "; ")})
+			}
 			continue
 		}
 		alone := *r

@@ -34,6 +34,13 @@ func (s *Scenario) Change(kinds []Action, change func(spec *yaml.Node) error) er
 		return placed.Relocate(err)
 	}
 	c := &changed.Spec
+	switch {
+	case hasIncludes(c.Steps) && !hasIncludes(s.Spec.Steps):
+		const what = "the steps are included before settings apply: set a field of an included step"
+		return &Error{File: s.File, Field: "spec.steps", What: what}
+	case len(c.Vary) > 0 && !isWrittenAlike(c.Vary, s.Spec.Vary):
+		return &Error{File: s.File, Field: "spec.vary", What: "cannot be set: use --vary, or set one value"}
+	}
 	for i, old := range placed.Spec.Steps {
 		c.Steps[i].Written = old.Written
 		for j := range c.Steps[i].Steps {
@@ -50,6 +57,9 @@ func (s *Scenario) Change(kinds []Action, change func(spec *yaml.Node) error) er
 	s.Spec = *c
 	return nil
 }
+
+// HasSameSpec reports whether two scenarios differ at most in their metadata.
+func (s *Scenario) HasSameSpec(other *Scenario) bool { return isWrittenAlike(s.Spec, other.Spec) }
 
 func setLines(n *yaml.Node, line int) {
 	n.Line = line

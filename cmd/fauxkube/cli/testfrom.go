@@ -77,7 +77,28 @@ func (s *suite) openOld(args []string, chosen []source, wanted *regexp.Regexp) e
 			s.old.Deleted = append(s.old.Deleted, name)
 		}
 	}
+	if len(s.old.pairs) < len(chosen) {
+		s.old.match(chosen, s.old.loadRemoved(origins))
+	}
 	return nil
+}
+
+// loadRemoved loads the scenarios whose files the change removes outside of some paths, since it may have moved them there.
+func (o *oldSuite) loadRemoved(origins []string) (all []source) {
+	from := &o.suite.flags.from
+	for _, e := range from.edits {
+		isInside := func(origin string) bool {
+			below, err := filepath.Rel(listing.Absolute(origin), listing.Absolute(e.Path))
+			return err == nil && filepath.IsLocal(below)
+		}
+		if e.Present != nil || !listing.IsScenario(e.Old) || slices.ContainsFunc(origins, isInside) {
+			continue
+		}
+		if some, err := o.load(from.version, listing.Explicit(from.version.Path(e.Path))); err == nil { // The scenario then counts as new.
+			all = append(all, some...)
+		}
+	}
+	return all
 }
 
 func isNotOfLibrary(argument string) bool { return !slices.Contains(library.Names(), argument) }
@@ -133,13 +154,16 @@ func (o *oldSuite) load(v *revision.Version, file string) ([]source, error) {
 	return a.load(file, flags)
 }
 
-// match pairs scenarios by their names and files, then by their names, and then by their files. It returns the old ones that are left.
+// match pairs scenarios by their names and files, then by their names, by their files, and by their specs. It returns the old ones
+// that are left.
 func (o *oldSuite) match(present, old []source) []source {
 	v := o.suite.flags.from.version
 	sameName := func(a, b *scenarios.Scenario) bool { return a.Title() == b.Title() }
-	sameFile := func(a, b *scenarios.Scenario) bool { return v.Path(a.File) == b.File }
+	sameFile := func(a, b *scenarios.Scenario) bool {
+		return v.Path(a.File) == b.File && slices.Equal(a.Variant, b.Variant)
+	}
 	sameBoth := func(a, b *scenarios.Scenario) bool { return sameName(a, b) && sameFile(a, b) }
-	for _, same := range []func(a, b *scenarios.Scenario) bool{sameBoth, sameName, sameFile} {
+	for _, same := range []func(a, b *scenarios.Scenario) bool{sameBoth, sameName, sameFile, (*scenarios.Scenario).HasSameSpec} {
 		for _, s := range present {
 			key := scenarioKey{s.scenario.Title(), s.scenario.File}
 			i := slices.IndexFunc(old, func(other source) bool { return same(s.scenario, other.scenario) })

@@ -36,7 +36,7 @@ func TestHunksNameTheirFields(t *testing.T) {
 			"3: spec.cluster.images.web.size changed from 1Gi to 2Gi",
 		}},
 		{
-			[]string{"        replicas: 2\n", "", "        minReadySeconds: 1\n", "        minReadySeconds: 1 # Note\n        replicas:   5\n"},
+			[]string{"        replicas: 2\n", "", "minReadySeconds: 1\n", "minReadySeconds: 1 # Note\n        replicas:   5\n"},
 			[]string{"12: spec.replicas of deployment/web changed from 2 to 5"},
 		},
 		{[]string{"1234", "4321"}, []string{"17: containers[web].env[PIN].value of deployment/web changed"}},
