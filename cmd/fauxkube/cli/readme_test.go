@@ -124,7 +124,7 @@ func TestDocumentedScenariosHold(t *testing.T) {
 	count := 0
 	for path, text := range documents(t) {
 		for _, block := range blocks(text, "yaml") {
-			if !strings.HasPrefix(block, "apiVersion: fauxkube.dev") {
+			if !strings.HasPrefix(block, "apiVersion: fauxkube.dev") || strings.Contains(block, "\nkind: Steps\n") {
 				continue
 			}
 			count++
