@@ -215,6 +215,5 @@ func (x symptom) importance() int {
 	if x.Change == nil {
 		return 0
 	}
-	isMeasure := slices.ContainsFunc(x.scenario.later[0].Measures, func(m reports.Measure) bool { return m.Metric == x.Name })
-	return 1 + slices.Index([]bool{isMeasure, x.Declared, true}, true)
+	return 1 + slices.Index([]bool{x.IsMeasure, x.Declared, true}, true)
 }

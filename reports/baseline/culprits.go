@@ -14,6 +14,9 @@ func (e Edit) sentence() string { return fmt.Sprintf("%s (%s) %s", e.Field, e.Pl
 
 func (x symptom) text() string {
 	if x.Change == nil {
+		if a := x.scenario.firstFailed().Answer(); a.Check != "" {
+			return fmt.Sprintf("in %s, %s now fails: %s", x.scenario.Name, a.Check, a.Text)
+		}
 		return x.scenario.broke
 	}
 	return "in " + x.scenario.Name + ", " + x.brief()

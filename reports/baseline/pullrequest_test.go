@@ -149,3 +149,16 @@ func TestRemovedAndEditedChecksAreNamed(t *testing.T) {
 		t.Errorf("got %q, want %q", text, want)
 	}
 }
+
+// The hooks of a chart count in the measure of its step, but not in that step's row of the timeline.
+func TestAMeasureIsComparedAlthoughAStepHasItsName(t *testing.T) {
+	measuring := func(seconds float64) []*reports.Report {
+		return runs(MinSeeds, func(r *reports.Report) {
+			r.Measures = []reports.Measure{{Metric: `convergence_seconds{fault="rollout"}`, Value: &seconds, Verdict: reports.Held}}
+		})
+	}
+	all := Compare(measuring(100), measuring(200), DefaultThreshold).Regressions()
+	if len(all) != 1 || !strings.Contains(all[0], "200 s, was 100 s") {
+		t.Errorf("got the regressions %q, want that of the measure", all)
+	}
+}

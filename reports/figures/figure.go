@@ -63,6 +63,8 @@ type Description struct {
 	Declared bool
 	// OfControlPlane is true for a latency that includes requests to the API, each of which may wait for others.
 	OfControlPlane bool
+	// IsMeasure is true for a measure of the scenario. It gives its value to an earlier figure of the same name.
+	IsMeasure bool
 	// Loss is true if the figure counts requests, pods or jobs that were lost.
 	Loss bool
 	// Grows is true for totals that increase with the length of the run. Other figures may grow with their Driver.
@@ -133,7 +135,7 @@ func single(read func(r *reports.Report) (value float64, measured bool)) func(*r
 
 // Read returns the values of a run that some commands show, in the order of the table.
 func Read(r *reports.Report, in Commands) (all []Reading) {
-	known := map[string]bool{}
+	index := map[string]int{}
 	for i := range Table {
 		f := &Table[i]
 		if f.In&in == 0 {
@@ -144,8 +146,12 @@ func Read(r *reports.Report, in Commands) (all []Reading) {
 			described.Name = cmp.Or(f.NameInRuns, f.Name)
 		}
 		for _, m := range f.Read(r, described) {
-			if m.In&in != 0 && (m.At != nil || !known[m.Name]) { // A scenario's measure may repeat a figure of an earlier row.
-				all, known[m.Name] = append(all, m), true
+			switch earlier, known := index[m.Name]; {
+			case m.In&in == 0:
+			case m.At != nil || !known:
+				all, index[m.Name] = append(all, m), len(all)
+			case m.IsMeasure: // Its value can differ, as for a chart whose hooks are steps of their own.
+				all[earlier].Value, all[earlier].AtLeast, all[earlier].IsMeasure = m.Value, m.AtLeast, true
 			}
 		}
 	}

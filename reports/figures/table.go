@@ -25,7 +25,7 @@ var Table = []Figure{
 	},
 	{Name: "API requests of each client", Unit: Requests, Better: lower, Grows: true, Editions: []int{1}, In: OfRuns, Read: requests},
 	{Name: "CPU time of each component", Unit: Seconds, Better: lower, Grows: true, Editions: []int{1}, In: OfRuns, Read: cpu},
-	{Name: "the scenario's measures", Declared: true, Editions: []int{1}, In: OfRuns, Read: measures},
+	{Name: "the scenario's measures", Declared: true, IsMeasure: true, Editions: []int{1}, In: OfRuns, Read: measures},
 	{Name: "times of expectations", Unit: Seconds, Declared: true, In: OfRuns, Read: expectations},
 
 	// Requests to applications (service.go).

@@ -84,10 +84,11 @@ func (l leaf) appendBelow(all []leaf, n *yaml.Node, above int) []leaf {
 }
 
 // describe names the fields on the lines of a hunk that differ. before and after are the scalars of the whole file.
-func (h *Hunk) describe(before, after []leaf) {
+// If none of them differs, the name is otherwise.
+func (h *Hunk) describe(before, after []leaf, otherwise string) {
 	was, is := within(before, h.lines.I1, h.lines.I2), within(after, h.lines.J1, h.lines.J2)
 	gone, added := without(was, is), without(is, was)
-	h.Line, h.Field, h.Change = h.lines.J1+1, "the text", "changed"
+	h.Line, h.Field, h.Change = h.lines.J1+1, otherwise, "changed"
 	switch {
 	case len(added)+len(gone) == 0:
 		return

@@ -6,6 +6,8 @@ package hunks
 
 import (
 	"bytes"
+	"iter"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,13 +46,21 @@ func Compare(old, present []byte) *File {
 	written, isRewritten := leavesOf(f.written.Present), !bytes.Equal(present, f.written.Present)
 	for i := range f.Hunks {
 		h := &f.Hunks[i]
-		h.describe(before, after)
+		h.describe(before, after, f.nameOfLines(h.lines))
 		if isRewritten && len(after) > 0 {
 			h.Line = written[firstFrom(after, h.Line)].line
 		}
 		h.Line = max(1, min(h.Line, len(linesOf(f.written.Present))))
 	}
 	return f
+}
+
+// nameOfLines names a hunk in a text that cannot be parsed, such as a template, by the key on its first line.
+func (f *File) nameOfLines(op difflib.OpCode) string {
+	if key := indentedKey.FindStringSubmatch(slices.Concat(f.present[op.J1:op.J2], f.old[op.I1:op.I2])[0]); key != nil {
+		return key[2]
+	}
+	return "the text"
 }
 
 func linesOf(text []byte) []string { return slices.Collect(strings.Lines(string(text))) }
@@ -72,15 +82,50 @@ func (f *File) divide(whole difflib.OpCode) {
 		}
 	}
 	for _, op := range difflib.NewMatcher(keysOf(f.old[whole.I1:whole.I2]), keysOf(f.present[whole.J1:whole.J2])).GetOpCodes() {
-		if op.Tag != 'e' {
-			add(op.I1, op.I2, op.J1, op.J2)
+		if op.Tag == 'e' {
+			for n := range op.I2 - op.I1 {
+				add(op.I1+n, op.I1+n+1, op.J1+n, op.J1+n+1)
+			}
 			continue
 		}
-		for n := range op.I2 - op.I1 {
-			add(op.I1+n, op.I1+n+1, op.J1+n, op.J1+n+1)
+		// Old and present fields are divided only if there are none of the other kind, because one may replace the other.
+		switch {
+		case op.I1 == op.I2:
+			for from, to := range fieldsIn(f.present[whole.J1+op.J1 : whole.J1+op.J2]) {
+				add(op.I1, op.I1, op.J1+from, op.J1+to)
+			}
+		case op.J1 == op.J2:
+			for from, to := range fieldsIn(f.old[whole.I1+op.I1 : whole.I1+op.I2]) {
+				add(op.I1+from, op.I1+to, op.J1, op.J1)
+			}
+		default:
+			add(op.I1, op.I2, op.J1, op.J2)
 		}
 	}
 }
+
+// indentedKey matches the indentation and the key of a field that is not at the top of a document.
+var indentedKey = regexp.MustCompile(`^( +)(?:- +)?([\w./-]+):\s`)
+
+// fieldsIn yields the range of lines of each outermost field among some lines. Lines that begin in another way are one range.
+func fieldsIn(lines []string) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		from := 0
+		for i := 1; i < len(lines); i++ {
+			first, next := indentedKey.FindStringSubmatch(lines[from]), indentedKey.FindStringSubmatch(lines[i])
+			if first == nil || next == nil || len(next[1]) > len(first[1]) || isItem(lines[i]) && !isItem(lines[from]) {
+				continue
+			}
+			if !yield(from, i) {
+				return
+			}
+			from = i
+		}
+		yield(from, len(lines))
+	}
+}
+
+func isItem(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "- ") }
 
 func keysOf(lines []string) (keys []string) {
 	for _, line := range lines {

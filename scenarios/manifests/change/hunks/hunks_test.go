@@ -76,6 +76,17 @@ func TestFieldsOnOneLineAreUndoneSeparately(t *testing.T) {
 	}
 }
 
+func TestFieldsThatAreAddedToATemplateHaveTheirOwnHunks(t *testing.T) {
+	const old = "spec:\n  {{- include \"x\" . }}\n  a: 1\n"
+	var got []string
+	for _, h := range Compare([]byte(old), []byte(old+"  b: 2\n  c:\n  - d: 3\n  e: 4\n")).Hunks {
+		got = append(got, fmt.Sprintf("%d: %s", h.Line, h.Field))
+	}
+	if want := []string{"4: b", "5: c", "7: e"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestAMovedObjectHasOnlyItsEdits(t *testing.T) {
 	object := func(name string, replicas int) string {
 		return fmt.Sprintf("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: %s}\nspec:\n  replicas: %d\n", name, replicas)
