@@ -81,7 +81,7 @@ func TestNodesFollowPods(t *testing.T) {
 		{"a spot node is drained", "karpenter", interruption(""), 1, 1, 1},
 		{"a spot node dies", "none", interruption(""), 1, 1, 0},
 		{"the group's own replacement does not count as upcoming", "cluster-autoscaler", // The pod must wait while the replacement boots.
-			interruption("") + "  - {at: 3m40s, kubectl: delete pods --all --force --grace-period=0}", 2, 2, 0},
+			interruption("") + "  - {at: 3m10s, kubectl: delete pods --all --force --grace-period=0}", 2, 2, 0},
 		{"a termination handler", "none", interruption("terminationHandler: true"), 1, 1, 1},
 		{"a volume holds its pod in its zone", bothKinds, autoscaled(scaledPool("n", 1, 4, "max: 3"),
 			applying("{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"),

@@ -19,7 +19,7 @@ import (
 
 // sameContent compares scenarios without where their parts stand in the file.
 var sameContent = cmp.Options{
-	cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(format.Step{}, format.Scenario{}),
+	cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(format.Step{}, format.Scenario{}, format.Written{}),
 	cmp.FilterPath(func(p cmp.Path) bool {
 		field, ok := p.Last().(cmp.StructField)
 		return ok && (strings.HasSuffix(field.Name(), "Line") || field.Name() == "Source")

@@ -131,8 +131,10 @@ func TestOriginsOfMeasures(t *testing.T) {
 
 // A crash has several findings, which are shown as one. A missing Secret beside it is another cause.
 func TestFindingsWithOneOriginFormOneGroup(t *testing.T) {
+	other := workload("Deployment", "a", "web:1", "", ", envFrom: [{secretRef: {name: key}}]")
+	other = strings.Replace(other, "containers:", "nodeName: cp-0, containers:", 1) // The crash must not hit this pod.
 	s := &shop{
-		steps: steps(apply("other", workload("Deployment", "a", "web:1", "", ", envFrom: [{secretRef: {name: key}}]")),
+		steps: steps(apply("other", other),
 			with(chaos("x", "NodeChaos", "action: crash, mode: one, "+of("web")), "after: other+1m")),
 		rest: eventually("serving("+web+") == 3", "x", "2m"),
 	}

@@ -994,7 +994,8 @@ apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: zone}
 spec:
-  cluster: {controlPlane: {external: true}, nodePools: [{name: node, count: 6, zones: [a, b, c]}]}
+  # The control plane is in zone a. If its leader were lost too, the next one would begin the grace period again.
+  cluster: {controlPlane: {external: true, apiservers: 1, etcd: 1}, nodePools: [{name: node, count: 6, zones: [a, b, c]}]}
   steps:
   - name: up
     kubectl: apply -f -
@@ -1004,7 +1005,7 @@ spec:
                     httpGet: {path: /, port: 80}, periodSeconds: 2}, resources: {requests: {cpu: 100m}}}], topologySpreadConstraints: [{labelSelector: {
                     matchLabels: {app: web}}, maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}]}}}}
   - {name: ready, wait: 'ready(get(''Deployment'', ''default/web''))', within: 5m}
-  - {name: zone, chaos: {kind: NodeChaos, spec: {action: zone-outage, zone: a, duration: 10m}}}
+  - {name: zone, chaos: {kind: NodeChaos, spec: {action: zone-outage, zone: c, duration: 10m}}}
   expect:
   - {name: e0, always: 'serving(get(''Deployment'', ''default/web'')) >= 4', from: ready}
   measure:
