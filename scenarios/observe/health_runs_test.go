@@ -220,9 +220,14 @@ func TestStricterDeadlinesFailFirst(t *testing.T) {
 }
 
 // The outage is the time without power, plus at most 30 s for each replica to start again, whoever controls the workload. Both runs have
-// an owner reference, since an object of another size would shift all later times.
+// an owner reference, since an object of another size would shift all later times. They create the same object and then patch it, since
+// its controller is part of the key of its random numbers.
 func TestOutagesCountFromThePowerCut(t *testing.T) {
-	const owned = "metadata: {name: web, ownerReferences: [{apiVersion: example.com/v1, kind: Site, name: web, uid: u, controller: %t, blockOwnerDeletion: %t}]}"
+	const (
+		owner = "{apiVersion: example.com/v1, kind: Site, name: web, uid: u, controller: true, blockOwnerDeletion: true}"
+		patch = `{at: 30s, kubectl: 'patch %s web --type json -p ` +
+			`''[{"op": "replace", "path": "/metadata/ownerReferences/0/%s", "value": false}]'''}`
+	)
 	type figures struct {
 		verdict          reports.Verdict
 		missing, short   health.ReplicaTime
@@ -230,20 +235,23 @@ func TestOutagesCountFromThePowerCut(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		seconds, action := rapid.IntRange(5, 30).Draw(t, "seconds"), rapid.SampledFrom([]string{"crash", "pause"}).Draw(t, "action")
-		plain, c := workload(kinds.Draw(t, "kind"), 2, ""), trial{seed: rapid.Uint64().Draw(t, "seed"), steps: []string{
-			fmt.Sprintf("{at: 1m, chaos: {kind: NodeChaos, spec: {action: %s, mode: all, duration: %ds}}}", action, seconds),
-		}}
-		measure := func(metadata string) figures {
-			c.object = strings.Replace(plain, "metadata: {name: web}", metadata, 1)
+		kind := kinds.Draw(t, "kind")
+		c := trial{
+			object: strings.Replace(workload(kind, 2, ""), "metadata: {name: web}", "metadata: {name: web, ownerReferences: ["+owner+"]}", 1),
+			seed:   rapid.Uint64().Draw(t, "seed"),
+		}
+		cut := fmt.Sprintf("{at: 1m, chaos: {kind: NodeChaos, spec: {action: %s, mode: all, duration: %ds}}}", action, seconds)
+		measure := func(cleared string) figures {
+			c.steps = []string{fmt.Sprintf(patch, kind, cleared), cut}
 			record, r := c.finish(t)
 			w := record.Replicated()[slices.IndexFunc(record.Replicated(), func(w *health.Workload) bool { return w.Ref.Name == "web" })]
 			missing, short := w.Outage(record.Now())
 			if missing.Seconds() < float64(2*seconds)-.001 || missing.Seconds() > float64(2*(seconds+30)) {
-				t.Fatalf("%v replica seconds with %s", missing.Seconds(), metadata)
+				t.Fatalf("%v replica seconds without %s", missing.Seconds(), cleared)
 			}
 			return figures{r.Verdict(), missing, short, w.Serving, w.Desired}
 		}
-		if free, controlled := measure(fmt.Sprintf(owned, false, true)), measure(fmt.Sprintf(owned, true, false)); free != controlled {
+		if free, controlled := measure("controller"), measure("blockOwnerDeletion"); free != controlled {
 			t.Fatalf("%+v, and with a controller %+v", free, controlled)
 		}
 	})
