@@ -39,7 +39,7 @@ func (s *Scenario) Change(kinds []Action, change func(spec *yaml.Node) error) er
 		const what = "the steps are included before settings apply: set a field of an included step"
 		return &Error{File: s.File, Field: "spec.steps", What: what}
 	case len(c.Vary) > 0 && !isWrittenAlike(c.Vary, s.Spec.Vary):
-		return &Error{File: s.File, Field: "spec.vary", What: "cannot be set: use --vary, or set one value"}
+		return &Error{File: s.File, Field: "spec.vary", What: "cannot be set: edit the file, or set one of its names to one value"}
 	}
 	for i, old := range placed.Spec.Steps {
 		c.Steps[i].Written = old.Written

@@ -64,8 +64,9 @@ how much and from which step on. See help baselines.
 
 With --from, the baseline is the old version of the same PATHs, which runs with the same seeds, flags and programs. A
 scenario whose inputs are equal in both versions runs once. A warning names each scenario that is new or deleted, and
-each check that was removed or edited. If something is worse, the scenario runs again with parts of the change undone,
-to find the field that is to blame. Each such field is one finding. --from goes with --shard, but not with --part or --on.
+each check that is gone or has another expression or bound. If something is worse, the scenario runs again with parts
+of the change undone, to find the field that is to blame. Each such field is one finding. --from goes with --shard, but
+not with --part or --on.
 
 Exit status: 0 everything held; 1 something did not hold, or did not end in time; 2 bad files or flags; 3 a bug of
 Fauxkube; 130 interrupted.`,

@@ -218,7 +218,7 @@ var baselines = []Row{
 	{Code: "failed-in-baseline", Meaning: "these seeds failed in the baseline, and are not compared"},
 	{Code: "seeds-twice", Level: Detail, Meaning: "a seed has several runs, and is counted once"},
 	{Code: "seeds-twice-in-baseline", Level: Detail, Meaning: "a seed has several runs in the baseline, and is counted once"},
-	{Code: "checks-changed", Meaning: "an expectation or a measure of the baseline was removed or edited"},
+	{Code: "checks-changed", Meaning: "an expectation or a measure of the baseline is gone, or has another expression or bound"},
 	{Code: "figures-not-compared", Meaning: "the baseline lacks these figures"},
 	{Code: "figures-redefined",
 		Meaning: "the baseline's build defined these figures differently, so they are not compared. Write a new baseline"},
