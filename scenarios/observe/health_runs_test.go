@@ -237,7 +237,7 @@ func TestOutagesCountFromThePowerCut(t *testing.T) {
 		seconds, action := rapid.IntRange(5, 30).Draw(t, "seconds"), rapid.SampledFrom([]string{"crash", "pause"}).Draw(t, "action")
 		kind := kinds.Draw(t, "kind")
 		c := trial{
-			object: strings.Replace(workload(kind, 2, ""), "metadata: {name: web}", "metadata: {name: web, ownerReferences: ["+owner+"]}", 1),
+			object: strings.Replace(workload(kind, 2, ""), "{name: web}", "{name: web, ownerReferences: ["+owner+"]}", 1),
 			seed:   rapid.Uint64().Draw(t, "seed"),
 		}
 		cut := fmt.Sprintf("{at: 1m, chaos: {kind: NodeChaos, spec: {action: %s, mode: all, duration: %ds}}}", action, seconds)

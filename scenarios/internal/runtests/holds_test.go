@@ -52,7 +52,11 @@ func TestHeldEvictionsAreNamed(t *testing.T) {
 			shop: lose("n-0, n-1, n-2, n-3, n-4, n-5, n-6, n-7, n-8, n-9", "10m"), says: "no zone has a ready node", lacks: "toleration",
 		},
 		"a queue": {
-			shop: lose("n-0, n-1, n-2, n-3, n-4", "70s"), says: `waits for its NoExecute taint: 0.1 nodes a second.* first`,
+			shop: shop{ // The pod is on the node that is lost last.
+				nodes: 10, replicas: 1, cluster: external, pod: ", nodeName: n-4", rest: eventually("serving("+web+") == 1", "y", "63s"),
+				steps: steps("{name: x, nodes: {crash: [n-0, n-1, n-2, n-3]}}", "{name: y, after: x+12s, nodes: {crash: [n-4]}}"),
+			},
+			says: `waits for its NoExecute taint: 0.1 nodes a second.* first`,
 		},
 		"all have a taint":   {shop: lose("n-0, n-1, n-2, n-3, n-4", "3m"), says: "tolerationSeconds", lacks: "NoExecute"},
 		"nobody has noticed": {shop: lose("n-0", "42s"), says: "was on n-0", lacks: "toleration"},

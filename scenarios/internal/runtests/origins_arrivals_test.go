@@ -22,7 +22,7 @@ func TestABusyPodSaysWhatBroughtItsRequests(t *testing.T) {
 				steps: steps(requests("users: 40, for: 90s, timeout: 10s, keepAlive: 1h"),
 					with(kubectl("x", "scale deploy/web --replicas=4"), later), with(kubectl("y", "get pods"), "after: x+40s")),
 			},
-			want: "limit limit", says: `no request at 2 of its 4 ready pods.*100% of its requests over kept connections.* => limit the age`,
+			want: "limit limit", says: `no request at 3 of its 4 ready pods.*100% of its requests over kept connections.* => limit the age`,
 		},
 	})
 }

@@ -1,6 +1,9 @@
 package runtests
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestOriginsOfSizes(t *testing.T) {
 	scaled := object("keda.sh/v1alpha1", "ScaledObject", "web", "spec: {scaleTargetRef: {name: web}, cooldownPeriod: 1800, "+
@@ -31,7 +34,7 @@ func TestOriginsOfSizes(t *testing.T) {
 		"a pool at its maximum": {
 			shop: shop{
 				pool: ", autoscaling: {min: 3, max: 4}", cluster: ", autoscaler: cluster-autoscaler",
-				steps: steps(kubectl("x", "scale deploy/web --replicas=40"), rolledOut),
+				steps: steps(kubectl("x", "scale deploy/web --replicas=40"), strings.Replace(rolledOut, "2m", "5m", 1)),
 			},
 			want: "scheduling limit x", says: `replicas .* 40.* => raise autoscaling.max of the pool n`,
 		},

@@ -8,7 +8,7 @@ func TestLostRequestsNameTheContainerThatStopped(t *testing.T) {
 			"spec: {restartPolicy: Never, containers: [{name: migrate, image: "+container+"}]}}}")), later)
 	}
 	const long = `{name: users, after: ready+20s, requests: {url: "http://web.default:8080/", rate: 50, for: 130s}}`
-	const proxied = `{name: users, after: ready+20s, requests: {url: "http://edge.default:8080/", rate: 50, for: 30s}}`
+	const proxied = `{name: users, after: ready+1m, requests: {url: "http://edge.default:8080/", rate: 50, for: 30s}}`
 	edge := []string{
 		object("apps/v1", "Deployment", "edge", "spec: {replicas: 3, selector: {matchLabels: {app: edge}}, template: "+
 			"{metadata: {labels: {app: edge}}, spec: {containers: [{name: app, image: edge"+preStop+"}, "+

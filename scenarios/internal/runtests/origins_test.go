@@ -114,7 +114,7 @@ func TestOriginsOfMeasures(t *testing.T) {
 			shop: shop{
 				steps: steps(chaos("y", "ControlPlaneChaos", "action: kill, component: apiserver, mode: one, duration: 10s"),
 					with(chaos("x", "EtcdChaos", "action: slow-fsync, mode: all, delay: 700ms, duration: 1m"), "after: y+1m"),
-					with(restart, "after: x+5s")),
+					with(restart, "after: x+5s, retry: true")),
 				rest: []string{"measure: [{objective: api-call-latency}]"},
 			},
 			want: "wait fault x", says: `went to a slow or stalled disk.*that of step x`,

@@ -83,7 +83,8 @@ func TestRemediesThatWereTried(t *testing.T) {
 			burst + ", measure: [{metric: convergence_seconds, fault: x, max: 4s}]", `^set kubelet.serializeImagePulls=false.* instead of `,
 		},
 		"the named setting": {
-			"cluster: {nodePools: [{name: a, count: 20}]}, steps: [{name: x, kubectl: create deployment a --image=a --replicas=200}], " +
+			"cluster: {nodePools: [{name: a, count: 20}], images: {a: {size: 1Mi}}}, " +
+				"steps: [{name: x, kubectl: create deployment a --image=a:1 --replicas=200}], " +
 				"measure: [{metric: convergence_seconds, fault: x, max: 8s}]",
 			`^set controllerManager.kube-api-qps=\d+ and controllerManager.kube-api-burst=\d+.* instead of `,
 		},
