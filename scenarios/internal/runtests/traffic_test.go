@@ -144,7 +144,10 @@ func TestAggregationHidesNoTrouble(t *testing.T) {
 					`!events().exists(e, e.message.contains('New size: 1'))"`,
 			}, "R.aggregated == 0 && R.failed == 0"},
 		{"and keep their connections", "serviceTime: 100ms, errorRate: 0.5", "", "rate: 500, for: 15m, keepAlive: 24h",
-			[]string{`kubectl: [delete service web, expose deployment db --name=web --port=80]`, `name: later, after: ask+12m, wait: "true"`}, "R.aggregated > 200000 && L.successRate < 0.55"},
+			[]string{ // After a minute, the client hardly needs further connections.
+				`after: ask+1m, kubectl: [delete service web, expose deployment db --name=web --port=80]`,
+				`name: later, after: ask+12m, wait: "true"`,
+			}, "R.aggregated > 200000 && L.successRate < 0.55"},
 		{"nor requests that a metric counts", "", "", "rate: 2000, for: 90s, keepAlive: 1m", nil, "R.aggregated == 0 && metric('coredns_dns_requests_total') > 0.0"},
 		{"nothing is estimated near the capacity", "serviceTime: 450us, concurrency: 1", "", "rate: 2000, for: 90s, keepAlive: 1m", nil, "R.aggregated == 0"},
 	})

@@ -4,4 +4,4 @@ steps:
   chaos:
     apiVersion: fauxkube.dev/v1alpha1
     kind: NodeChaos
-    spec: {action: crash, selector: {nodes: [node-3]}, duration: 30s}
+    spec: {action: crash, selector: {nodes: [node-2]}, duration: 30s}
