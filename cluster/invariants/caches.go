@@ -11,11 +11,11 @@ import (
 
 // checkCaches checks that an API server notices when its member of etcd has no leader, so that nothing new comes from there. It looks at a Lease that is renewed every 2 s.
 //
-// Exceptions: it takes up to 40 s to notice that a connection is dead, and 30 s more until the server gives its cache up. A server that is
-// down or paused shows nothing.
+// Exceptions: it takes up to 40 s to notice that a connection is dead. The server then retries for 30 s, and gives its cache up only
+// after the pause that it has begun, which can last 60 s. A server that is down or paused shows nothing.
 func checkCaches(c *Checker, broken report) {
 	const (
-		patience = 90 * time.Second
+		patience = 140 * time.Second
 		gap      = 10 * time.Second // between two looks: the Lease is not renewed while there is no leader
 	)
 	if c.config.Following == nil {

@@ -33,8 +33,8 @@ var known = []knownBug{
 	{"kubelet/recomputes-phase", "overdue", "promise: a kubelet never changes its mind about whether a pod has succeeded", false},
 	{"informer/lists-any-state", "turnover", "promise: a kubelet that starts runs no pods that were deleted before", false},
 	{"watchcache/delivers-again", "shop", "promise: a watch from a revision begins with the first event from there on", false},
-	{"apiserver/needs-no-leader", "apart", "promise: an API server notices within 90 s that its member of etcd has no leader", true},
-	{"apiserver/stays-behind", "apart", "promise: an API server notices within 90 s that its member of etcd has no leader", true},
+	{"apiserver/needs-no-leader", "apart", "promise: an API server notices within 140 s that its member of etcd has no leader", true},
+	{"apiserver/stays-behind", "apart", "promise: an API server notices within 140 s that its member of etcd has no leader", true},
 	{"watchcache/survives-refill", "shop", "promise: a watch from a revision begins with the first event from there on", false},
 	{"kubelet/admits-finished", "full", "promise: a kubelet never changes its mind about whether a pod has succeeded", false},
 
