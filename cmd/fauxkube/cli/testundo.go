@@ -48,13 +48,12 @@ func (o *oldSuite) blame(ctx context.Context, compared *baseline.Result) {
 	if !compared.HasSymptoms() {
 		return
 	}
-	draft, err := from.version.Draft()
-	if err != nil {
+	if err := from.version.MakeDraft(); err != nil {
 		message := "the edits were not undone to find the cause: " + err.Error()
 		o.suite.notes = append(o.suite.notes, reports.Note{Kind: reports.Skipped, Code: reports.CodeNotTraced, Message: message})
 		return
 	}
-	u := &undoing{old: o, draft: draft}
+	u := &undoing{old: o, draft: from.version}
 	var edits []baseline.Edit
 	files := slices.DeleteFunc(slices.Clone(from.edits), func(e diff.Edit) bool { return max(len(e.Old), len(e.Present)) >= editBytes })
 	var versions []hunks.Versions

@@ -6,25 +6,25 @@ import (
 	"path/filepath"
 )
 
-// Draft returns the old version in a folder that Write may change. A folder of the user is copied. The files of a revision are not, so
-// the caller must have finished reading them. The draft is removed with v, and is not closed itself.
-func (v *Version) Draft() (*Version, error) {
-	draft := *v
+// MakeDraft lets Write change the old version. A folder of the user is copied, and the paths of v then lead to the copy. The files of a
+// revision are not copied, so the caller must have finished reading them.
+func (v *Version) MakeDraft() error {
 	if !v.isPart {
-		return &draft, nil
+		return nil
 	}
 	if v.temporary == "" {
-		return nil, errors.New("there is no folder for temporary files")
+		return errors.New("there is no folder for temporary files")
 	}
-	draft.root = filepath.Join(v.temporary, "draft")
-	if isFolder(v.root) {
-		return &draft, os.CopyFS(draft.root, os.DirFS(v.root))
+	original := v.root
+	v.root = filepath.Join(v.temporary, "draft")
+	if isFolder(original) {
+		return os.CopyFS(v.root, os.DirFS(original))
 	}
-	data, err := os.ReadFile(v.root)
+	data, err := os.ReadFile(original)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return &draft, os.WriteFile(draft.root, data, 0o600)
+	return os.WriteFile(v.root, data, 0o600)
 }
 
 // Write replaces a file of a draft, given its present path. It removes the file if data is empty. No link leads it out of the draft.
