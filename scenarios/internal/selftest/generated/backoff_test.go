@@ -16,7 +16,7 @@ func TestALeaderIsNotBlamedWhileItsInformerBacksOff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, err := scenarios.Start(loaded[0], scenarios.Options{Seed: 7})
+	run, err := scenarios.Start(loaded[0], scenarios.Options{Seed: 38})
 	if err != nil {
 		t.Fatal(err)
 	}
