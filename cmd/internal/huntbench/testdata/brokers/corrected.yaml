@@ -1,11 +1,12 @@
 # Five brokers leave a reserve during a roll-out. A disruption budget makes drains wait.
+# There are nodes for twice as many. Otherwise added brokers take the nodes of restarted ones, and a scale-down then removes them.
 apiVersion: fauxkube.dev/v1alpha1
 kind: Scenario
 metadata: {name: brokers}
 spec:
   cluster:
     controlPlane: {apiservers: 1, etcd: 1, external: true}
-    nodePools: [{name: node, count: 5}]
+    nodePools: [{name: node, count: 11}]
     images:
       example/broker: {readyAfter: 20s}
   hunt:
